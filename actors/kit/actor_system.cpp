@@ -3,6 +3,7 @@
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
 
+#include "actors/kit/network_loop.hpp"
 #include "actors/kit/type_ids.hpp"
 #include "runtime/base/assert.hpp"
 #include "runtime/sys/random.hpp"
@@ -33,7 +34,7 @@ ActorSystemConfig::ActorSystemConfig(const SystemOptions& options) {
   set("scheduler.max-throughput", std::size_t{50});
   if (!options.networking) return;
   ASSERT(options.silence_max >= 10 * options.heartbeat);
-  load<caf::io::middleman>();
+  load<caf::io::middleman, NetworkLoop>();
   set("middleman.workers", std::size_t{0});
   set("middleman.heartbeat-interval", caf::timespan{options.heartbeat});
   set("middleman.connection-timeout", caf::timespan{options.silence_max});

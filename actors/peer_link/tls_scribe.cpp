@@ -2,88 +2,71 @@
 
 #include <utility>
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/post.hpp>
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
 #include <caf/io/basp_broker.hpp>
-#include <caf/io/network/default_multiplexer.hpp>
-#include <caf/io/network/stream_impl.hpp>
+#include <sys/socket.h>
+
+#include "actors/kit/network_loop.hpp"
+#include "runtime/base/assert.hpp"
+#include "runtime/base/limits.hpp"
 
 namespace mainstay::peer_link {
 
 namespace {
 
-namespace network = caf::io::network;
+// Of one connection, before the others and the actors have their turn.
+constexpr std::size_t received_bytes_max = 256 * limits::kib;
 
-// What CAF's stream asks of a transport.
-struct TlsPolicy {
-  explicit TlsPolicy(std::unique_ptr<tls::Stream> established) : stream{std::move(established)} {}
-
-  static network::rw_state outcome(const tls::Stream::Transfer& moved, std::size_t& count) {
-    count = moved.count;
-    switch (moved.progress) {
-      case tls::Progress::done:
-        return count > 0 ? network::rw_state::success : network::rw_state::failure;
-      case tls::Progress::want_read:
-      case tls::Progress::want_write:
-        return network::rw_state::success;
-      case tls::Progress::failed:
-        break;
-    }
-    return network::rw_state::failure;
-  }
-  network::rw_state read_some(std::size_t& count, int, void* buffer, std::size_t size) {
-    return outcome(stream->read(static_cast<char*>(buffer), size), count);
-  }
-  network::rw_state write_some(std::size_t& count, int, const void* data, std::size_t size) {
-    count = 0;
-    if (size == 0) return network::rw_state::indeterminate;
-    return outcome(stream->write(static_cast<const char*>(data), size), count);
-  }
-  // Decrypted bytes wait inside the stream: the socket will not say so again.
-  bool must_read_more(int, std::size_t) { return stream->has_pending(); }
-
-  std::unique_ptr<tls::Stream> stream;
-};
-
+// On the network thread. Whatever waits for the socket keeps it alive.
 class TlsScribe final : public caf::io::scribe {
  public:
-  TlsScribe(network::default_multiplexer& multiplexer, Connection& connection,
-            const ScribeLimits& limits, std::function<void()> closed)
-      : caf::io::scribe{network::conn_hdl_from_socket(connection.socket.get())},
+  TlsScribe(kit::NetworkLoop& loop, Connection& connection, const ScribeLimits& limits,
+            std::function<void()> closed)
+      : caf::io::scribe{caf::io::connection_handle::from_int(connection.socket.get())},
+        loop_{loop},
         limits_{limits},
         closed_{std::move(closed)},
-        // The multiplexer's stream closes the socket at its end.
-        stream_{multiplexer, connection.socket.release(), std::move(connection.stream)} {}
+        descriptor_{connection.socket.get()},
+        socket_{loop.context(), connection.socket.release()},
+        stream_{std::move(connection.stream)} {}
   ~TlsScribe() override { tell_closed(); }
 
   // BASP announces here how many bytes come next.
   void configure_read(caf::io::receive_policy::config config) override {
-    if (config.second > limits_.frame_bytes_max) {
-      cut(stream_.fd());
-      config = caf::io::receive_policy::exactly(1);
-    }
-    stream_.configure_read(config);
-    if (std::exchange(launched_, true)) return;
-    stream_.start(this);
+    ASSERT(config.first == caf::io::receive_policy_flag::exactly);
+    wanted_ = config.second;
+    if (wanted_ > limits_.frame_bytes_max) cut(descriptor_);
+    add_to_loop();
   }
   void flush() override {
-    if (stream_.wr_buf().size() > limits_.output_bytes_max)
-      cut(stream_.fd());
-    else
-      stream_.flush(this);
+    if (output_.size() > limits_.output_bytes_max) return cut(descriptor_);
+    if (output_.empty() || std::exchange(sending_, true)) return;
+    loop_.at_end_of_turn([self = Self{this}] { self->send(); });
   }
-  void ack_writes(bool enable) override { stream_.ack_writes(enable); }
-  std::vector<char>& wr_buf() override { return stream_.wr_buf(); }
-  std::vector<char>& rd_buf() override { return stream_.rd_buf(); }
-  std::string addr() const override { return remote_address_of(stream_.fd()); }
-  std::uint16_t port() const override { return port_of(stream_.fd()); }
+  void ack_writes(bool) override {}  // BASP does not ask for it
+  std::vector<char>& wr_buf() override { return output_; }
+  std::vector<char>& rd_buf() override { return input_; }
+  std::string addr() const override { return remote_address_of(descriptor_); }
+  std::uint16_t port() const override { return port_of(descriptor_); }
+  // What the socket takes at once still leaves.
   void graceful_shutdown() override {
-    stream_.graceful_shutdown();
-    detach(&stream_.backend(), false);
+    write();
+    ::shutdown(descriptor_, SHUT_WR);
+    detach(&loop_, false);
     tell_closed();
   }
-  void add_to_loop() override { stream_.activate(this); }
-  void remove_from_loop() override { stream_.passivate(); }
+  void add_to_loop() override {
+    if (!std::exchange(receiving_, true)) receive_soon();
+  }
+  // BASP does that only when it lets go of the connection.
+  void remove_from_loop() override {
+    boost::system::error_code ignored;
+    socket_.cancel(ignored);
+  }
 
  protected:
   // Part of the detaching that follows every failure of the socket.
@@ -93,22 +76,90 @@ class TlsScribe final : public caf::io::scribe {
   }
 
  private:
+  using Self = caf::intrusive_ptr<TlsScribe>;
+  using Socket = boost::asio::posix::stream_descriptor;
+
+  void receive_soon() {
+    boost::asio::post(loop_.context(), [self = Self{this}] { self->receive(); });
+  }
+
+  // One read of the socket usually brings several headers and messages.
+  void receive() {
+    for (std::size_t received = 0; !detached();) {
+      if (wanted_ > limits_.frame_bytes_max) return go_on(tls::Progress::failed, nullptr);
+      if (received >= received_bytes_max) return receive_soon();
+      input_.resize(wanted_);
+      const auto moved = stream_->read(input_.data() + filled_, wanted_ - filled_);
+      if (moved.count == 0) return go_on(moved.progress, &TlsScribe::receive);
+      received += moved.count;
+      filled_ += moved.count;
+      if (filled_ == wanted_) consume(&loop_, input_.data(), std::exchange(filled_, 0));
+      if (!stream_->has_pending()) return go_on(tls::Progress::want_read, &TlsScribe::receive);
+    }
+  }
+
+  void send() {
+    if (detached()) return;
+    const tls::Progress progress = write();
+    sending_ = progress != tls::Progress::done;
+    if (sending_) go_on(progress, &TlsScribe::send);
+  }
+
+  // Done: all of the output has left.
+  tls::Progress write() {
+    while (sent_ < leaving_.size() || !output_.empty()) {
+      if (sent_ == leaving_.size()) {
+        leaving_.clear();
+        leaving_.swap(output_);
+        sent_ = 0;
+      }
+      const auto moved = stream_->write(leaving_.data() + sent_, leaving_.size() - sent_);
+      if (moved.count == 0)
+        return moved.progress == tls::Progress::done ? tls::Progress::failed : moved.progress;
+      sent_ += moved.count;
+    }
+    return tls::Progress::done;
+  }
+
+  // After a read or write that moved nothing: `again` when the socket is ready, or the end.
+  void go_on(tls::Progress progress, void (TlsScribe::*again)()) {
+    if (detached()) return;
+    if (progress == tls::Progress::done || progress == tls::Progress::failed) {
+      cut(descriptor_);
+      return detach(&loop_, true);
+    }
+    socket_.async_wait(
+        progress == tls::Progress::want_read ? Socket::wait_read : Socket::wait_write,
+        [self = Self{this}, again](boost::system::error_code error) {
+          error ? self->go_on(tls::Progress::failed, nullptr) : (*self.*again)();
+        });
+  }
+
   void tell_closed() {
     if (auto told = std::exchange(closed_, nullptr)) told();
   }
 
+  kit::NetworkLoop& loop_;
   const ScribeLimits limits_;
   std::function<void()> closed_;
-  bool launched_ = false;
-  network::stream_impl<TlsPolicy> stream_;
+  const int descriptor_;
+  Socket socket_;  // closes it
+  const std::unique_ptr<tls::Stream> stream_;
+  std::vector<char> input_;
+  std::size_t wanted_ = 0, filled_ = 0;  // of the input
+  std::vector<char> output_;             // BASP appends to it
+  std::vector<char> leaving_;            // must stay as it is until TLS has taken all of it
+  std::size_t sent_ = 0;                 // of that
+  bool receiving_ = false;
+  bool sending_ = false;
 };
 
 }  // namespace
 
 caf::io::scribe_ptr make_tls_scribe(caf::actor_system& system, Connection& connection,
                                     const ScribeLimits& limits, std::function<void()> closed) {
-  auto& multiplexer = dynamic_cast<network::default_multiplexer&>(system.middleman().backend());
-  return caf::make_counted<TlsScribe>(multiplexer, connection, limits, std::move(closed));
+  return caf::make_counted<TlsScribe>(kit::NetworkLoop::of(system), connection, limits,
+                                      std::move(closed));
 }
 
 caf::actor basp_broker_of(caf::actor_system& system) {

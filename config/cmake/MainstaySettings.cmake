@@ -83,6 +83,8 @@ if(MAINSTAY_SANITIZE)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # gcc 12 takes instrumented code for out of bounds (std::string inside Result); the plain build still fails on it.
     add_compile_options(-Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread -Wno-maybe-uninitialized)
+    # Asio's fences; the thread sanitizer cannot see them, but no data is shared by them alone here.
+    add_compile_options(-Wno-tsan)
   endif()
   add_link_options(-fsanitize=${MAINSTAY_SANITIZE})
 endif()

@@ -90,7 +90,11 @@ Progress Channel::handshake() {
   // connection left there would break this one.
   ERR_clear_error();
   const int result = SSL_do_handshake(ssl_);
-  if (result == 1) return Progress::done;
+  if (result == 1) {
+    // One recv() then takes whole records, and several, instead of a header and a body each.
+    SSL_set_read_ahead(ssl_, 1);
+    return Progress::done;
+  }
   switch (SSL_get_error(ssl_, result)) {
     case SSL_ERROR_WANT_READ:
       return Progress::want_read;
@@ -140,7 +144,7 @@ Channel::Transfer Channel::moved(int result, std::size_t size) {
 }
 
 bool Channel::has_pending() const {
-  return SSL_pending(ssl_) > 0;
+  return SSL_has_pending(ssl_) != 0;
 }
 
 void Channel::say_end() {

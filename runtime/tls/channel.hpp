@@ -43,7 +43,7 @@ class Channel {
   };
   Transfer read(char* buffer, std::size_t size);
   Transfer write(const char* data, std::size_t size);
-  // Bytes that are decrypted already and that no readiness of the socket will announce.
+  // Bytes that have left the socket already, so that its readiness will not announce them.
   bool has_pending() const;
   // Tells the other side that nothing more comes, as far as the socket takes it at once.
   void say_end();

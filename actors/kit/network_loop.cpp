@@ -1,0 +1,164 @@
+#include "actors/kit/network_loop.hpp"
+
+#include <utility>
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/io/datagram_servant.hpp>
+#include <caf/io/doorman.hpp>
+#include <caf/io/middleman.hpp>
+#include <caf/io/scribe.hpp>
+#include <caf/scheduler/abstract_coordinator.hpp>
+
+namespace mainstay::kit {
+
+namespace {
+
+namespace network = caf::io::network;
+
+// Enough for a frame's way from the broker to the replica and its answer's way back. Actors that
+// keep each other busy hold up the sockets no longer than this.
+constexpr int rounds_per_turn_max = 12;
+
+// The middleman lets go of it when the system ends.
+class LoopKeeper final : public network::multiplexer::supervisor {
+ public:
+  explicit LoopKeeper(NetworkLoop& loop) : loop_{loop}, work_{loop.context().get_executor()} {}
+  ~LoopKeeper() override {
+    loop_.post([&loop = loop_] { loop.context().stop(); });
+  }
+
+ private:
+  NetworkLoop& loop_;
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
+};
+
+caf::error no_connections() {
+  return caf::make_error(caf::sec::feature_disabled, "connections are made by peer_link");
+}
+
+}  // namespace
+
+NetworkLoop::NetworkLoop(caf::actor_system* system)
+    : multiplexer{system},
+      context_{std::make_unique<boost::asio::io_context>(1)},
+      messages_max_{caf::get_or(system->config(), "scheduler.max-throughput", std::size_t{1})} {}
+
+// What ends here may hold sockets, so the context goes last.
+NetworkLoop::~NetworkLoop() {
+  while (!waiting_.empty())
+    for (caf::resumable* job : std::exchange(waiting_, {}))
+      caf::scheduler::abstract_coordinator::cleanup_and_release(job);
+  at_end_.clear();
+  turn_due_ = true;
+  context_.reset();
+}
+
+NetworkLoop& NetworkLoop::of(caf::actor_system& system) {
+  return dynamic_cast<NetworkLoop&>(system.middleman().backend());
+}
+
+void NetworkLoop::at_end_of_turn(std::function<void()> work) {
+  at_end_.push_back(std::move(work));
+  want_turn(std::unique_lock{mutex_});
+}
+
+void NetworkLoop::exec_later(caf::resumable* job) {
+  const auto kind = job->subtype();
+  if (kind != caf::resumable::io_actor && kind != caf::resumable::function_object)
+    return system().scheduler().enqueue(job);
+  std::unique_lock guard{mutex_};
+  waiting_.push_back(job);
+  want_turn(std::move(guard));
+}
+
+void NetworkLoop::want_turn(std::unique_lock<std::mutex> guard) {
+  if (std::exchange(turn_due_, true)) return;
+  guard.unlock();
+  boost::asio::post(*context_, [this] { turn(); });
+}
+
+void NetworkLoop::turn() {
+  for (int round = 0; round < rounds_per_turn_max; ++round)
+    if (!run_jobs()) break;
+  for (const auto& work : std::exchange(at_end_, {})) work();
+  std::unique_lock guard{mutex_};
+  turn_due_ = false;
+  if (!waiting_.empty() || !at_end_.empty()) want_turn(std::move(guard));
+}
+
+// False: there were none.
+bool NetworkLoop::run_jobs() {
+  running_.clear();
+  {
+    const std::lock_guard guard{mutex_};
+    running_.swap(waiting_);
+  }
+  for (caf::resumable* job : running_) {
+    const auto result = job->resume(this, messages_max_);
+    if (result == caf::resumable::resume_later)
+      exec_later(job);
+    else if (result != caf::resumable::shutdown_execution_unit)
+      caf::intrusive_ptr_release(job);
+  }
+  return !running_.empty();
+}
+
+network::multiplexer::supervisor_ptr NetworkLoop::make_supervisor() {
+  return std::make_unique<LoopKeeper>(*this);
+}
+
+void NetworkLoop::run() {
+  context_->run();
+}
+
+void NetworkLoop::run_once() {
+  context_->run_one();
+}
+
+bool NetworkLoop::try_run_once() {
+  return context_->poll_one() > 0;
+}
+
+// --- what it does not do ---
+
+caf::io::scribe_ptr NetworkLoop::new_scribe(network::native_socket) {
+  return nullptr;
+}
+
+caf::expected<caf::io::scribe_ptr> NetworkLoop::new_tcp_scribe(const std::string&, std::uint16_t) {
+  return no_connections();
+}
+
+caf::io::doorman_ptr NetworkLoop::new_doorman(network::native_socket) {
+  return nullptr;
+}
+
+caf::expected<caf::io::doorman_ptr> NetworkLoop::new_tcp_doorman(std::uint16_t, const char*, bool) {
+  return no_connections();
+}
+
+caf::io::datagram_servant_ptr NetworkLoop::new_datagram_servant(network::native_socket) {
+  return nullptr;
+}
+
+caf::io::datagram_servant_ptr NetworkLoop::new_datagram_servant_for_endpoint(
+    network::native_socket, const network::ip_endpoint&) {
+  return nullptr;
+}
+
+caf::expected<caf::io::datagram_servant_ptr> NetworkLoop::new_remote_udp_endpoint(
+    const std::string&, std::uint16_t) {
+  return no_connections();
+}
+
+caf::expected<caf::io::datagram_servant_ptr> NetworkLoop::new_local_udp_endpoint(std::uint16_t,
+                                                                                 const char*,
+                                                                                 bool) {
+  return no_connections();
+}
+
+}  // namespace mainstay::kit

@@ -1,0 +1,74 @@
+#include "actors/kit/network_loop.hpp"
+
+#include <atomic>
+#include <chrono>
+#include <future>
+#include <string>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <caf/all.hpp>
+#include <caf/io/all.hpp>
+#include <gtest/gtest.h>
+
+#include "actors/kit/actor_system.hpp"
+
+namespace mainstay::kit {
+namespace {
+
+class NetworkLoopTest : public testing::Test {
+ protected:
+  bool is_done() {
+    return done_.get_future().wait_for(std::chrono::seconds{20}) == std::future_status::ready;
+  }
+  void keep_busy() {
+    if (busy_) loop_.post([this] { keep_busy(); });
+  }
+
+  std::promise<void> done_;
+  std::string order_;
+  std::atomic<bool> busy_ = true;
+  ActorSystemConfig config_;
+  caf::actor_system system_{config_};
+  NetworkLoop& loop_ = NetworkLoop::of(system_);
+};
+
+TEST_F(NetworkLoopTest, a_turn_ends_when_what_it_led_to_has_run) {
+  loop_.post([this] {
+    loop_.at_end_of_turn([this] {
+      order_ += "end";
+      done_.set_value();
+    });
+    order_ += "first ";
+    loop_.post([this] { order_ += "second "; });
+  });
+  ASSERT_TRUE(is_done());
+  EXPECT_EQ(order_, "first second end");
+}
+
+TEST_F(NetworkLoopTest, what_a_socket_wants_at_the_end_of_a_turn_needs_no_actor_to_begin_one) {
+  boost::asio::post(loop_.context(),
+                    [this] { loop_.at_end_of_turn([this] { done_.set_value(); }); });
+  EXPECT_TRUE(is_done());
+}
+
+TEST_F(NetworkLoopTest, work_without_an_end_lets_turns_end_and_sockets_be_served) {
+  loop_.post([this] {
+    keep_busy();
+    loop_.at_end_of_turn(
+        [this] { boost::asio::post(loop_.context(), [this] { done_.set_value(); }); });
+  });
+  EXPECT_TRUE(is_done());
+  busy_ = false;
+}
+
+TEST_F(NetworkLoopTest, no_port_is_opened_past_the_links) {
+  const caf::actor actor = system_.spawn([] { return caf::behavior{[](int) {}}; });
+  const auto port = system_.middleman().publish(actor, 0, "127.0.0.1");
+  ASSERT_FALSE(port);
+  EXPECT_EQ(port.error(), caf::sec::feature_disabled);
+  caf::anon_send_exit(actor, caf::exit_reason::kill);
+}
+
+}  // namespace
+}  // namespace mainstay::kit
