@@ -97,7 +97,9 @@ struct Core::Impl {
   Index append_own(Entry entry);
   void send_appends();
   void send_appends_to(NodeId id, Progress& progress);
-  bool send_append(NodeId id, Progress& progress, bool with_entries);
+  // Without entries it asks whether the logs agree, or only tells the commit index.
+  enum class Append : std::uint8_t { entries, probe, notice };
+  bool send_append(NodeId id, Progress& member, Append kind);
   void send_heartbeats();
   void send_heartbeat(NodeId id, const Progress& progress);
   void on_append(const Message& message);

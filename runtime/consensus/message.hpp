@@ -10,7 +10,9 @@
 //                                                             leader stickiness does not apply
 //  vote_reply        -                -           -           reject
 //  append            prev index       prev term   leader's    entries (none: a probe); context =
-//                                                             newest read round
+//                                                             newest read round; reject: a notice
+//                                                             of the commit, answered only if it is
+//                                                             refused
 //  append_reply      match index      -           -           reject: index = rejected prev,
 //                                                             hint_index/hint_term = where to try;
 //                                                             context echoed; applied = how far the

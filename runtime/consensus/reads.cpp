@@ -1,5 +1,5 @@
 // Linearizable read points (thesis section 6.4): the leader confirms with one round of heartbeats
-// that it still leads; followers ask it.
+// that it still leads; followers ask it (docs/decisions/0015-fewer-messages.md).
 #include "runtime/consensus/core_impl.hpp"
 
 namespace mainstay::consensus {
@@ -21,10 +21,18 @@ void Core::Impl::read_index(std::uint64_t context) {
   send(std::move(question));
 }
 
+// A question is itself a vote, for the reads in it alone: it left after they came, from a member
+// that was in this term then. Where the two are a majority, no later leader was elected before.
 void Core::Impl::on_read_index(const Message& message) {
-  if (role == CoreRole::leader &&
-      rounds.queue({message.from, message.from_incarnation, message.context}))
-    return;
+  const ReadRequest request{message.from, message.from_incarnation, message.context};
+  if (MUTANT(question_vouches_for_others)) {
+    rounds.confirm(message.from, rounds.newest());
+    deliver_reads();
+  }
+  const auto votes = [&](NodeId id) { return id == options.id || id == message.from; };
+  if (committed_in_this_term() && has_quorum(voter_sets(), votes))
+    return answer_read(request, commit);
+  if (role == CoreRole::leader && rounds.queue(request)) return;
   Message reply = reply_to(message, MessageType::read_index_reply);
   reply.context = message.context;
   reply.reject = true;

@@ -57,11 +57,15 @@ void Core::Impl::send_appends_to(NodeId id, Progress& member) {
     // connection broke.
     const bool has_question = member.state() == ProgressState::probe || member.commit_sent < commit;
     if (!has_entries && !has_question) return;
-    if (!send_append(id, member, has_entries)) return;
+    const Append kind = has_entries                              ? Append::entries
+                        : member.state() == ProgressState::probe ? Append::probe
+                                                                 : Append::notice;
+    if (!send_append(id, member, kind)) return;
   }
 }
 
-bool Core::Impl::send_append(NodeId id, Progress& member, bool with_entries) {
+bool Core::Impl::send_append(NodeId id, Progress& member, Append kind) {
+  const bool with_entries = kind == Append::entries;
   const Index previous = member.next() - 1;
   const auto previous_term = log.term(previous);
   std::vector<Entry> entries;
@@ -79,6 +83,7 @@ bool Core::Impl::send_append(NodeId id, Progress& member, bool with_entries) {
   append.log_term = *previous_term;
   append.commit = commit;
   append.context = rounds.newest();
+  append.reject = kind == Append::notice;
   append.entries = std::move(entries);
   member.commit_sent = commit;
   member.sent(append.entries.empty() ? previous : append.entries.back().index, bytes);
@@ -128,6 +133,7 @@ void Core::Impl::on_append(const Message& message) {
     if (MUTANT(S1_ack_stale_tail)) reply.index = log.last();
   }
   ASSERT(reply.index <= log.last());
+  if (message.reject) return;  // a notice
   if (MUTANT(ack_before_stored))
     send(std::move(reply));
   else
@@ -246,7 +252,7 @@ void Core::Impl::on_heartbeat_reply(const Message& message) {
     // got lost.
     const bool all_sent = member->window_full() || member->next() > log.last();
     if (member->state() == ProgressState::replicate && all_sent)
-      send_append(message.from, *member, false);
+      send_append(message.from, *member, Append::probe);
     dirty = true;
   }
   try_timeout_now(message.from, *member);

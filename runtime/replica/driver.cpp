@@ -25,6 +25,9 @@ namespace {
 // more than this at once could start an election before the leader's waiting messages are read.
 constexpr std::uint32_t catch_up_ticks_max = limits::election_ms_min / limits::tick_ms / 2;
 
+// For so long a cluster counts as new.
+constexpr std::uint32_t founding_ticks_max = 30'000 / limits::tick_ms;
+
 std::size_t bytes_of(const Message& message) {
   std::size_t bytes = 256;
   for (const Entry& entry : message.entries) bytes += entry.bytes();
@@ -48,9 +51,13 @@ Driver::Driver(const DriverOptions& options, const consensus::InitialState& init
     : options_{options},
       effects_{effects},
       core_{options.core, initial, log, random},
-      suspect_ticks_{options.suspect ? options.suspect_ticks_max : 0} {}
+      suspect_ticks_{options.suspect ? options.suspect_ticks_max : 0},
+      founding_ticks_{
+          log.last_index() == 0 && !initial.membership.members.empty() ? founding_ticks_max : 0} {}
 
 void Driver::tick(std::uint32_t periods) {
+  gathers_behind_ = 0;
+  founding_ticks_ -= std::min(founding_ticks_, periods);
   for (std::uint32_t i = 0; i < std::min(periods, catch_up_ticks_max); ++i) core_.tick();
   if (suspect() && (suspect_ticks_ -= std::min(suspect_ticks_, periods)) == 0)
     log_warn("replica", "no majority has decided: this node goes on with what it holds");
@@ -150,6 +157,13 @@ Result<consensus::Index> Driver::change_version(record::ClusterVersion to) {
                        EntryKind::version);
 }
 
+// Whoever of the founders leads proposes it, as soon as it is linked to all.
+void Driver::give_first_version() {
+  if (founding_ticks_ == 0 || core_->role() != CoreRole::leader) return;
+  if (version_ >= options_.first_version || change_version(options_.first_version))
+    founding_ticks_ = 0;
+}
+
 // The joining node repeats its request until the leader feeds it: nothing to answer.
 void Driver::join(NodeId from, const consensus::Member& member) {
   if (core_->role() != CoreRole::leader || from != member.id) return;
@@ -235,6 +249,7 @@ void Driver::trust() {
 
 void Driver::peer_up(NodeId peer, record::ClusterVersion version_max, std::string release) {
   connected_[peer] = version_max;
+  if (version_max < options_.first_version) founding_ticks_ = 0;
   std::string& known = releases_[peer];
   // What it reported so far was the other release's.
   if (!known.empty() && known != release) agreement_ = record::Agreement{};
@@ -259,6 +274,7 @@ void Driver::disk_low(bool low) {
 void Driver::run(std::uint64_t wall_millis) {
   if (core_->role() != CoreRole::leader) refuse_all(Errc::not_leader);
   apply_held();
+  give_first_version();
   propose_waiting(wall_millis);
   while (core_->has_ready()) {
     take_ready();
@@ -301,10 +317,12 @@ void Driver::pull(const consensus::SnapshotMeta& snapshot, NodeId source) {
 }
 
 void Driver::take_committed(std::vector<Entry> entries) {
-  changed_since_check_ =
-      changed_since_check_ || std::any_of(entries.begin(), entries.end(), [](const Entry& entry) {
-        return entry.kind != EntryKind::noop && entry.kind != EntryKind::check;
-      });
+  if (entries.back().index >= gathers_behind_) gathers_behind_ = 0;
+  for (const Entry& entry : entries) {
+    if (entry.kind != EntryKind::noop && entry.kind != EntryKind::check)
+      changed_since_check_ = true;
+    if (entry.kind == EntryKind::version) founding_ticks_ = 0;
+  }
   std::move(entries.begin(), entries.end(), std::back_inserter(held_));
   apply_held();
 }
@@ -345,9 +363,16 @@ void Driver::flush_messages() {
   outgoing_.clear();
 }
 
+// An entry costs every node a flush and several wake-ups, however little it holds. So the next one
+// gathers until it is committed, but not beyond a tick: far or slow members do not bound the rate.
+bool Driver::may_propose() const {
+  return !proposals_.empty() && core_->role() == CoreRole::leader &&
+         in_flight_.size() < options_.persists_in_flight_max &&
+         (gathers_behind_ == 0 || proposals_.bytes() >= options_.gathered_bytes_max);
+}
+
 void Driver::propose_waiting(std::uint64_t wall_millis) {
-  while (!proposals_.empty() && core_->role() == CoreRole::leader &&
-         in_flight_.size() < options_.persists_in_flight_max) {
+  while (may_propose()) {
     std::vector<Proposal> entry = proposals_.take_entry();
     std::vector<Bytes> batches;
     batches.reserve(entry.size());
@@ -357,6 +382,7 @@ void Driver::propose_waiting(std::uint64_t wall_millis) {
       proposals_.put_back(std::move(entry));
       return;
     }
+    gathers_behind_ = *index;
     for (const Proposal& proposal : entry)
       answer(proposal.from, {proposal.id, true, Errc::internal, core_->term(), *index});
     if (core_->has_ready()) take_ready();

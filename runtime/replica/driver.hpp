@@ -44,6 +44,7 @@ class Effects {
 struct DriverOptions {
   consensus::CoreOptions core;
   std::size_t persists_in_flight_max = 2;  // while more wait for the disk, proposals gather
+  std::size_t gathered_bytes_max = 64 * limits::kib;  // so much does not wait for the entry before
   std::uint32_t check_ticks = limits::state_check_ms / limits::tick_ms;
   std::uint32_t idle_checks_max = 60;  // check after so many periods even if nothing changed
   // The last process of this node ended at damaged data. This one neither serves nor applies, which
@@ -52,7 +53,8 @@ struct DriverOptions {
   bool suspect = false;
   std::uint32_t suspect_ticks_max = 10'000 / limits::tick_ms;
   record::ClusterVersion version_max = record::newest_version();  // that this node can apply
-  std::string release;                                            // of this node
+  record::ClusterVersion first_version = 1;  // of a new cluster whose members all know it
+  std::string release;                       // of this node
   std::function<bool()> upgrading;  // whether the nodes go to another release; empty: never
 };
 
@@ -130,12 +132,14 @@ class Driver {
   void pull(const consensus::SnapshotMeta& snapshot, NodeId source);
   void queue(std::vector<consensus::Message> messages);
   void flush_messages();
+  bool may_propose() const;
   void propose_waiting(std::uint64_t wall_millis);
   void answer(NodeId to, const wire::ProposeReply& reply);
   void refuse_all(Errc why);
   void answer_admin(const AdminWait& wait, Result<void> result);
   void finish_admin();
   void watch_leader();
+  void give_first_version();
   void report(consensus::Index index, Hash128 hash);
   void judge(const std::optional<record::Verdict>& verdict);
   bool is_of_releases(const record::Verdict& verdict) const;
@@ -145,6 +149,7 @@ class Driver {
   Effects& effects_;
   consensus::RecordedCore core_;
   ProposalQueue proposals_;
+  consensus::Index gathers_behind_ = 0;  // the entry that they wait for; 0: none
   std::deque<InFlight> in_flight_;
   std::vector<consensus::Entry> held_;  // committed, not to be applied yet
   consensus::Index installing_ = 0;     // the snapshot that is being installed; 0: none
@@ -161,8 +166,9 @@ class Driver {
   consensus::Index checked_index_ = 0;
   bool hashes_agree_ = true;
   bool no_majority_ = false;
-  std::uint32_t suspect_ticks_;  // left; 0: not suspect
-  bool damaged_ = false;         // what this node stores
+  std::uint32_t suspect_ticks_;   // left; 0: not suspect
+  std::uint32_t founding_ticks_;  // left to give a new cluster its version; 0: not this node
+  bool damaged_ = false;          // what this node stores
   bool quarantined_ = false;
   bool draining_ = false;
 };

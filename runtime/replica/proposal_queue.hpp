@@ -60,6 +60,7 @@ class ProposalQueue {
 
   bool empty() const { return waiting_.empty(); }
   std::size_t size() const { return waiting_.size(); }
+  std::size_t bytes() const { return bytes_; }
 
  private:
   std::deque<Proposal> waiting_;

@@ -44,7 +44,7 @@ std::string details(const Message& m) {
     case MessageType::append:
       return fmt::format(" after {}@t{} commit {}{}{}", m.index, m.log_term, m.commit,
                          m.context != 0 ? fmt::format(" round {}", m.context) : "",
-                         describe_entries(m.entries));
+                         m.reject ? " notice" : describe_entries(m.entries));
     case MessageType::append_reply:
       return m.reject ? fmt::format(" REJECT {} try {}@t{}", m.index, m.hint_index, m.hint_term)
                       : fmt::format(" match {}", m.index);

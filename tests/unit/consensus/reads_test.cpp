@@ -110,15 +110,52 @@ TEST(ReadsTest, AChangeOfLeaderRefusesForwardedReads) {
   EXPECT_EQ(solo.cluster[1].reads.size(), 1U) << "answered once";
 }
 
-TEST(ReadsTest, ALeaderThatStepsDownRefusesItsOwnAndOthersReads) {
+// The answer to a question with the context 9, if the leader gives one at once.
+std::optional<Message> answer_to_question(Solo& solo, std::uint64_t asker) {
+  Message asked = solo.from(asker, MessageType::read_index, 1);
+  asked.context = 9;
+  for (const Message& one : solo.step(asked))
+    if (one.type == MessageType::read_index_reply) return one;
+  return std::nullopt;
+}
+
+TEST(ReadsTest, AVotersQuestionConfirmsItsOwnReadsAndNoOthers) {
   Solo solo;
   solo.become_leader();
   solo.take();
   solo.step(solo.ack(2, 1));
   solo.core().read_index(1);
-  Message asked = solo.from(3, MessageType::read_index, 1);
-  asked.context = 9;
-  solo.step(asked);
+  solo.take();
+  EXPECT_EQ(answer_to_question(solo, 3).value_or(Message{}).index, 1U);
+  EXPECT_TRUE(solo.cluster[1].reads.empty());
+}
+
+TEST(ReadsTest, AQuestionWaitsForTheFirstCommitOfTheTerm) {
+  Solo solo;
+  solo.become_leader();
+  solo.take();
+  EXPECT_FALSE(answer_to_question(solo, 3));
+}
+
+TEST(ReadsTest, ALearnersQuestionConfirmsNothing) {
+  Membership membership = voters(3);
+  membership.members.push_back(member(4, MemberRole::learner));
+  Solo solo{membership};
+  solo.become_leader();
+  solo.take();
+  solo.step(solo.ack(2, 1));
+  EXPECT_FALSE(answer_to_question(solo, 4));
+}
+
+TEST(ReadsTest, ALeaderThatStepsDownRefusesItsOwnAndOthersReads) {
+  Membership membership = voters(3);
+  membership.members.push_back(member(4, MemberRole::learner));
+  Solo solo{membership};
+  solo.become_leader();
+  solo.take();
+  solo.step(solo.ack(2, 1));
+  solo.core().read_index(1);
+  ASSERT_FALSE(answer_to_question(solo, 4));
   const auto sent = solo.step(solo.from(2, MessageType::heartbeat, 2));
   ASSERT_EQ(solo.cluster[1].reads.size(), 1U);
   EXPECT_EQ(solo.cluster[1].reads[0].index, 0U);

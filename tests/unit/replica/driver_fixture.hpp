@@ -131,9 +131,9 @@ class TestNode final : public Effects {
 // Nodes in one room: run() delivers until nothing moves.
 class Room {
  public:
-  explicit Room(std::uint64_t count) {
+  explicit Room(std::uint64_t count, const DriverOptions& options = {}) {
     for (std::uint64_t id = 1; id <= count; ++id)
-      nodes.push_back(std::make_unique<TestNode>(id, members_of(count)));
+      nodes.push_back(std::make_unique<TestNode>(id, members_of(count), options));
   }
 
   TestNode& at(NodeId id) { return *nodes[id.value - 1]; }

@@ -41,6 +41,7 @@ TEST(DriverTest, BatchesGatherWhileTheDiskIsBusy) {
   node.elect();
   for (std::uint64_t id = 1; id <= 5; ++id) {
     node.propose(id);
+    node.driver->tick(1);
     node.driver->run(1000);
   }
   // Two entries are on their way to the disk, the rest waits for one of them.
@@ -51,6 +52,60 @@ TEST(DriverTest, BatchesGatherWhileTheDiskIsBusy) {
   node.catch_up();
   ASSERT_EQ(node.applied.size(), 3u);
   EXPECT_EQ(node.batches_in(node.applied[2]), (std::vector<std::uint64_t>{3, 4, 5}));
+}
+
+TEST(DriverTest, BatchesGatherUntilTheEntryBeforeIsCommittedOrATickHasPassed) {
+  Room room{3};
+  TestNode& leader = room.elect();
+  const auto propose = [&leader](std::uint64_t id) {
+    leader.propose(id);
+    leader.driver->run(1000);
+    leader.catch_up();
+    return leader.driver->proposals_waiting();
+  };
+  EXPECT_EQ(propose(1), 0U);
+  EXPECT_EQ(propose(2), 1U);
+  EXPECT_EQ(propose(3), 2U);
+  leader.run_ticks(1);
+  EXPECT_EQ(leader.driver->proposals_waiting(), 0U) << "the others are far away";
+  EXPECT_EQ(propose(4), 1U);
+  room.run();
+  EXPECT_EQ(leader.batches_in(leader.applied.back()), std::vector<std::uint64_t>{4});
+}
+
+TEST(DriverTest, MuchDoesNotWaitForTheEntryBefore) {
+  DriverOptions options;
+  options.gathered_bytes_max = 1;
+  TestNode node{1, members_of(1), options};
+  node.elect();
+  for (std::uint64_t id = 1; id <= 2; ++id) {
+    node.propose(id);
+    node.driver->run(1000);
+  }
+  EXPECT_EQ(node.persists.size(), 2u);
+}
+
+// The entries that change the version when a cluster has had two leaders; `known`: by the members,
+// who are linked only after the first election.
+std::ptrdiff_t version_changes_at_first(record::ClusterVersion known) {
+  DriverOptions options;
+  options.first_version = options.version_max = 2;
+  Room room{3, options};
+  room.elect();
+  for (const auto& node : room.nodes)
+    for (const std::uint64_t peer : {1, 2, 3}) node->driver->peer_up(NodeId{peer}, known, "");
+  room.tick();
+  room.gone = room.leader()->driver->core().status().id;
+  const TestNode& second = room.elect();
+  room.tick();
+  return std::count_if(second.applied.begin(), second.applied.end(), [](const auto& entry) {
+    return entry.kind == consensus::EntryKind::version;
+  });
+}
+
+TEST(DriverTest, ANewClusterGoesToTheVersionThatAllKnowOnce) {
+  EXPECT_EQ(version_changes_at_first(2), 1);
+  EXPECT_EQ(version_changes_at_first(1), 0);
 }
 
 TEST(DriverTest, AFollowerRefusesProposals) {
