@@ -1,5 +1,6 @@
 #include "runtime/store/checkpoint.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -19,6 +20,9 @@ namespace {
 constexpr std::uint32_t slot_version = 2;
 constexpr std::size_t slot_header_bytes = 24;
 constexpr std::size_t header_pages = 2;
+// Each piece is a round trip to the disk, however few of its pages were written.
+constexpr std::uint64_t write_back_bytes_min = 1 << 20;
+constexpr std::uint64_t write_back_pieces_max = 256;
 constexpr std::size_t page_bytes_max = 64 * 1024;
 constexpr std::uint64_t slot_bytes = checkpoint_slot_sectors * SealedFile::content_bytes;
 constexpr std::uint64_t file_bytes = 2 * checkpoint_slot_sectors * SealedFile::sector_bytes;
@@ -95,6 +99,14 @@ Result<void> put_back(const std::filesystem::path& directory, const Slot& slot) 
   TRY_ASSIGN(sys::File data, sys::File::open(directory / "data.mdb", sys::File::Mode::write));
   TRY(data.write_at(0, slot.pages));
   return data.sync();
+}
+
+// All at once, the pages would stand before the journal's next frames in the disk's queue.
+Result<void> write_back(const lmdb::Env& env) {
+  TRY_ASSIGN(const sys::File data,
+             sys::File::open(env.directory() / "data.mdb", sys::File::Mode::read));
+  TRY_ASSIGN(const std::uint64_t bytes, data.size());
+  return data.write_back(std::max(write_back_bytes_min, bytes / write_back_pieces_max));
 }
 
 Result<std::string> read_header_pages(const lmdb::Env& env) {
@@ -178,6 +190,7 @@ Result<void> CheckpointedEnv::start(std::string_view note, Haste haste) {
 // finish().
 Result<void> CheckpointedEnv::flush(std::uint64_t sequence, const std::string& slot) {
   if (!MUTANT(checkpoint_not_synced)) {
+    if (background_) TRY(write_back(env_));
     if (const int code = mdb_env_sync(env_.get(), 1); code != 0)
       return Failure{lmdb::error_of(code, "sync", env_.directory())};
   }

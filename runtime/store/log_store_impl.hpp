@@ -46,6 +46,9 @@ struct LogStore::Impl {
   LogPosition position;
   std::optional<lmdb::Txn> gathering;  // written to the journal, not in the tables yet
   std::size_t gathered_bytes = 0;
+  // Of the journal's first file. All nodes write the same log: without it they would all go on to
+  // the other file, and flush a checkpoint, at the same entry.
+  std::uint64_t journal_left_out = 0;
   bool failed = false;
   std::optional<consensus::HardState> late_hard_state;  // mutant hard_state_not_in_commit
   std::optional<LogStart> late_start;                   // mutant snapshot_switch_not_durable

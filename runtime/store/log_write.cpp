@@ -21,7 +21,7 @@ namespace {
 
 // A commit copies every page that it touches: appended entries gather until there are so many, or a
 // checkpoint is taken. The cache keeps more than that, so that nobody misses them in the tables.
-constexpr std::size_t gathered_bytes_max = 4 * limits::mib;
+constexpr std::size_t gathered_bytes_max = 256 * limits::kib;
 static_assert(2 * gathered_bytes_max <= limits::log_tail_bytes_max);
 // For the pages above the records, which a commit copies.
 constexpr std::size_t map_reserve_bytes = 256 * limits::kib;
@@ -122,7 +122,8 @@ Result<void> LogStore::Impl::checkpoint() {
 Result<bool> LogStore::Impl::make_room(std::size_t frame_bytes) {
   // A checkpoint whose flush failed must end the process now, not when this file is full.
   TRY(env.poll());
-  if (journal.fits(frame_bytes)) return true;
+  if (journal.fits(frame_bytes + journal_left_out)) return true;
+  journal_left_out = 0;
   TRY(settle());
   TRY(env.finish());
   const Journal::Position next = journal.next();

@@ -107,6 +107,19 @@ Result<void> File::sync() {
   return {};
 }
 
+Result<void> File::write_back(std::uint64_t piece_bytes) const {
+  constexpr unsigned and_wait = SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+  TRY_ASSIGN(const std::uint64_t bytes, size());
+  for (std::uint64_t at = 0; at < bytes; at += piece_bytes) {
+    if (::sync_file_range(descriptor_, static_cast<::off_t>(at), static_cast<::off_t>(piece_bytes),
+                          and_wait) == 0)
+      continue;
+    if (errno == ENOSYS || errno == EPERM) break;  // a sandbox that does not have the call
+    return system_failure("sync", path_, errno);
+  }
+  return {};
+}
+
 void File::refuse_writes() const {
   const int full = ::open("/dev/full", O_WRONLY | O_CLOEXEC);
   if (full < 0) return;

@@ -42,6 +42,10 @@ class File {
   Result<std::uint64_t> size() const;
   // Content and size are durable when it returns ok (fdatasync).
   Result<void> sync();
+  // Sends what was written, by whomever, to the disk a piece at a time, each when the one before
+  // has arrived: others' flushes wait for one piece at most, and a sync() finds little left. Makes
+  // nothing durable.
+  Result<void> write_back(std::uint64_t piece_bytes) const;
   int descriptor() const { return descriptor_; }
   // From now on every write, by whomever holds the descriptor, fails for lack of space: ends a
   // library's long write that cannot be told to stop. Any thread.

@@ -69,6 +69,13 @@ TEST_F(FileTest, ReadsAndWritesAtOffsets) {
   EXPECT_EQ(file->read_at(8, 10).value(), "");
 }
 
+TEST_F(FileTest, WhoOnlyReadsCanWriteBackWhatOthersWrote) {
+  const Path path = directory_ / "a";
+  ASSERT_TRUE(File::open(path, File::Mode::create)->write_at(0, std::string(10'000, 'x')));
+  EXPECT_TRUE(File::open(path, File::Mode::read)->write_back(4096));
+  EXPECT_FALSE(File{}.write_back(4096));
+}
+
 TEST_F(FileTest, CreateEmptiesAndWriteKeeps) {
   const Path path = directory_ / "a";
   ASSERT_TRUE(write_file_durably(path, "old"));
