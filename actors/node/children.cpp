@@ -127,6 +127,7 @@ replica::ReplicaOptions Node::Impl::replica_options() const {
   replica::ReplicaOptions options;
   options.initial = initial;
   options.driver.suspect = storage->suspect;
+  options.driver.first_version = options.driver.version_max;
   options.driver.release = parts.release;
   options.driver.upgrading = [shared = storage] { return shared->upgrading.load(); };
   options.crash_dump = parts.config->data_directory + "/input-ring.dump";

@@ -31,12 +31,13 @@ class Budget {
 };
 
 // The next to go. With the planted bug, what is held of a record gets a gap.
-Revision next_version(const ApplyContext& context, std::string_view collection,
-                      std::string_view key, Revision until) {
-  if (!MUTANT(history_forgotten_newest_first)) return context.state.oldest_version(collection, key);
-  Revision newest = 0;
-  context.state.scan_history(collection, key, until, [&](const Record& version) {
-    newest = version.revision;
+OldVersion next_version(const ApplyContext& context, std::string_view collection,
+                        std::string_view key, OldVersion until) {
+  if (!MUTANT(history_forgotten_newest_first))
+    return context.state.oldest_version(collection, key, until.superseded_by);
+  OldVersion newest;
+  context.state.scan_history(collection, key, until.revision, [&](const Record& version) {
+    newest.revision = version.revision;
     return false;
   });
   return newest;
@@ -45,17 +46,17 @@ Revision next_version(const ApplyContext& context, std::string_view collection,
 // A superseded version, and any older one, since a rule may have been longer once. Oldest first:
 // whoever asks for a moment in a gap would get the version before it. False: some had to stay.
 bool forget_history(ApplyContext& context, Budget& budget, std::string_view collection,
-                    std::string_view key, Revision until) {
+                    std::string_view key, OldVersion until) {
   while (true) {
-    const Revision next = next_version(context, collection, key, until);
-    if (next == 0 || next > until) return true;
+    const OldVersion next = next_version(context, collection, key, until);
+    if (next.revision == 0 || next.revision > until.revision) return true;
     if (budget.is_spent()) return false;
     const auto version = context.state.take_history(collection, key, next);
     ASSERT(version.has_value());
     context.subtract_hash(hash_of_history(collection, key, *version));
     context.counters.history -= 1;
     budget.take(rows_of(*version));
-    if (next == until && !MUTANT(history_forgotten_newest_first)) return true;
+    if (next.revision == until.revision && !MUTANT(history_forgotten_newest_first)) return true;
   }
 }
 
@@ -86,8 +87,8 @@ void age_change(ApplyContext& context, Budget& budget, const Commit& commit, con
   };
   bool waits = history_ms > context.options.window_ms;
   if (change.previous != 0) {
-    waits =
-        waits || !forget_history(context, budget, change.collection, change.key, change.previous);
+    waits = waits || !forget_history(context, budget, change.collection, change.key,
+                                     {change.previous, commit.revision});
     if (waits) later(Expiry::Kind::history, change.previous);
   }
   if (change.kind != ChangeKind::remove) return;
@@ -126,7 +127,7 @@ void expire_one(ApplyContext& context, Budget& budget, const Expiry& expiry) {
       return;
     }
     case Expiry::Kind::history:
-      if (!forget_history(context, budget, expiry.collection, expiry.key, expiry.revision))
+      if (!forget_history(context, budget, expiry.collection, expiry.key, {expiry.revision}))
         context.state.put_expiry(expiry);  // goes on with the next entry
       return;
     case Expiry::Kind::tombstone:

@@ -178,6 +178,16 @@ void Draft::write_index_rows(const StagedRecord& staged) {
   update_index_rows(context_.state, *staged.place, {action.key, before, after});
 }
 
+// In order, a version is written to the last page of its table and forgotten from the first one.
+// It is found by a walk from a later version, which every few that are kept by key make short. What
+// stays longer than the window leaves in another order.
+bool Draft::is_kept_in_order(const StagedRecord& staged) const {
+  const Declaration* declaration = staged.place->declaration();
+  return context_.options.version >= history_in_order_version &&
+         staged.before->version % history_by_key_every != 0 &&
+         (declaration == nullptr || declaration->history_ms <= context_.options.window_ms);
+}
+
 void Draft::keep_history(const StagedRecord& staged) {
   const Action& action = *staged.action;
   const Record& before = *staged.before;
@@ -185,7 +195,8 @@ void Draft::keep_history(const StagedRecord& staged) {
   if (!(staged.after.tombstone && MUTANT(state_hash_forgets_delete)))
     context_.subtract_hash(hashes.record);
   if (MUTANT(history_not_kept)) return;
-  context_.state.put_history(action.collection, action.key, before);
+  context_.state.put_history(action.collection, action.key, before,
+                             is_kept_in_order(staged) ? staged.after.revision : 0);
   context_.add_hash(hashes.history);
   context_.counters.history += 1;
   context_.rows_added += rows_of(before);

@@ -121,6 +121,7 @@ class Draft {
   StagedRecord& staged(Place& place, const Action& action, const std::optional<Record>& before);
   Change write_record(StagedRecord& staged);
   void write_index_rows(const StagedRecord& staged);
+  bool is_kept_in_order(const StagedRecord& staged) const;
   void keep_history(const StagedRecord& staged);
   void count(const StagedRecord& staged);
   void write_balance(const StagedBalance& staged);

@@ -5,11 +5,12 @@ namespace mainstay::record {
 
 // Another file takes the place of this one in the test release "next" (tests/next).
 RecordForms known_forms() {
-  return {};
+  return {&same_form, 1};
 }
 
 std::span<const std::string_view> version_releases() {
-  return {};
+  static constexpr std::string_view first = "0.5.1";
+  return {&first, 1};
 }
 
 }  // namespace mainstay::record

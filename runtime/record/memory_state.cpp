@@ -51,11 +51,13 @@ void MemoryState::scan_history(std::string_view collection, std::string_view key
   }
 }
 
-Revision MemoryState::oldest_version(std::string_view collection, std::string_view key) const {
+OldVersion MemoryState::oldest_version(std::string_view collection, std::string_view key,
+                                       Revision before) const {
   const auto at = history_.lower_bound(HistoryName{collection, key, 0});
   const bool is_own =
       at != history_.end() && std::get<0>(at->first) == collection && std::get<1>(at->first) == key;
-  return is_own ? std::get<2>(at->first) : 0;
+  if (!is_own || (before != 0 && at->second.revision >= before)) return {};
+  return {at->second.revision};
 }
 
 void MemoryState::scan_commits(Revision after, const CommitVisitor& visit) const {
@@ -136,13 +138,13 @@ void MemoryState::erase_record(std::string_view collection, std::string_view key
 }
 
 void MemoryState::put_history(std::string_view collection, std::string_view key,
-                              const Record& record) {
+                              const Record& record, Revision) {
   history_.insert_or_assign(HistoryName{collection, key, record.revision}, record);
 }
 
 std::optional<Record> MemoryState::take_history(std::string_view collection, std::string_view key,
-                                                Revision revision) {
-  const auto at = history_.find(HistoryName{collection, key, revision});
+                                                OldVersion version) {
+  const auto at = history_.find(HistoryName{collection, key, version.revision});
   if (at == history_.end()) return std::nullopt;
   Record record = std::move(at->second);
   history_.erase(at);

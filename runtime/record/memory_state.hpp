@@ -21,7 +21,8 @@ class MemoryState final : public StateWriter {
                     const RecordVisitor& visit) const override;
   void scan_history(std::string_view collection, std::string_view key, Revision at_most,
                     const HistoryVisitor& visit) const override;
-  Revision oldest_version(std::string_view collection, std::string_view key) const override;
+  OldVersion oldest_version(std::string_view collection, std::string_view key,
+                            Revision before) const override;
   void scan_commits(Revision after, const CommitVisitor& visit) const override;
   std::optional<Operation> find_operation(std::string_view operation) const override;
   std::optional<Collection> find_collection(std::string_view name) const override;
@@ -45,10 +46,10 @@ class MemoryState final : public StateWriter {
   void set_counters(const Counters& counters) override { counters_ = counters; }
   void put_record(std::string_view collection, std::string_view key, const Record& record) override;
   void erase_record(std::string_view collection, std::string_view key) override;
-  void put_history(std::string_view collection, std::string_view key,
-                   const Record& record) override;
+  void put_history(std::string_view collection, std::string_view key, const Record& record,
+                   Revision superseded_by) override;
   std::optional<Record> take_history(std::string_view collection, std::string_view key,
-                                     Revision revision) override;
+                                     OldVersion version) override;
   void append_commit(const Commit& commit) override;
   std::optional<Commit> take_commit(std::uint64_t until_millis) override;
   void put_operation(std::string_view operation, const Operation& value) override;

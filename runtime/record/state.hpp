@@ -18,6 +18,13 @@ struct Lookup {
   Revision revision = 0;
 };
 
+// Where a superseded version is kept: under its record's key, or, with `superseded_by`, in the
+// order in which versions were superseded (docs/formats/records.md).
+struct OldVersion {
+  Revision revision = 0;
+  Revision superseded_by = 0;  // the revision of the next version; 0: under the key
+};
+
 // A consistent view of one moment. Used by one thread. Damage found below stops the node (P7), it
 // is not returned here. Visitors return false to stop; what they are given lives for the call.
 class StateReader {
@@ -40,8 +47,10 @@ class StateReader {
   virtual void scan_history(std::string_view collection, std::string_view key, Revision at_most,
                             const HistoryVisitor& visit) const = 0;
 
-  // Of one record, the revision of the oldest; 0: there is none.
-  virtual Revision oldest_version(std::string_view collection, std::string_view key) const = 0;
+  // Of one record, the oldest before the version of revision `before`, which the record has or had;
+  // with 0, the oldest of all. Revision 0: there is none.
+  virtual OldVersion oldest_version(std::string_view collection, std::string_view key,
+                                    Revision before) const = 0;
 
   // --- the timeline, oldest first ---
   using CommitVisitor = std::function<bool(const Commit&)>;
@@ -92,11 +101,13 @@ class StateWriter : public StateReader {
                           const Record& record) = 0;
   virtual void erase_record(std::string_view collection, std::string_view key) = 0;
 
-  virtual void put_history(std::string_view collection, std::string_view key,
-                           const Record& record) = 0;
+  // With `superseded_by` it is found through the next version alone. REQUIRES then: that one is
+  // put, and leaves later than this one.
+  virtual void put_history(std::string_view collection, std::string_view key, const Record& record,
+                           Revision superseded_by) = 0;
   // The row that was removed; nothing when there was none.
   virtual std::optional<Record> take_history(std::string_view collection, std::string_view key,
-                                             Revision revision) = 0;
+                                             OldVersion version) = 0;
 
   // REQUIRES: a greater revision than every row's.
   virtual void append_commit(const Commit& commit) = 0;

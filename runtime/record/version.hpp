@@ -1,5 +1,5 @@
 // The version of the cluster: a replicated number that decides what may be written into the log and
-// the records. Release 0.5.0 writes version 1, and so does every cluster until it is told to go on
+// the records. Release 0.5.0 writes version 1; a new cluster begins with the newest
 // (docs/formats/cluster-version.md). Here is what a version means to records; runtime/store keeps
 // the number and converts what is stored.
 #pragma once
@@ -14,6 +14,11 @@ namespace mainstay::record {
 class StateReader;
 
 using ClusterVersion = std::uint32_t;
+
+// From this version on, superseded versions of records are kept in the order in which they were
+// superseded, but for one of so many.
+inline constexpr ClusterVersion history_in_order_version = 2;
+inline constexpr Version history_by_key_every = 8;
 
 // An entry of the log. Says something only where `from` is in force; counts from the next entry on.
 struct VersionChange {
@@ -31,6 +36,9 @@ struct RecordForm {
   // Back to it. True: it cannot hold all of this record.
   bool (*leave)(Record& record);
 };
+
+// Of a version that changes something else.
+inline constexpr RecordForm same_form{[](Record&, NodeId) {}, [](Record&) { return false; }};
 
 // Of the versions 2, 3 … in order.
 using RecordForms = std::span<const RecordForm>;

@@ -3,6 +3,7 @@
 //   table          key                                                          value
 //   "records"      collection ∙ 00 ∙ record key                                 Record
 //   "history"      collection ∙ 00 ∙ record key ∙ 00 ∙ revision:u64             Record
+//               or ff ∙ revision of the next version:u64 ∙ collection ∙ 00 ∙ record key
 //   "commits"      revision:u64                                                 Commit
 //   "operations"   operation id                                                 Operation
 //   "collections"  collection                                                   Collection
@@ -40,8 +41,8 @@ using lmdb::Txn;
 using record::Counters;
 
 // Rows that gather before they are made visible unasked. Their pages, some ten times as much where
-// rows are small, are in memory until then, and the first reader waits while they are written.
-constexpr std::size_t hidden_bytes_max = 4 * limits::mib;
+// rows are small, are in memory until then, and all requests wait while they are written.
+constexpr std::size_t hidden_bytes_max = limits::mib;
 
 lmdb::EnvOptions record_env_options(const RecordStoreOptions& options, const char* name,
                                     bool create) {
@@ -151,7 +152,9 @@ Result<void> RecordStore::Impl::apply_one(TableWriter& writer, const Entry& entr
   } else {
     record::apply_nothing(writer, declarations, entry.index, entry.term, options.apply);
   }
-  if (version.converts())
+  // Not with every entry: they come faster than that could be done, and clients wait for them. The
+  // leader proposes a check with each tick while there is work left.
+  if (version.converts() && entry.kind == EntryKind::check)
     TRY(convert_some(applying->txn, tables, writer, version, options.apply.forms));
   if (entry.kind == EntryKind::version) TRY(change_version(entry));
   if (entry.kind == EntryKind::check)
@@ -169,9 +172,8 @@ Result<void> RecordStore::Impl::change_version(const Entry& entry) {
                             "version after {}: start a later release on this node. Its data are "
                             "whole",
                             entry.index, change.to, known));
-  // Half converted rows have either form, and those that have the wanted one are left alone.
-  const auto [oldest, newest] = std::minmax(version.before, version.in_force);
-  version = {change.to, change.to > change.from ? oldest : newest, Table::records, ""};
+  version = begin_conversion(version, change.to, options.apply.forms);
+  if (applying->writer.counters().revision == 0) version.before = change.to;  // there are no rows
   return put_version(applying->txn, tables.meta, version);
 }
 

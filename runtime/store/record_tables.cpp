@@ -224,33 +224,6 @@ void TableRows<I>::scan_balances(std::string_view collection, std::string_view p
             });
 }
 
-// Newest first: from the row at `at_most`, or the one before where it would stand, downwards.
-template <class I>
-void TableRows<I>::scan_history(std::string_view collection, std::string_view key, Revision at_most,
-                                const record::StateReader::HistoryVisitor& visit) const {
-  const TableKey wanted = history_key(collection, key, at_most);
-  const std::string_view own = wanted.view().substr(0, wanted.view().size() - sizeof(Revision));
-  Cursor cursor = need(Cursor::open(txn_, tables_.history));
-  auto row = need(cursor.at_or_after(wanted.view()));
-  if (!row || row->key != wanted.view())
-    row = before_gap(Table::history, cursor, row, wanted.view());
-  for (; row && begins_with(Table::history, *row, own); row = need(cursor.previous()))
-    if (!visit(need(wire::decode_record(row->value, row->key)))) return;
-}
-
-template <class I>
-Revision TableRows<I>::oldest_version(std::string_view collection, std::string_view key) const {
-  const TableKey first = history_key(collection, key, 0);
-  const std::size_t own_bytes = first.view().size() - sizeof(Revision);
-  Cursor cursor = need(Cursor::open(txn_, tables_.history));
-  const auto row = first_from(Table::history, cursor, first.view());
-  const bool is_own = row && row->key.size() == first.view().size() &&
-                      row->key.starts_with(first.view().substr(0, own_bytes));
-  if (!is_own) return 0;
-  check(Table::history, *row);
-  return get_big(row->key.substr(own_bytes));
-}
-
 template <class I>
 void TableRows<I>::scan_commits(Revision after,
                                 const record::StateReader::CommitVisitor& visit) const {
@@ -285,6 +258,76 @@ void TableRows<I>::scan_index(std::uint32_t collection, std::uint16_t index, std
   }
 }
 
+// --- the history of a record ---
+
+template <class I>
+Revision TableRows<I>::first_by_key(std::string_view collection, std::string_view key,
+                                    Revision from) const {
+  const TableKey first = history_key(collection, key, from);
+  const std::string_view own = first.view().substr(0, first.view().size() - sizeof(Revision));
+  Cursor cursor = need(Cursor::open(txn_, tables_.history));
+  const auto row = first_from(Table::history, cursor, first.view());
+  if (!row || row->key.size() != first.view().size() || !row->key.starts_with(own)) return 0;
+  check(Table::history, *row);
+  return get_big(row->key.substr(own.size()));
+}
+
+template <class I>
+Revision TableRows<I>::newest_revision(std::string_view collection, std::string_view key) const {
+  const auto newest = find_record(collection, key);
+  return newest ? newest->revision : UINT64_MAX;
+}
+
+template <class I>
+std::optional<Record> TableRows<I>::superseded_by(Revision revision, std::string_view collection,
+                                                  std::string_view key) const {
+  const TableKey place = superseded_key(revision, collection, key);
+  const auto row = find(Table::history, place.view());
+  if (!row) return std::nullopt;
+  return need(wire::decode_record(*row, place.view()));
+}
+
+template <class I>
+std::optional<Record> TableRows<I>::version_before(Revision revision, std::string_view collection,
+                                                   std::string_view key) const {
+  if (auto in_order = superseded_by(revision, collection, key)) return in_order;
+  if (revision == 0) return std::nullopt;
+  const TableKey wanted = history_key(collection, key, revision - 1);
+  const std::string_view own = wanted.view().substr(0, wanted.view().size() - sizeof(Revision));
+  Cursor cursor = need(Cursor::open(txn_, tables_.history));
+  auto row = need(cursor.at_or_after(wanted.view()));
+  if (!row || row->key != wanted.view())
+    row = before_gap(Table::history, cursor, row, wanted.view());
+  if (!row || !row->key.starts_with(own)) return std::nullopt;
+  return need(wire::decode_record(row->value, row->key));
+}
+
+// From the nearest later version that can be found by its key, each leads to the one before.
+template <class I>
+void TableRows<I>::scan_history(std::string_view collection, std::string_view key, Revision at_most,
+                                const record::StateReader::HistoryVisitor& visit) const {
+  Revision later = at_most == UINT64_MAX ? 0 : first_by_key(collection, key, at_most + 1);
+  if (later == 0) later = newest_revision(collection, key);
+  while (const auto version = version_before(later, collection, key)) {
+    if (version->revision <= at_most && !visit(*version)) return;
+    later = version->revision;
+  }
+}
+
+template <class I>
+record::OldVersion TableRows<I>::oldest_version(std::string_view collection, std::string_view key,
+                                                Revision before) const {
+  record::OldVersion oldest{first_by_key(collection, key, 0)};
+  if (before != 0 && oldest.revision >= before) oldest = {};
+  Revision later = oldest.revision != 0 ? oldest.revision : before;
+  if (later == 0) later = newest_revision(collection, key);
+  while (const auto version = superseded_by(later, collection, key)) {
+    oldest = {version->revision, later};
+    later = version->revision;
+  }
+  return oldest;
+}
+
 // --- whole tables ---
 
 template <class I>
@@ -300,16 +343,13 @@ void TableRows<I>::scan_all_records(const NamedRecordVisitor& visit) const {
 
 template <class I>
 void TableRows<I>::scan_all_history(const NamedRecordVisitor& visit) const {
-  constexpr std::size_t revision_bytes = 1 + sizeof(Revision);  // behind the record's key
   Cursor cursor = need(Cursor::open(txn_, tables_.history));
   for (auto row = need(cursor.first()); row; row = need(cursor.next())) {
-    const auto split = split_key(row->key);
-    if (!split || split->rest.size() <= revision_bytes) stop(damaged_key(Table::history));
-    const std::string_view key = split->rest.substr(0, split->rest.size() - revision_bytes);
+    const auto name = HistoryKey::of(row->key);
+    if (!name) stop(damaged_key(Table::history));
     const Record record = need(wire::decode_record(row->value, row->key));
-    if (get_big(split->rest.substr(key.size() + 1)) != record.revision)
-      stop(damaged_key(Table::history));
-    if (!visit(split->collection, key, record)) return;
+    if (!name->fits(record)) stop(damaged_key(Table::history));
+    if (!visit(name->collection, name->key, record)) return;
   }
 }
 

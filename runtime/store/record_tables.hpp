@@ -71,7 +71,8 @@ class TableRows : public Interface {
                     const record::StateReader::RecordVisitor& visit) const override;
   void scan_history(std::string_view collection, std::string_view key, record::Revision at_most,
                     const record::StateReader::HistoryVisitor& visit) const override;
-  record::Revision oldest_version(std::string_view collection, std::string_view key) const override;
+  record::OldVersion oldest_version(std::string_view collection, std::string_view key,
+                                    record::Revision before) const override;
   void scan_commits(record::Revision after,
                     const record::StateReader::CommitVisitor& visit) const override;
   std::optional<record::Operation> find_operation(std::string_view operation) const override;
@@ -120,6 +121,18 @@ class TableRows : public Interface {
   std::optional<Row> first_from(Table table, lmdb::Cursor& cursor, std::string_view key) const;
   // A row that does not is whole: a scan may end there.
   bool begins_with(Table table, const Row& row, std::string_view prefix) const;
+  // Of the versions of a record that are kept by key, the first revision from this one on; 0: none.
+  record::Revision first_by_key(std::string_view collection, std::string_view key,
+                                record::Revision from) const;
+  // Of the record as it is; the greatest there can be where there is none.
+  record::Revision newest_revision(std::string_view collection, std::string_view key) const;
+  // The version that the one of this revision took the place of, if it is kept in order, or at all.
+  std::optional<record::Record> superseded_by(record::Revision revision,
+                                              std::string_view collection,
+                                              std::string_view key) const;
+  std::optional<record::Record> version_before(record::Revision revision,
+                                               std::string_view collection,
+                                               std::string_view key) const;
   template <class Take>
   void scan_part(Table table, std::string_view collection, std::string_view prefix,
                  std::string_view after, const Take& take) const;
@@ -143,6 +156,8 @@ class TableWriter final : public TableRows<record::StateWriter> {
   // Puts a row of `records` or `history` in the place of one that was converted; the state hash
   // follows.
   void replace_version(Table table, std::string_view key, const record::Record& record);
+  // Moves a row of `history`, if it is kept in order, to its record's key.
+  void keep_by_key(std::string_view key, const record::Record& record);
   // The records that were written since the last call, in order.
   std::vector<GatheredRecords::Written> take_written() { return std::exchange(written_, {}); }
 
@@ -155,10 +170,10 @@ class TableWriter final : public TableRows<record::StateWriter> {
   void put_record(std::string_view collection, std::string_view key,
                   const record::Record& record) override;
   void erase_record(std::string_view collection, std::string_view key) override;
-  void put_history(std::string_view collection, std::string_view key,
-                   const record::Record& record) override;
+  void put_history(std::string_view collection, std::string_view key, const record::Record& record,
+                   record::Revision superseded_by) override;
   std::optional<record::Record> take_history(std::string_view collection, std::string_view key,
-                                             record::Revision revision) override;
+                                             record::OldVersion version) override;
   void append_commit(const record::Commit& commit) override;
   std::optional<record::Commit> take_commit(std::uint64_t until_millis) override;
   void put_operation(std::string_view operation, const record::Operation& value) override;

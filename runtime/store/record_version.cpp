@@ -4,7 +4,9 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/forms_differ.hpp"
 #include "runtime/store/byte_order.hpp"
+#include "runtime/store/table_keys.hpp"
 #include "runtime/wire/codec.hpp"
 
 namespace mainstay::store {
@@ -69,6 +71,17 @@ Result<RecordVersion> get_version(const Txn& txn, MDB_dbi meta, ClusterVersion k
   return version;
 }
 
+// Half converted rows have either form, and those that have the wanted one are left alone.
+RecordVersion begin_conversion(const RecordVersion& from, ClusterVersion to,
+                               record::RecordForms forms) {
+  const ClusterVersion before =
+      from.newest() > to ? from.newest() : std::min(from.before, from.in_force);
+  if (record::forms_differ(forms, before, to)) return {to, before, Table::records, ""};
+  if (to < record::history_in_order_version && before >= record::history_in_order_version)
+    return {to, before, Table::history, {in_order_mark}};
+  return {to, to, Table::records, ""};
+}
+
 Result<void> convert_some(Txn& txn, const RecordTables& tables, TableWriter& writer,
                           RecordVersion& version, record::RecordForms forms) {
   TRY_ASSIGN(const auto rows, take_piece(txn, tables.of(version.table), version.next_key));
@@ -76,6 +89,9 @@ Result<void> convert_some(Txn& txn, const RecordTables& tables, TableWriter& wri
     Record converted = row.record;
     record::convert(converted, forms, version.before, version.in_force);
     if (converted != row.record) writer.replace_version(version.table, row.key, converted);
+    if (version.table == Table::history && version.in_force < record::history_in_order_version &&
+        !MUTANT(history_left_in_order))
+      writer.keep_by_key(row.key, converted);
   }
   if (version.next_key.empty()) {
     if (version.table == Table::records)

@@ -33,6 +33,9 @@ Result<void> put_version(lmdb::Txn& txn, MDB_dbi meta, const RecordVersion& vers
 // Errors: wrong_version, when a row may have the form of a later one than `known`; corrupt.
 Result<RecordVersion> get_version(const lmdb::Txn& txn, MDB_dbi meta, record::ClusterVersion known);
 
+// With `to` in force, and what has to be done for it; also where rows are half converted.
+RecordVersion begin_conversion(const RecordVersion& from, record::ClusterVersion to,
+                               record::RecordForms forms);
 // Converts the next rows: so many that one entry stays short. REQUIRES: version.converts().
 Result<void> convert_some(lmdb::Txn& txn, const RecordTables& tables, TableWriter& writer,
                           RecordVersion& version, record::RecordForms forms);

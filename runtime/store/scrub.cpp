@@ -40,16 +40,11 @@ Result<Hash128> hash_of_record(std::string_view key, std::string_view value) {
 }
 
 Result<Hash128> hash_of_superseded(std::string_view key, std::string_view value) {
-  constexpr std::size_t tail_bytes = 1 + sizeof(record::Revision);
-  const std::size_t split = key.find(separator);
-  if (split == std::string_view::npos || key.size() < split + 1 + tail_bytes)
-    return damaged("history");
+  const auto name = HistoryKey::of(key);
+  if (!name) return damaged("history");
   TRY_ASSIGN(const record::Record row, wire::decode_record(value, key));
-  if (get_big(key.substr(key.size() - sizeof(record::Revision))) != row.revision)
-    return damaged("history");
-  const std::string_view name = key.substr(split + 1, key.size() - split - 1 - tail_bytes);
-  if (key[key.size() - tail_bytes] != separator) return damaged("history");
-  return record::hash_of_history(key.substr(0, split), name, row);
+  if (!name->fits(row)) return damaged("history");
+  return record::hash_of_history(name->collection, name->key, row);
 }
 
 Result<Hash128> hash_of_commit(std::string_view key, std::string_view value) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <optional>
 #include <string_view>
 
 #include "runtime/base/limits.hpp"
@@ -55,6 +56,41 @@ inline TableKey history_key(std::string_view collection, std::string_view key,
   whole.text(collection).end().text(key).end().big(revision);
   return whole;
 }
+
+// Begins no collection's name, and sorts behind all.
+inline constexpr char in_order_mark = '\xff';
+
+// history: of the version that the one of this revision took the place of.
+inline TableKey superseded_key(record::Revision by, std::string_view collection,
+                               std::string_view key) {
+  TableKey whole;
+  whole.text({&in_order_mark, 1}).big(by).text(collection).end().text(key);
+  return whole;
+}
+
+// What a key of either form says.
+struct HistoryKey {
+  std::string_view collection, key;
+  record::Revision revision = 0;
+  bool in_order = false;  // then `revision` is that of the next version
+
+  // Nothing: it is damaged.
+  static std::optional<HistoryKey> of(std::string_view bytes) {
+    constexpr std::size_t number_bytes = sizeof(record::Revision);
+    if (bytes.size() <= 1 + number_bytes) return std::nullopt;
+    const bool in_order = bytes.front() == in_order_mark;
+    const std::size_t name_bytes = bytes.size() - 1 - number_bytes;
+    const std::string_view name = bytes.substr(in_order ? 1 + number_bytes : 0, name_bytes);
+    const std::size_t split = name.find(separator);
+    if (split == std::string_view::npos || (!in_order && bytes[name_bytes] != separator))
+      return std::nullopt;
+    return HistoryKey{name.substr(0, split), name.substr(split + 1),
+                      get_big(bytes.substr(in_order ? 1 : name_bytes + 1)), in_order};
+  }
+  bool fits(const record::Record& version) const {
+    return in_order ? version.revision < revision : version.revision == revision;
+  }
+};
 
 inline TableKey commit_key(record::Revision revision) {
   TableKey whole;

@@ -38,6 +38,11 @@ Result<Expiry> expiry_of(const Cursor::Row& row) {
   return expiry;
 }
 
+TableKey place_of(record::OldVersion version, std::string_view collection, std::string_view key) {
+  return version.superseded_by == 0 ? history_key(collection, key, version.revision)
+                                    : superseded_key(version.superseded_by, collection, key);
+}
+
 }  // namespace
 
 void TableWriter::finish() {
@@ -95,14 +100,21 @@ void TableWriter::erase_record(std::string_view collection, std::string_view key
 }
 
 void TableWriter::put_history(std::string_view collection, std::string_view key,
-                              const Record& record) {
-  const TableKey place = history_key(collection, key, record.revision);
+                              const Record& record, Revision superseded_by) {
+  const TableKey place = place_of({record.revision, superseded_by}, collection, key);
   put_row(Table::history, place.view(), wire::encode(record, place.view()));
 }
 
+void TableWriter::keep_by_key(std::string_view key, const Record& record) {
+  const auto name = HistoryKey::of(key);
+  if (!name || !name->in_order) return;
+  erase_row(Table::history, key);
+  put_history(name->collection, name->key, record, 0);
+}
+
 std::optional<Record> TableWriter::take_history(std::string_view collection, std::string_view key,
-                                                Revision revision) {
-  const TableKey place = history_key(collection, key, revision);
+                                                record::OldVersion version) {
+  const TableKey place = place_of(version, collection, key);
   const auto row = find(Table::history, place.view());
   if (!row) return std::nullopt;
   std::optional<Record> record = need(wire::decode_record(*row, place.view()));

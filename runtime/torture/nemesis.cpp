@@ -403,6 +403,14 @@ void Nemesis::finalize(Struck& struck) {
   go_to_version(newest);
 }
 
+bool Nemesis::allow_first_release() {
+  Struck unseen;
+  // The leader may still be about to raise it.
+  wait_until(well_within, [this] { return all_have(newest_version()) || interrupted_; });
+  for (const std::uint32_t node : all_nodes(lab_)) later_data_.insert(node);
+  return go_to_version(1) && drain_in_turn(all_nodes(lab_), unseen);
+}
+
 void Nemesis::downgrade(Struck& struck) {
   struck.node = 0;
   if (!go_to_version(1)) return;

@@ -68,6 +68,9 @@ class Nemesis {
   void idle_until(Millis since_begin);
   // Everything as it was; true when all nodes are ready, and voters, within `patience`.
   bool make_well(Millis patience);
+  // Takes a new cluster to version 1, so that any release can start on its nodes; false: it did
+  // not.
+  bool allow_first_release();
   // All nodes hold the same by their own word: voters all, applied equally, hashes agreed.
   bool agreed(Millis patience);
   // What each node says that it runs; "?": it says nothing.

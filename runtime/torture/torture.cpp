@@ -331,6 +331,10 @@ class Torture {
     if (!nemesis.make_well(start_within))
       return fail(Errc::unavailable,
                   "the nodes did not get ready; their logs are in " + options_.directory.string());
+    if (two_programs() && !options_.exercise && !nemesis.allow_first_release())
+      return fail(Errc::unavailable,
+                  "the cluster did not go to version 1; the nodes' logs are in " +
+                      options_.directory.string());
     return declare_collections(courier);
   }
 

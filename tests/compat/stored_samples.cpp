@@ -297,7 +297,7 @@ void fill(TableWriter& to) {
   constexpr record::Revision revision = 0x0102030405060708;
   const std::string orders = "work-orders", key = "2026/\xc3\xb6l-4711";
   to.put_record(orders, key, version(revision + 1));
-  to.put_history(orders, key, version(revision));
+  to.put_history(orders, key, version(revision), 0);
   record::Commit commit;
   commit.revision = revision;
   to.append_commit(commit);
@@ -320,7 +320,7 @@ void copy(TableWriter& from, TableWriter& to) {
     return true;
   });
   from.scan_all_history([&to](auto collection, auto key, const record::Record& row) {
-    to.put_history(collection, key, row);
+    to.put_history(collection, key, row, 0);
     return true;
   });
   from.scan_commits(0, [&to](const record::Commit& row) {

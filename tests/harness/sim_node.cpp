@@ -170,10 +170,20 @@ void SimNode::set_release(Release release) {
   if (release == Release::next) settings_.apply.forms = next::forms;
 }
 
-// The first release knows no entry that changes the version.
+// The first release knows no entry that changes the version, and finds old versions by key alone.
 void SimNode::check_readable() const {
+  if (version_max() > 1) return;
+  if (const auto view = store_->records().read()) {
+    const record::StateReader& state = (*view)->state();
+    state.scan_all_records([&](std::string_view collection, std::string_view key, const auto&) {
+      require(state.oldest_version(collection, key, 0).superseded_by == 0,
+              "a release can read all that it starts with",
+              "n{} has old versions of {}/{} in order", id_.value, collection, key);
+      return true;
+    });
+  }
   const store::LogStore& log = store_->log();
-  if (version_max() > 1 || log.version_changed() < log.first_index()) return;
+  if (log.version_changed() < log.first_index()) return;
   for (const Entry& entry : log.entries(log.first_index(), log.last_index() + 1, SIZE_MAX))
     require(entry.kind != consensus::EntryKind::version,
             "a release can read all that it starts with", "n{} has {}", id_.value, describe(entry));

@@ -52,9 +52,9 @@ class ExerciseTest(unittest.TestCase):
         self.assertEqual({fault["errors"] for fault in verdict["faults"][:9]}, {0})
         self.assertEqual([speed["release"] for speed in verdict["speeds"]], [OLD, NEW, OLD, NEW])
         self.assertTrue(all(speed[kind]["per_second"] > 0 for speed in verdict["speeds"] for kind in ("writes", "reads")))
-        finalize = verdict["faults"][9]
-        self.assertEqual((finalize["kind"], finalize["left_out"]), ("finalize", "no release here knows a later version of the cluster"))
-        self.assertTrue(any(OLD in fault.get("releases", ()) for fault in verdict["faults"][10:]), "releases mix under faults")
+        downgrade = verdict["faults"][10]
+        self.assertEqual((downgrade["kind"], downgrade.get("left_out", ""), downgrade["errors"]), ("downgrade", "", 0))
+        self.assertTrue(any(OLD in fault.get("releases", ()) for fault in verdict["faults"][17:]), "releases mix under faults")
         self.assertEqual(verdict["releases"], [NEW] * 3)
 
     @unittest.skipUnless(os.environ.get("MAINSTAY_EXERCISE") == "full", "takes minutes: ./check --all runs it")

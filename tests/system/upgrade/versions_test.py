@@ -74,11 +74,11 @@ class VersionsTest(unittest.TestCase):
         return run.returncode
 
     def test_earlier_releases_stay_out_until_the_version_is_down(self) -> None:
-        self.write("of version 1")
-        self.refuse(2, "knows no version after 1")
-        self.run_all(NEXT)
-        self.go_to(2)
         self.write("of version 2")
+        self.refuse(3, "knows no version after 2")
+        self.run_all(NEXT)
+        self.go_to(3)
+        self.write("of version 3")
 
         self.cluster.terminate(3)
         self.assertEqual(self.start_alone(3, self.this), LATER_RELEASE_NEEDED)
@@ -93,7 +93,9 @@ class VersionsTest(unittest.TestCase):
             self.run_all(program)
             for node in self.cluster.ids:
                 answers = [self.ask(node, "GET", f"/v1/collections/notes/records/A-{number}") for number in range(0, RECORDS, 50)]
-                self.assertEqual({answer.body for answer in answers}, {b'"of version 2"'})
+                self.assertEqual({answer.body for answer in answers}, {b'"of version 3"'})
+                history = json.loads(self.ask(node, "GET", "/v1/collections/notes/records/A-0/history").body)["versions"]
+                self.assertEqual([version["value"] for version in history], ["of version 3", "of version 2"])
                 wait_until(lambda node=node: (self.cluster.view(node) or {}).get("hashes_agree"), 20, f"node {node} agrees")
 
 

@@ -49,7 +49,7 @@ class RebuildTest : public store::StoreTest {
     Manifest about;
     {
       const auto rows = store::RowExport::open(options_.directory).value();
-      about.data_format = store::data_format();
+      about.data_format = store::oldest_data_format;
       about.cluster = rows->identity().cluster;
       about.counters = rows->counters();
       about.membership = rows->membership();

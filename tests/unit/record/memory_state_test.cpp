@@ -56,7 +56,7 @@ TEST(MemoryState, ScansHistoryOfOneRecordNewestFirst) {
   const auto keep = [&](std::string_view key, Revision revision) {
     Record record;
     record.revision = revision;
-    state.put_history("orders", key, record);
+    state.put_history("orders", key, record, 0);
   };
   for (const Revision revision : {3u, 5u, 9u}) keep("k", revision);
   keep("j", 4);
@@ -72,11 +72,11 @@ TEST(MemoryState, ScansHistoryOfOneRecordNewestFirst) {
   EXPECT_THAT(revisions(UINT64_MAX), ElementsAre(9, 5, 3));
   EXPECT_THAT(revisions(8), ElementsAre(5, 3));
   EXPECT_THAT(revisions(2), IsEmpty());
-  EXPECT_TRUE(state.take_history("orders", "k", 5));
-  EXPECT_FALSE(state.take_history("orders", "k", 5));
+  EXPECT_TRUE(state.take_history("orders", "k", {5}));
+  EXPECT_FALSE(state.take_history("orders", "k", {5}));
   EXPECT_THAT(revisions(8), ElementsAre(3));
-  EXPECT_EQ(state.oldest_version("orders", "k"), 3u);
-  EXPECT_EQ(state.oldest_version("orders", "m"), 0u);
+  EXPECT_EQ(state.oldest_version("orders", "k", 0).revision, 3u);
+  EXPECT_EQ(state.oldest_version("orders", "m", 0).revision, 0u);
 }
 
 TEST(MemoryState, TakesTheOldestCommitOnceItIsOldEnough) {

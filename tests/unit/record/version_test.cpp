@@ -67,8 +67,12 @@ TEST_F(VersionTest, ConvertingTwiceIsConvertingOnce) {
   EXPECT_EQ(record, Record{});
 }
 
-TEST(KnownForms, ThisReleaseWritesWhatTheFirstOneWrites) {
-  EXPECT_EQ(newest_version(), 1U);
+TEST(KnownForms, ThisReleaseLosesNothingOnItsWayBackToTheFirstOne) {
+  EXPECT_EQ(newest_version(), history_in_order_version);
+  Record record;
+  EXPECT_FALSE(convert(record, known_forms(), 1, newest_version()));
+  EXPECT_FALSE(convert(record, known_forms(), newest_version(), 1));
+  EXPECT_EQ(record, Record{});
 }
 
 }  // namespace

@@ -184,7 +184,7 @@ TEST_F(RecordStoreTest, LookupsNeverGoBack) {
 TEST_F(RecordStoreTest, NoMoreGathersThanMemoryIsFor) {
   options_.view_wait_ms = 1;
   reopen();
-  const std::string large = '"' + std::string(900'000, 'x') + '"';
+  const std::string large = '"' + std::string(225'000, 'x') + '"';
   for (Index index = 1; index <= 5; ++index) {
     const std::string name = std::to_string(index);
     ASSERT_TRUE(records().apply(

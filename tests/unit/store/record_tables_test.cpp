@@ -116,9 +116,12 @@ void TablesTest::write_once(StateWriter& a, StateWriter& b) {
       });
     case 1:
       if (erase) {
-        EXPECT_EQ(a.take_history(name, key, old), b.take_history(name, key, old));
+        EXPECT_EQ(a.take_history(name, key, {old}), b.take_history(name, key, {old}));
       }
-      return both([&](StateWriter& s) { s.put_history(name, key, record_of(revision_)); });
+      return both([&](StateWriter& s) {
+        s.put_history(name, key, record_of(revision_), 0);
+        s.put_record(name, key, record_of(revision_ + 1));
+      });
     case 2:
       return write_timeline(a, b);
     case 3:
@@ -206,7 +209,7 @@ void TablesTest::expect_same_scans(const StateReader& a, const StateReader& b) {
         s.scan_index(id, static_cast<std::uint16_t>(index), from, some_after, visit);
       });
   EXPECT_EQ(a.find_record(name, prefix), b.find_record(name, prefix));
-  EXPECT_EQ(a.oldest_version(name, prefix), b.oldest_version(name, prefix));
+  EXPECT_EQ(a.oldest_version(name, prefix, 0).revision, b.oldest_version(name, prefix, 0).revision);
   EXPECT_EQ(a.find_operation(prefix), b.find_operation(prefix));
   EXPECT_EQ(a.find_collection(name), b.find_collection(name));
 }
@@ -238,7 +241,7 @@ TEST_F(TablesTest, NamesThatNoRowCanHaveAreJustNotThere) {
     EXPECT_FALSE(reader.find_operation(text));
     EXPECT_FALSE(reader.find_collection(text));
     EXPECT_FALSE(reader.find_balance(text, text));
-    EXPECT_EQ(reader.oldest_version(text, text), 0u);
+    EXPECT_EQ(reader.oldest_version(text, text, 0).revision, 0u);
     const auto none = [](const auto&...) {
       ADD_FAILURE() << "there is nothing";
       return true;
@@ -261,7 +264,7 @@ TEST_F(TablesTest, ADamagedRowStopsWhoeverMeetsIt) {
   };
   Txn txn = begin();
   TableWriter writer{txn, tables_, fatal_, {}};
-  writer.put_history("a", "k", record_of(1));
+  writer.put_history("a", "k", record_of(1), 0);
   writer.append_commit({1, {}, "op", {{record::ChangeKind::put, "a", "k", 1, 0}}});
   writer.put_collection("a", {});
   writer.put_balance("a", "p", {});
@@ -298,8 +301,8 @@ TEST_F(TablesTest, AKeyThatChangedIsNeverARowThatIsMissing) {
   Txn txn = begin();
   TableWriter writer{txn, tables_, fatal_, {}};
   for (std::size_t i = 0; i < rows; ++i) {
-    writer.put_record("a", name_of(i), record_of(i + 1));
-    writer.put_history("a", name_of(i), record_of(i + 1));
+    writer.put_record("a", name_of(i), record_of(i + 2));
+    writer.put_history("a", name_of(i), record_of(i + 1), 0);
     writer.put_operation(name_of(i), {});
   }
   writer.finish();
@@ -319,9 +322,10 @@ TEST_F(TablesTest, AKeyThatChangedIsNeverARowThatIsMissing) {
     std::size_t seen = 0;
     const auto count = [&seen](const auto&...) { return ++seen > 0; };
     const std::string& key = name_of(i);
-    return right([&] { return reader.find_record("a", key) == record_of(i + 1); }) &&
+    return right([&] { return reader.find_record("a", key) == record_of(i + 2); }) &&
            right([&] { return reader.find_operation(key).has_value(); }) &&
-           right([&] { return reader.oldest_version("a", key) == i + 1; }) && right([&] {
+           right([&] { return reader.oldest_version("a", key, 0).revision == i + 1; }) &&
+           right([&] {
              seen = 0;
              reader.scan_history("a", key, i + 1, count);
              return seen == 1;

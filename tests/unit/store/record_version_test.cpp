@@ -181,7 +181,7 @@ TEST_F(RecordVersionTest, ASnapshotIsTakenByWhoeverKnowsItsVersion) {
   const std::string data = records().read_snapshot_chunk(made.id, 0, made.bytes).value();
   for (const bool knows : {false, true}) {
     StoreOptions options = test_options(directory_.path() / (knows ? "knows" : "old"));
-    if (knows) options.apply.forms = next::forms;
+    options.apply.forms = knows ? record::RecordForms{next::forms} : record::RecordForms{};
     const auto other = NodeStore::open(options, random_).value();
     ASSERT_TRUE(other->form(test_cluster, members({1, 2, 3})));
     ASSERT_TRUE(other->records().stage_chunk(made, 0, data));
@@ -206,11 +206,7 @@ TEST_F(RecordVersionTest, ARestoredClusterHasTheVersionOfItsBackup) {
   StoreOptions options = test_options(directory_.path() / "restored");
   options.apply.forms = next::forms;
   auto import = RowImport::begin(options, random_).value();
-  {
-    const auto rows = RowExport::open(options_.directory);
-    ASSERT_FALSE(rows) << "this release knows no version 2";
-    EXPECT_EQ(rows.error().code, Errc::wrong_version);
-  }
+  EXPECT_EQ(RowExport::open(options_.directory).value()->data_format(), format_of(2));
   ASSERT_TRUE(import->end_rows({}, format_of(2)));
   const auto last = [](const record::StateReader&) {
     return std::vector<record::Action>{{record::ActionKind::put, orders, "last", Bytes{"1"}}};

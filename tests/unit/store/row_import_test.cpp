@@ -62,7 +62,7 @@ class RowImportTest : public StoreTest {
     TRY_ASSIGN(auto import, RowImport::begin(options_, random_));
     for (std::size_t i = 0; i < rows_.size(); ++i)
       if (i != left_out) TRY(import->add({rows_[i].table, rows_[i].key, rows_[i].value}));
-    TRY(import->end_rows(counters_));
+    TRY(import->end_rows(counters_, oldest_data_format));
     return import;
   }
   Result<record::Counters> finish(RowImport& import, const RowImport::LastActions& last) {

@@ -89,17 +89,17 @@ TEST_F(PlanTest, TheClusterGoesToTheVersionThatAllKnowBeforeItEnds) {
 
 // This release knows version 1.
 TEST_F(PlanTest, NoNodeGoesToAReleaseThatCannotReadWhatIsStored) {
-  facts.version = 2;
-  for (Host& one : facts.hosts) one.stored = 2;
+  facts.version = 3;
+  for (Host& one : facts.hosts) one.stored = 3;
   pass(Millis{5'000});
   EXPECT_EQ(plan.state, State::lowering);
-  EXPECT_EQ(next_version(plan, facts), 1U);
-  facts.version = 1;
-  host(1).stored = host(2).stored = 1;
+  EXPECT_EQ(next_version(plan, facts), 2U);
+  facts.version = 2;
+  host(1).stored = host(2).stored = 2;
   pass(Millis{5'000});
   EXPECT_EQ(plan.state, State::lowering) << "node 3 still converts";
   EXPECT_FALSE(next_version(plan, facts));
-  host(3).stored = 1;
+  host(3).stored = 2;
   pass(Millis{20'000});
   EXPECT_EQ(plan.state, State::soaking);
 }

@@ -31,9 +31,9 @@ class CountingView final : public record::StateReader {
                     const HistoryVisitor& visit) const override {
     state_.scan_history(collection, key, at_most, visit);
   }
-  record::Revision oldest_version(std::string_view collection,
-                                  std::string_view key) const override {
-    return state_.oldest_version(collection, key);
+  record::OldVersion oldest_version(std::string_view collection, std::string_view key,
+                                    record::Revision before) const override {
+    return state_.oldest_version(collection, key, before);
   }
   void scan_commits(record::Revision after, const CommitVisitor& visit) const override {
     state_.scan_commits(after, visit);
