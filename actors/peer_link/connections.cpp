@@ -167,6 +167,7 @@ void Links::set_down(Link& link, const std::string& why) {
     tell_subscribers(PeerDown{link.report.node, link.peer.incarnation, link.peer.boot, why});
     link.report.state = LinkState::joining;
     link.report.protocol = 0;
+    dial_the_others(link);
   } else if (!link.cutting && link.is_open()) {
     if (link.report.last_error != why)
       log_info(component, "node {}: {}", link.report.node.value, why);
@@ -174,6 +175,16 @@ void Links::set_down(Link& link, const std::string& why) {
   }
   if (link.gateway) demonitor(link.gateway);
   link.gateway = nullptr;
+}
+
+// The majority may now depend on a node that is back already, and that would not be tried again for
+// seconds.
+void Links::dial_the_others(const Link& lost) {
+  for (auto& [node, link] : links_) {
+    if (link.get() == &lost || !dials(node) || link->is_open()) continue;
+    link->backoff.reset();
+    schedule_dial(*link, Millis{0});
+  }
 }
 
 void Links::refuse(Refusal reason, const std::string& text) {

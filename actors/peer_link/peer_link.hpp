@@ -107,6 +107,7 @@ class Links final : public kit::NetworkActor {
   void add_peer(const Peer& peer);
   void drop_peer(Link& link);
   void schedule_dial(Link& link, Millis wait);
+  void dial_the_others(const Link& lost);
   void after(Millis time, std::function<void()> action);
   void on_alarm();
 

@@ -126,6 +126,25 @@ TEST(Links, a_node_that_is_no_peer_is_refused_until_it_is_listed) {
   EXPECT_TRUE(two.events.wait_for([](const Seen& seen) { return seen.ups.size() == 1; }));
 }
 
+TEST(Links, when_a_peer_is_lost_the_missing_ones_are_dialled_at_once) {
+  TestNode one{NodeId{1},
+               [](LinksConfig& config) { config.backoff_ms_min = config.backoff_ms_max = 1h; }};
+  auto two = std::make_unique<TestNode>(NodeId{2});
+  TestNode three{NodeId{3}};
+  two->set_peers({&one});
+  ASSERT_EQ(two->status().links.size(), 1u);
+  one.set_peers({two.get(), &three});
+  ASSERT_TRUE(three.wait_for_refusal(Refusal::wrong_node));
+  ASSERT_TRUE(one.wait_until([&] {
+    const auto links = one.status().links;
+    return links.at(0).state == LinkState::up && links.at(1).state == LinkState::waiting;
+  }));
+  three.set_peers({&one});
+  ASSERT_EQ(three.status().links.size(), 1u);
+  two.reset();
+  EXPECT_TRUE(three.events.wait_for([](const Seen& seen) { return seen.ups.size() == 1; }));
+}
+
 TEST(Links, a_peer_that_is_taken_off_the_list_is_cut) {
   TestNode one{NodeId{1}};
   TestNode two{NodeId{2}};
