@@ -1,10 +1,13 @@
 #include "actors/storage/scrubber.hpp"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "actors/kit/errors.hpp"
+#include "actors/storage/scrub_pace.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/sys/clock.hpp"
 #include "runtime/sys/disk_priority.hpp"
 
 namespace mainstay::storage {
@@ -65,7 +68,11 @@ void Scrubber::on_check_snapshot(const CheckSnapshot& request) {
 // perhaps.
 bool Scrubber::scrub() {
   sys::let_others_to_the_disk_first();
-  const store::GoOn go_on = [this] { return !shared_->stopping && mailbox().empty(); };
+  ScrubPace pace{sys::monotonic_now(), shared_->applied};
+  const store::GoOn go_on = [this, &pace] {
+    std::this_thread::sleep_for(pace.rest(sys::monotonic_now(), shared_->applied));
+    return !shared_->stopping && mailbox().empty();
+  };
   Result<void> good = store_.log().verify(go_on);
   if (good) good = store_.records().scrub(go_on);
   if (!good && good.error().code == Errc::busy) return false;

@@ -1,0 +1,31 @@
+// How long a scrub rests, so that it takes about a tenth of a core from a node that is written to,
+// and all it can get from one that is not.
+#pragma once
+
+#include <cstdint>
+#include <utility>
+
+#include "runtime/base/time.hpp"
+
+namespace mainstay::storage {
+
+class ScrubPace {
+ public:
+  ScrubPace(MonotonicTime now, std::uint64_t applied) : working_from_{now}, applied_{applied} {}
+
+  // Asked between two rows; `applied`: the node's index. Zero: go on.
+  Millis rest(MonotonicTime now, std::uint64_t applied) {
+    if (now - working_from_ < work_time) return Millis{0};
+    const Millis time = std::exchange(applied_, applied) == applied ? Millis{0} : rest_time;
+    working_from_ = now + time;
+    return time;
+  }
+
+ private:
+  static constexpr Millis work_time{2}, rest_time{18};
+
+  MonotonicTime working_from_;
+  std::uint64_t applied_;
+};
+
+}  // namespace mainstay::storage
