@@ -6,6 +6,13 @@
 namespace mainstay::consensus::testing {
 namespace {
 
+// Three voters, and node 4.
+Membership with_learner() {
+  Membership membership = voters(3);
+  membership.members.push_back(member(4, MemberRole::learner));
+  return membership;
+}
+
 TEST(ReadsTest, ManyReadsShareOneRound) {
   Cluster cluster{3};
   cluster.elect(1);
@@ -71,9 +78,7 @@ TEST(ReadsTest, AppendAnswersConfirmRoundsToo) {
 }
 
 TEST(ReadsTest, ALearnersAnswerConfirmsNothing) {
-  Membership membership = voters(3);
-  membership.members.push_back(member(4, MemberRole::learner));
-  Solo solo{membership};
+  Solo solo{with_learner()};
   solo.become_leader();
   solo.take();
   solo.step(solo.ack(2, 1));
@@ -138,9 +143,7 @@ TEST(ReadsTest, AQuestionWaitsForTheFirstCommitOfTheTerm) {
 }
 
 TEST(ReadsTest, ALearnersQuestionConfirmsNothing) {
-  Membership membership = voters(3);
-  membership.members.push_back(member(4, MemberRole::learner));
-  Solo solo{membership};
+  Solo solo{with_learner()};
   solo.become_leader();
   solo.take();
   solo.step(solo.ack(2, 1));
@@ -148,9 +151,7 @@ TEST(ReadsTest, ALearnersQuestionConfirmsNothing) {
 }
 
 TEST(ReadsTest, ALeaderThatStepsDownRefusesItsOwnAndOthersReads) {
-  Membership membership = voters(3);
-  membership.members.push_back(member(4, MemberRole::learner));
-  Solo solo{membership};
+  Solo solo{with_learner()};
   solo.become_leader();
   solo.take();
   solo.step(solo.ack(2, 1));
