@@ -115,10 +115,10 @@ def _memory(arena, records):
 
 
 def _idle(ours):
-    """Less than a twentieth of a core over half a second."""
+    """Less than a tenth of a core for each node, over half a second: ticks and heartbeats alone take a fiftieth on a slow host."""
     before, began = ours.cpu_seconds(), time.monotonic()
     wait_until(lambda: time.monotonic() > began + 0.5, 2, "half a second")
-    return ours.cpu_seconds() - before < 0.05 * (time.monotonic() - began)
+    return ours.cpu_seconds() - before < 0.1 * len(ours.ids) * (time.monotonic() - began)
 
 
 def _full(arena, records, empty):
