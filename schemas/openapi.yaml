@@ -797,6 +797,8 @@ paths:
                 watch_ms: {type: integer, minimum: 0, maximum: 86400000, default: 120000, description: How long each node is watched.}
                 accept_gap: {type: boolean, description: Requests may wait while a node is on its way.}
                 accept_loss: {type: boolean, description: "An earlier release may not hold all that is stored; the refusal says of how many records."}
+                skip_rehearsal: {type: boolean, description: A later release need not apply a copy of a node's log first.}
+                skip_shadow_reads: {type: boolean, description: A later release may answer reads differently.}
             examples:
               to a release: {value: {to: 0.5.2}}
       responses:
@@ -2136,12 +2138,14 @@ components:
             to: {type: string}
             state:
               type: string
-              enum: [checking, lowering, moving, soaking, finalizing, returning, ended]
+              enum: [checking, rehearsing, lowering, moving, soaking, finalizing, returning, ended]
               description: "lowering and finalizing: the cluster goes to another version."
             order: {type: array, items: {type: integer}, description: The nodes; the first ones go first.}
             moved: {type: integer, description: "So many of them run `to`, or are on the way."}
             watch_ms: {type: integer}
             paused: {type: boolean}
+            rehearse: {type: boolean, description: "The next node has `to` apply a copy of its log first."}
+            shadow_reads: {type: boolean, description: "Nodes that run `to` must answer reads as the last one does."}
             compare: {type: boolean, description: "How long reads and writes take, too."}
             accept_gap: {type: boolean}
             accept_loss: {type: boolean}
@@ -2164,7 +2168,9 @@ components:
               failed: {type: string, description: The last release that was taken back here.}
               why: {type: string}
               answered: {type: integer, description: The number of the upgrade whose release was asked whether it would start.}
-              problem: {type: string, description: Why it would not.}
+              rehearsed: {type: integer, description: The number of the upgrade whose release has had its rehearsal here.}
+              problem: {type: string, description: "Why it would not start, or what it did wrongly there."}
+              differs: {type: string, description: "How another node answered a read, and this one did not."}
               windows:
                 type: array
                 description: What the node's own requests took while an upgrade is under way.

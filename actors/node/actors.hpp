@@ -116,7 +116,7 @@ struct Node::Impl : std::enable_shared_from_this<Node::Impl> {
           [this](const Start& start) {
             return start.spawn<upgrader::Upgrader>(
                 upgrader::Parts{id(), backend.get(), parts.clock, parts.metrics, parts.installation,
-                                parts.start_again, storage});
+                                parts.start_again, storage, parts.store});
           },
   });
   // The last of this supervisor, so that they stop first: what they run uses the others.

@@ -1,3 +1,3 @@
 mainstay_library(actors_upgrade
-  SOURCES prober.cpp upgrader.cpp
-  DEPENDS mainstay_actors_kit mainstay_actors_storage mainstay_api mainstay_cluster mainstay_metrics mainstay_upgrade)
+  SOURCES prober.cpp rehearser.cpp shadow_reader.cpp upgrader.cpp
+  DEPENDS mainstay_actors_kit mainstay_actors_storage mainstay_api mainstay_cluster mainstay_metrics mainstay_store mainstay_upgrade)

@@ -36,6 +36,7 @@ Upgrader::Upgrader(caf::actor_config& config, Parts parts)
       parts_{std::move(parts)},
       port_{*parts_.backend, *parts_.clock, stopping_},
       prober_{*parts_.backend, *parts_.clock, parts_.node},
+      shadow_reader_{*parts_.backend, port_, *parts_.clock, parts_.node},
       leader_seen_{parts_.clock->monotonic()} {
   self_.node = parts_.node.value;
 }
@@ -45,6 +46,11 @@ caf::behavior Upgrader::make_behavior() {
   self_.release = parts_.installation->release();
   send(this, UpgradeTick{});
   return {[this](UpgradeTick) { on_upgrade_tick(); }};
+}
+
+void Upgrader::on_exit() {
+  *stopping_ = true;
+  rehearser_.reset();
 }
 
 void Upgrader::on_upgrade_tick() {
@@ -110,8 +116,11 @@ Result<void> Upgrader::look() {
   if (plan) obey(*plan, choice);
   if (leaving_) return {};
   if (plan) measure(*plan);
+  if (plan) rehearse(*plan);
   TRY(tell(plan));
-  return plan && plan->is_open() ? conduct(*plan) : Result<void>{};
+  if (!plan || !plan->is_open()) return {};
+  TRY(conduct(*plan));
+  return compare_answers(*plan);
 }
 
 // What the plan says for this node. After its end, for a node that has missed it. Plans of other
@@ -177,12 +186,37 @@ void Upgrader::measure(const upgrade::Plan& plan) {
   if (self_.windows.size() > upgrade::windows_kept) self_.windows.erase(self_.windows.begin());
 }
 
+void Upgrader::rehearse(const upgrade::Plan& plan) {
+  const bool is_due = plan.state == upgrade::State::rehearsing && self_.rehearsed != plan.number &&
+                      plan.order[plan.moved] == parts_.node.value;
+  if (!is_due) return rehearser_.reset();
+  if (!rehearser_)
+    rehearser_.emplace(*parts_.store, *parts_.storage, *parts_.installation, plan.to);
+  const auto entries = rehearser_->outcome();
+  if (!entries) return;
+  self_.rehearsed = plan.number;
+  self_.problem = *entries ? "" : entries->error().message;
+  if (*entries)
+    log_info("upgrader", "release {} has applied {} entries as this one did", plan.to, **entries);
+}
+
+// As long as the last node has the earlier release.
+Result<void> Upgrader::compare_answers(const upgrade::Plan& plan) {
+  if (!plan.shadow_reads || plan.state != upgrade::State::moving || plan.moved == plan.order.size())
+    return {};
+  if (self_.release == plan.to) return shadow_reader_.answer(plan);
+  if (plan.order.back() != parts_.node.value || !self_.differs.empty()) return {};
+  TRY_ASSIGN(self_.differs, shadow_reader_.ask(plan));
+  return {};
+}
+
 Result<void> Upgrader::tell(const std::optional<upgrade::Plan>& plan) {
   if (plan && plan->state == upgrade::State::checking && self_.answered != plan->number) {
     TRY(parts_.installation->forget_failure());  // it was of an earlier upgrade
     const auto accepted = parts_.installation->check(plan->to);
     self_.answered = plan->number;
     self_.problem = accepted ? "" : accepted.error().message;
+    self_.differs.clear();
     self_.windows.clear();
   }
   const upgrade::Choice choice = parts_.installation->choice();

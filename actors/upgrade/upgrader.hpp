@@ -16,6 +16,8 @@
 #include "actors/kit/type_ids.hpp"
 #include "actors/storage/storage_api.hpp"
 #include "actors/upgrade/prober.hpp"
+#include "actors/upgrade/rehearser.hpp"
+#include "actors/upgrade/shadow_reader.hpp"
 #include "runtime/api/backend.hpp"
 #include "runtime/cluster/node_port.hpp"
 #include "runtime/metrics/node_metrics.hpp"
@@ -37,6 +39,7 @@ struct Parts {
   upgrade::Installation* installation = nullptr;
   std::function<void()> start_again;  // drains, ends, and starts what was chosen
   std::shared_ptr<storage::SharedState> storage;
+  store::NodeStore* store = nullptr;
 };
 
 class Upgrader final : public caf::event_based_actor {
@@ -45,7 +48,7 @@ class Upgrader final : public caf::event_based_actor {
 
   caf::behavior make_behavior() override;
   const char* name() const override { return "upgrader"; }
-  void on_exit() override { *stopping_ = true; }
+  void on_exit() override;
 
  private:
   void on_upgrade_tick();
@@ -54,6 +57,8 @@ class Upgrader final : public caf::event_based_actor {
   Result<void> look();
   void obey(const upgrade::Plan& plan, const upgrade::Choice& choice);
   void measure(const upgrade::Plan& plan);
+  void rehearse(const upgrade::Plan& plan);
+  Result<void> compare_answers(const upgrade::Plan& plan);
   static bool is_kept(const Result<void>& change);
   void leave();
   void return_alone();
@@ -75,6 +80,8 @@ class Upgrader final : public caf::event_based_actor {
   std::string trouble_;
   upgrade::Host self_;
   Prober prober_;
+  ShadowReader shadow_reader_;
+  std::optional<Rehearser> rehearser_;
   // When it was otherwise last; zero: never.
   MonotonicTime unready_since_{}, leader_seen_{}, leads_since_{}, version_asked_{};
   std::map<NodeId, MonotonicTime> heard_;

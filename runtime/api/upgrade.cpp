@@ -57,6 +57,8 @@ Result<upgrade::Wish> wish_of(const Call& call, std::string& wrong_at) {
   wanted.watch = Millis{watch.value_or(watch_default_ms)};
   TRY_ASSIGN(wanted.accept_gap, members.flag("accept_gap"));
   TRY_ASSIGN(wanted.accept_loss, members.flag("accept_loss"));
+  TRY_ASSIGN(wanted.skip_rehearsal, members.flag("skip_rehearsal"));
+  TRY_ASSIGN(wanted.skip_shadow_reads, members.flag("skip_shadow_reads"));
   TRY(members.finish());
   return wanted;
 }

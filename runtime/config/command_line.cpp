@@ -62,10 +62,14 @@ Invocation parse_command_line(const std::vector<std::string>& arguments,
   CLI::App app{"mainstayd: a node of a Mainstay cluster", "mainstayd"};
   std::string file_name;
   bool check_only = false;
+  bool rehearse = false;
   bool print_example = false;
   app.add_option("--config", file_name, "The configuration file (TOML). Also: MAINSTAY_CONFIG.");
   app.add_flag("--check-config", check_only,
                "Check the configuration and the files that it names, and exit.");
+  app.add_flag("--rehearse", rehearse,
+               "Apply the copy that a running node has left for this release, and exit. An upgrade "
+               "does that by itself.");
   app.add_flag("--example-config", print_example, "Print a commented example file and exit.");
   app.set_version_flag("--version", version);
   std::map<std::string_view, std::string> values;
@@ -96,6 +100,7 @@ Invocation parse_command_line(const std::vector<std::string>& arguments,
   if (!loaded) return failed(loaded.error());
   invocation.run = true;
   invocation.check = check_only;
+  invocation.rehearse = rehearse;
   invocation.loaded = std::move(*loaded);
   return invocation;
 }

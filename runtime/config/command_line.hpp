@@ -1,5 +1,5 @@
 // The command line of mainstayd: --config FILE, a flag for every option, --check-config,
-// --example-config, --help, --version.
+// --rehearse, --example-config, --help, --version.
 #pragma once
 
 #include <string>
@@ -12,9 +12,10 @@ namespace mainstay::config {
 // What the command line asks for: to run with a configuration, or only to print something and exit.
 struct Invocation {
   bool run = false;
-  bool check = false;  // with run: only whether it could
-  Loaded loaded;       // run only
-  std::string output;  // otherwise: for standard output, or standard error if exit_code is not 0
+  bool check = false;     // with run: only whether it could
+  bool rehearse = false;  // with run: only the copy that an upgrade has left for this release
+  Loaded loaded;          // run only
+  std::string output;     // otherwise: for standard output, or standard error if exit_code is not 0
   int exit_code = 0;
 };
 

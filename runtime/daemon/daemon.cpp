@@ -24,8 +24,10 @@
 #include "runtime/daemon/signals.hpp"
 #include "runtime/http/server.hpp"
 #include "runtime/store/recompute.hpp"
+#include "runtime/store/rehearsal.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/program.hpp"
 #include "runtime/sys/random.hpp"
 #include "runtime/upgrade/installation.hpp"
 
@@ -349,6 +351,17 @@ int run(const config::Config& config, const Surroundings& around) {
   log_info("mainstayd", "stopped");
   store->reset();
   return go_on_or(exit_code);
+}
+
+int rehearse(const config::Config& config, const Surroundings& around) {
+  sys::work_in_the_background();
+  const auto end = store::rehearse(store_options(config, around, {}), sys::system_random());
+  if (!end) {
+    std::fprintf(stderr, "%s\n", end.error().message.c_str());
+    return EXIT_FAILURE;
+  }
+  std::fputs(store::rehearsed_line(*end).c_str(), stdout);
+  return EXIT_SUCCESS;
 }
 
 }  // namespace mainstay::daemon

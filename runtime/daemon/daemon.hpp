@@ -27,4 +27,8 @@ struct Surroundings {
 // not start. REQUIRES: take_signals() was called before any other thread was made.
 int run(const config::Config& config, const Surroundings& surroundings);
 
+// Does what an earlier release has left for this one to do (runtime/store/rehearsal.hpp), beside
+// the running node; returns the exit code.
+int rehearse(const config::Config& config, const Surroundings& surroundings);
+
 }  // namespace mainstay::daemon

@@ -40,10 +40,11 @@ int main(int argc, char** argv) {
   }
   if (invocation.check) return check(invocation.loaded);
   const mainstay::config::Config& config = invocation.loaded.config;
+  mainstay::daemon::Surroundings around;
+  around.release = MAINSTAY_VERSION;
+  if (invocation.rehearse) return mainstay::daemon::rehearse(config, around);
   mainstay::start_logging({level_of(config.log_level), config.log_format == "json"});
   for (const std::string& warning : invocation.loaded.warnings)
     mainstay::log_warn("config", "{}", warning);
-  mainstay::daemon::Surroundings around;
-  around.release = MAINSTAY_VERSION;
   return mainstay::daemon::run(config, around);
 }

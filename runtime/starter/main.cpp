@@ -65,8 +65,8 @@ int main(int argc, char** argv) {
   if (asked.run) {
     const sys::Path file = sys::Path{asked.loaded.config.data_directory} / upgrade::choice_file;
     upgrade::Choice kept = upgrade::read_choice(file);
-    release = asked.check ? upgrade::next_start(kept, installed, "")
-                          : choose(releases, installed, file, arguments);
+    release = asked.check || asked.rehearse ? upgrade::next_start(kept, installed, "")
+                                            : choose(releases, installed, file, arguments);
   }
   ::setenv(upgrade::starter_variable, starter.c_str(), 1);
   ::setenv(upgrade::releases_variable, releases.c_str(), 1);

@@ -5,6 +5,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/store/data_directory.hpp"
+#include "runtime/store/rehearsal.hpp"
 #include "runtime/store/watermark.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/map_fault.hpp"
@@ -148,11 +149,16 @@ Result<std::unique_ptr<NodeStore>> NodeStore::open(const StoreOptions& options, 
   auto impl = std::make_unique<Impl>(options);
   TRY(impl->open(random));
   clear_backups(options.directory);
+  clear_rehearsal(options.directory);
   return std::unique_ptr<NodeStore>{new NodeStore{std::move(impl)}};
 }
 
 NodeStore::NodeStore(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 NodeStore::~NodeStore() = default;
+
+const StoreOptions& NodeStore::options() const {
+  return impl_->options;
+}
 
 const std::filesystem::path& NodeStore::directory() const {
   return impl_->options.directory;

@@ -7,6 +7,7 @@
 //                   snapshot is being installed
 //   snapshots/      <id>.snap made here, <id>.part being received
 //   backups/, served.json   what services keep here
+//   rehearsal/      a copy for another release to apply (rehearsal.hpp)
 //   evidence/       what a node that differed from the majority, or was damaged, kept of itself
 //   lock            held while a process uses the directory
 //
@@ -71,6 +72,7 @@ class NodeStore {
   ~NodeStore();
 
   const Identity& identity() const;
+  const StoreOptions& options() const;
   const std::filesystem::path& directory() const;
 
   // Binds a fresh node to its cluster, durably: the initial membership becomes the log's start

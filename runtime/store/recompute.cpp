@@ -29,10 +29,7 @@ Result<void> prepare_records(const RecordStoreOptions& options, const SnapshotMe
   std::error_code error;
   std::filesystem::create_hard_link(made, anew / records_name / "data.mdb", error);
   if (error) return Failure{sys::system_error("link", made, error.value())};
-  TRY_ASSIGN(CheckpointedEnv env,
-             CheckpointedEnv::open(record_env_options(there, records_name),
-                                   records_checkpoint_of(options.owner.incarnation), false));
-  return env.checkpoint({});
+  return take_as_records(there);
 }
 
 // The file of the snapshot becomes that of the records, so nobody is offered it any more.

@@ -123,6 +123,13 @@ Result<std::unique_ptr<RecordStore>> open_record_store(const RecordStoreOptions&
   return store;
 }
 
+Result<void> take_as_records(const RecordStoreOptions& options) {
+  TRY_ASSIGN(CheckpointedEnv env,
+             CheckpointedEnv::open(record_env_options(options, records_name),
+                                   records_checkpoint_of(options.owner.incarnation), false));
+  return env.checkpoint({});
+}
+
 Result<Index> applied_of(const RecordStoreOptions& options, const char* name) {
   TRY_ASSIGN(const CheckpointedEnv env,
              CheckpointedEnv::open(record_env_options(options, name),

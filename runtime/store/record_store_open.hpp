@@ -41,6 +41,9 @@ Result<std::unique_ptr<RecordStore>> create_record_store(const RecordStoreOption
 // What it shows as applied is durable. Errors: corrupt, wrong_version, wrong_cluster, io_error.
 Result<std::unique_ptr<RecordStore>> open_record_store(const RecordStoreOptions& options);
 
+// Makes a record store of a snapshot of its owner that lies in the place of the records' file.
+Result<void> take_as_records(const RecordStoreOptions& options);
+
 // The applied index of an environment directory that nobody has open.
 Result<consensus::Index> applied_of(const RecordStoreOptions& options, const char* name);
 

@@ -9,10 +9,13 @@
 #include <linux/close_range.h>
 #include <poll.h>
 #include <spawn.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "runtime/sys/clock.hpp"
+#include "runtime/sys/disk_priority.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::sys {
@@ -20,6 +23,9 @@ namespace mainstay::sys {
 namespace {
 
 constexpr std::size_t output_max = 64 * 1024;
+constexpr Millis go_on_every{100};
+// A tenth of the share of others: with less, it would never end on a busy host.
+constexpr int background_niceness = 10;
 
 std::vector<char*> pointers_to(std::vector<std::string>& words) {
   std::vector<char*> pointers;
@@ -55,13 +61,15 @@ class SpawnSettings {
   posix_spawnattr_t attributes{};
 };
 
-// Until the other end is closed. False: `end` came first.
-bool read_all(int from, MonotonicTime end, std::string& output) {
+// Until the other end is closed. False: `end` came first, or `go_on` said no.
+bool read_all(int from, MonotonicTime end, const std::function<bool()>& go_on,
+              std::string& output) {
   std::array<char, 4096> piece{};
   for (;;) {
     const auto left = std::chrono::duration_cast<Millis>(end - system_clock().monotonic());
     pollfd ready{from, POLLIN, 0};
-    if (left <= Millis{0} || ::poll(&ready, 1, static_cast<int>(left.count())) == 0) return false;
+    if (left <= Millis{0} || (go_on && !go_on())) return false;
+    if (::poll(&ready, 1, static_cast<int>(std::min(left, go_on_every).count())) <= 0) continue;
     const ::ssize_t got = ::read(from, piece.data(), piece.size());
     if (got <= 0) return true;
     output.append(piece.data(),
@@ -71,7 +79,8 @@ bool read_all(int from, MonotonicTime end, std::string& output) {
 
 }  // namespace
 
-Result<Ran> run_program(std::vector<std::string> words, Millis most) {
+Result<Ran> run_program(std::vector<std::string> words, Millis most,
+                        const std::function<bool()>& go_on) {
   const MonotonicTime end = system_clock().monotonic() + most;
   std::array<int, 2> pipe{};
   if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return Failure{system_error("run", words[0], errno)};
@@ -84,7 +93,7 @@ Result<Ran> run_program(std::vector<std::string> words, Millis most) {
   }();
   ::close(pipe[1]);
   Ran ran;
-  const bool in_time = error == 0 && read_all(pipe[0], end, ran.output);
+  const bool in_time = error == 0 && read_all(pipe[0], end, go_on, ran.output);
   ::close(pipe[0]);
   if (error != 0) return Failure{system_error("run", words[0], error)};
   if (!in_time) ::kill(id, SIGKILL);
@@ -96,6 +105,12 @@ Result<Ran> run_program(std::vector<std::string> words, Millis most) {
                 words[0] + " did not end within " + std::to_string(most.count()) + " ms");
   ran.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
   return ran;
+}
+
+void work_in_the_background() {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  ::setpriority(PRIO_PROCESS, 0, background_niceness);
+  let_others_to_the_disk_first();
 }
 
 Error become_program(std::vector<std::string> words) {

@@ -1,6 +1,7 @@
 // Runs another program to its end, for what it says.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -15,8 +16,14 @@ struct Ran {
 };
 
 // `words`: the program's path and its arguments. It gets this process' environment, no input, and
-// no file but its output. Errors: io_error; deadline_exceeded: it was killed after `most`.
-Result<Ran> run_program(std::vector<std::string> words, Millis most);
+// no file but its output. Errors: io_error; deadline_exceeded: it was killed after `most`, or
+// when `go_on`, which is asked ten times a second, said no.
+Result<Ran> run_program(std::vector<std::string> words, Millis most,
+                        const std::function<bool()>& go_on = {});
+
+// For a process that another one runs beside its own work: it lets others to the processor and the
+// disk first, and is killed when the thread that started it is gone.
+void work_in_the_background();
 
 // Becomes the program: returns only when that fails, with the reason. The process keeps its number;
 // its files are closed but the three standard ones.

@@ -19,7 +19,8 @@ constexpr Millis finalize_max{10'000};
 
 struct UpgradeOptions {
   std::string to, operation, watch = "2m", wait_max = "24h";
-  bool wait = false, accept_gap = false, accept_loss = false;
+  bool wait = false, accept_gap = false, accept_loss = false, skip_rehearsal = false,
+       skip_shadow_reads = false;
 };
 
 Result<std::vector<upgrade::Host>> hosts_in(const json::Value& answer) {
@@ -46,12 +47,15 @@ Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   TRY_ASSIGN(std::vector<upgrade::Host> hosts, hosts_in(answer));
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
   const upgrade::Facts facts = upgrade::facts_of(view, std::move(hosts));
-  const upgrade::Wish wish{options.to, {}, options.accept_gap, options.accept_loss};
+  const upgrade::Wish wish{
+      options.to, {}, options.accept_gap, options.accept_loss, options.skip_rehearsal};
   TRY_ASSIGN(const upgrade::Plan plan, upgrade::make_plan(wish, facts, view.leader.value));
   std::string steps;
   if (const auto version = upgrade::version_needed_by(plan.to, facts)) {
     TRY_ASSIGN(steps, lowering_to(run, *version));
   }
+  if (plan.rehearse)
+    steps = fmt::format("rehearse release {} on node {}; then ", plan.to, plan.order[plan.moved]);
   return tell_plan(run, fmt::format("{}take all nodes from release {} to {}, in the order {}",
                                     steps, plan.from, plan.to, fmt::join(plan.order, " ")));
 }
@@ -158,6 +162,8 @@ Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
       json::Value::object({{"to", text(options.to)}, {"watch_ms", number(watch.count())}});
   if (options.accept_gap) body.set("accept_gap", json::Value::boolean(true));
   if (options.accept_loss) body.set("accept_loss", json::Value::boolean(true));
+  if (options.skip_rehearsal) body.set("skip_rehearsal", json::Value::boolean(true));
+  if (options.skip_shadow_reads) body.set("skip_shadow_reads", json::Value::boolean(true));
   TRY_ASSIGN(const json::Value answer, ask_upgrade(run, options, "", body));
   if (options.wait) return wait_for_upgrade(run, wait_max);
   return print(run, answer,
@@ -225,6 +231,10 @@ void add_upgrade_commands(CLI::App& app, Run& run) {
   const auto up = std::make_shared<UpgradeOptions>();
   CLI::App* begin = group->add_subcommand("run", "Take the nodes to a release, one by one");
   add_way(run, begin, up);
+  begin->add_flag("--skip-rehearsal", up->skip_rehearsal,
+                  "Without applying a copy of a node's log first, which takes time and disk.");
+  begin->add_flag("--skip-shadow-reads", up->skip_shadow_reads,
+                  "Also where the release answers reads differently, as one that corrects them.");
   on(run, begin, [&run, up] { return run_upgrade(run, *up); });
 
   on(run, group->add_subcommand("status", "Show how far it is, and what each node runs"),

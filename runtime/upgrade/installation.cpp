@@ -28,6 +28,20 @@ std::vector<std::string> arguments_of_process() {
   return words;
 }
 
+// What a daemon says that is to do something else than start.
+Result<std::string> ask_daemon(const sys::Path& program, std::vector<std::string> words,
+                               const char* flag, Millis most,
+                               const std::function<bool()>& go_on = {}) {
+  words.insert(words.begin(), program.string());
+  words.emplace_back(flag);
+  TRY_ASSIGN(const sys::Ran ran, sys::run_program(std::move(words), most, go_on));
+  if (ran.exit_code == 0) return ran.output;
+  const std::string said = ran.output.substr(0, ran.output.find_last_not_of('\n') + 1);
+  const std::string end = ran.exit_code < 0 ? "signal " + std::to_string(-ran.exit_code)
+                                            : "exit code " + std::to_string(ran.exit_code);
+  return fail(Errc::invalid_argument, said.empty() ? end : said + " (" + end + ")");
+}
+
 }  // namespace
 
 Choice read_choice(const sys::Path& file) {
@@ -46,20 +60,11 @@ std::string boot_of_host() {
 
 Result<void> check_start(const sys::Path& program, const sys::Path& other,
                          const std::vector<std::string>& arguments) {
-  const auto accepts = [&arguments](const sys::Path& one) -> Result<void> {
-    std::vector<std::string> words{one.string()};
-    words.insert(words.end(), arguments.begin(), arguments.end());
-    words.emplace_back("--check-config");
-    TRY_ASSIGN(const sys::Ran ran, sys::run_program(std::move(words), check_max));
-    if (ran.exit_code == 0) return {};
-    return fail(Errc::invalid_argument,
-                ran.output.substr(0, ran.output.find_last_not_of('\n') + 1) + " (exit code " +
-                    std::to_string(ran.exit_code) + ")");
-  };
-  const auto accepted = accepts(program);
+  const auto accepted = ask_daemon(program, arguments, "--check-config", check_max);
   if (accepted) return {};
-  const auto as_well = accepts(other);
-  return !as_well && as_well.error().code == accepted.error().code ? Result<void>{} : accepted;
+  const auto as_well = ask_daemon(other, arguments, "--check-config", check_max);
+  if (!as_well && as_well.error().code == accepted.error().code) return {};
+  return Failure{accepted.error()};
 }
 
 std::unique_ptr<Installation> Installation::of_process(const std::string& release,
@@ -101,6 +106,11 @@ Result<void> Installation::check(const std::string& release) const {
     return fail(Errc::not_found,
                 "release " + release + " is not installed: " + program.string() + " is missing");
   return check_start(program, program_of(releases_, release_), arguments_);
+}
+
+Result<std::string> Installation::rehearse(const std::string& release, Millis most,
+                                           const std::function<bool()>& go_on) const {
+  return ask_daemon(program_of(releases_, release), arguments_, "--rehearse", most, go_on);
 }
 
 Result<void> Installation::choose(const std::string& release) {

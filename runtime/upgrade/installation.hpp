@@ -2,6 +2,7 @@
 // which the environment tells. Functions are thread-safe; those that may take long say so.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -30,6 +31,10 @@ class Installation {
   // this release does not accept either is no difference. Errors: not_found: it is not installed;
   // invalid_argument, with its own words.
   Result<void> check(const std::string& release) const;
+  // What another release says of the copy that was left for it (runtime/store/rehearsal.hpp):
+  // minutes. Errors: those of sys::run_program(); invalid_argument, with its own words.
+  Result<std::string> rehearse(const std::string& release, Millis most,
+                               const std::function<bool()>& go_on) const;
 
   // From the next start on, for good. Errors: io_error.
   Result<void> choose(const std::string& release);

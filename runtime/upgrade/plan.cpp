@@ -71,6 +71,8 @@ std::optional<Plan> next_node(const Plan& plan, const Facts& facts, std::uint64_
 // Why the nodes on the new release must not go on with it; "": nothing is wrong.
 std::string fault(const Plan& plan, const Facts& facts) {
   if (!facts.hashes_agree) return "the nodes' records differ";
+  for (const Host& host : facts.hosts)
+    if (host.node == plan.order.back() && !host.differs.empty()) return host.differs;
   for (std::uint64_t i = 0; i < plan.moved; ++i) {
     const Host* host = find_host(facts, plan.order[i]);
     if (host == nullptr) continue;
@@ -100,7 +102,18 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
   // How the nodes do before it.
   if (plan.window() != Millis{} && !is_over(plan, plan.watch, now)) return std::nullopt;
   if (version_needed_by(plan.to, facts)) return with(plan, State::lowering, now, "");
+  if (plan.rehearse) return with(plan, State::rehearsing, now, "");
   return next_node(plan, facts, now);
+}
+
+// How long it may take, the node knows.
+std::optional<Plan> rehearse(const Plan& plan, const Facts& facts, std::uint64_t now) {
+  const std::uint64_t node = plan.order[plan.moved];
+  if (has(facts.lost, node)) return with(plan, State::ended, now, named(node) + " has been silent");
+  const Host* host = find_host(facts, node);
+  if (host == nullptr || host->rehearsed != plan.number) return std::nullopt;
+  if (host->problem.empty()) return next_node(plan, facts, now);
+  return with(plan, State::ended, now, named(node) + ": " + host->problem);
 }
 
 // Neither surely slower nor surely as good: people decide.
@@ -263,6 +276,10 @@ Result<Plan> make_plan(const Wish& wish, const Facts& facts, std::uint64_t leade
     if (node != leader) others.push_back(node);
   }
   if (plan.from.empty()) return fail(Errc::conflict, "all nodes run release " + to + " already");
+  // An earlier release has served here, and need not know what a later one has added.
+  const bool is_later = is_older(plan.from, to) && !version_needed_by(to, facts);
+  plan.rehearse = is_later && !wish.skip_rehearsal;
+  plan.shadow_reads = is_later && !wish.skip_shadow_reads;
   plan.moved = plan.order.size();
   plan.order.insert(plan.order.end(), others.begin(), others.end());
   if (has(facts.voters, leader) && !has(plan.order, leader)) plan.order.push_back(leader);
@@ -309,6 +326,8 @@ std::optional<Plan> next(const Plan& plan, const Facts& facts, std::uint64_t now
   switch (plan.state) {
     case State::checking:
       return check(plan, facts, now);
+    case State::rehearsing:
+      return rehearse(plan, facts, now);
     case State::lowering:
       return lower(plan, facts, now);
     case State::moving:

@@ -1,12 +1,13 @@
 // An upgrade as one record that every node reads, and how it goes on. Each node runs the release
 // that the record says for it; the leader's node alone changes the record, one node at a time:
 //
-//   checking ── all accept ──► moving ── each watched ──► soaking ── finalize ──► finalizing ► ended
-//       │                        │                            │
-//       └─ one does not ► ended  └── a fault, or `back` ──────┴─► returning ── all back ──► ended
+//   checking ──► rehearsing ──► moving ── each watched ──► soaking ── finalize ► finalizing ► ended
+//       │            │            │                           │
+//       └─ a no ─────┴─► ended    └── a fault, or `back` ─────┴─► returning ── all back ──► ended
 //
-// An earlier release may not read what is stored: `lowering`, before `moving`, takes the cluster to
-// a version that it knows. `finalizing` takes it to the newest that all nodes know. Pure.
+// An earlier release is not rehearsed, and may not read what is stored: `lowering`, before
+// `moving`, takes the cluster to a version that it knows. `finalizing` takes it to the newest that
+// all nodes know. Pure.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +33,7 @@ inline constexpr const char* declaration =
 
 enum class State : std::uint8_t {
   checking,
+  rehearsing,
   lowering,
   moving,
   soaking,
@@ -49,11 +51,13 @@ struct Plan {
   std::uint64_t moved = 0;           // so many of them are to run `to`
   Millis watch{};                    // how long each is watched before the next
   bool paused = false;
-  bool compare = true;       // how long reads and writes take, too
-  bool accept_gap = false;   // requests may wait while a node is on its way
-  bool accept_loss = false;  // `to` may not hold all that is stored
-  std::uint64_t since = 0;   // Unix time in milliseconds: `state` or `moved` changed
-  std::string why;           // it returns, waits or ended; "": all went well
+  bool rehearse = false;      // the next node has `to` apply its log first
+  bool shadow_reads = false;  // those that have moved must answer as the last one does
+  bool compare = true;        // how long reads and writes take, too
+  bool accept_gap = false;    // requests may wait while a node is on its way
+  bool accept_loss = false;   // `to` may not hold all that is stored
+  std::uint64_t since = 0;    // Unix time in milliseconds: `state` or `moved` changed
+  std::string why;            // it returns, waits or ended; "": all went well
   std::string asked_by;
 
   // Of the measurements by which nodes are compared; 0: they are not.
@@ -76,7 +80,9 @@ struct Host {
   std::uint64_t lost_starts = 0;            // this release ended by itself so often, while on trial
   std::string failed = {}, why = {};        // the last trial that was taken back
   std::uint64_t answered = 0;        // the plan whose release was asked whether it would start
-  std::string problem = {};          // why it would not
+  std::uint64_t rehearsed = 0;       // the plan whose release has had its rehearsal here
+  std::string problem = {};          // why it would not start, or what it did wrongly there
+  std::string differs = {};          // how another node answered a read, and this one did not
   std::vector<Window> windows = {};  // the latest last
 
   bool operator==(const Host&) const = default;
@@ -104,7 +110,7 @@ Facts facts_of(const cluster::ClusterView& view, std::vector<Host> hosts);
 struct Wish {
   std::string to;
   Millis watch{};
-  bool accept_gap = false, accept_loss = false;
+  bool accept_gap = false, accept_loss = false, skip_rehearsal = false, skip_shadow_reads = false;
 };
 
 // A plan for all nodes, without its number. Errors: conflict: naming the node that is in the way.

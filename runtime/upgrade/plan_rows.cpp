@@ -15,8 +15,8 @@ namespace {
 
 using json::Value;
 
-constexpr std::array<std::string_view, 7> state_names{
-    "checking", "lowering", "moving", "soaking", "finalizing", "returning", "ended"};
+constexpr std::array<std::string_view, 8> state_names{
+    "checking", "rehearsing", "lowering", "moving", "soaking", "finalizing", "returning", "ended"};
 
 // Rows have times as texts; 0: none.
 Value time_value(std::uint64_t millis) {
@@ -55,6 +55,8 @@ Value to_value(const Plan& plan) {
                                {"moved", Value::number(plan.moved)},
                                {"watch_ms", Value::number(plan.watch.count())},
                                {"paused", Value::boolean(plan.paused)},
+                               {"rehearse", Value::boolean(plan.rehearse)},
+                               {"shadow_reads", Value::boolean(plan.shadow_reads)},
                                {"compare", Value::boolean(plan.compare)},
                                {"accept_gap", Value::boolean(plan.accept_gap)},
                                {"accept_loss", Value::boolean(plan.accept_loss)},
@@ -80,6 +82,8 @@ Result<Plan> plan_of(const Value& value) {
   plan.moved = std::min<std::uint64_t>(in.number("moved"), plan.order.size());
   plan.watch = Millis{in.number("watch_ms")};
   plan.paused = in.boolean("paused");
+  plan.rehearse = in.boolean("rehearse");
+  plan.shadow_reads = in.boolean("shadow_reads");
   plan.compare = json::flag_at(value, "compare", true);
   plan.accept_gap = in.boolean("accept_gap");
   plan.accept_loss = in.boolean("accept_loss");
@@ -99,7 +103,9 @@ Value to_value(const Host& host) {
   record::set_if_any(value, "failed", host.failed);
   record::set_if_any(value, "why", host.why);
   if (host.answered != 0) value.set("answered", Value::number(host.answered));
+  if (host.rehearsed != 0) value.set("rehearsed", Value::number(host.rehearsed));
   record::set_if_any(value, "problem", host.problem);
+  record::set_if_any(value, "differs", host.differs);
   json::Array windows;
   for (const Window& window : host.windows) windows.push_back(to_value(window));
   if (!windows.empty()) value.set("windows", Value::array(std::move(windows)));
@@ -118,7 +124,9 @@ Result<Host> host_of(const Value& value) {
   host.failed = in.text("failed");
   host.why = in.text("why");
   host.answered = in.number("answered");
+  host.rehearsed = in.number("rehearsed");
   host.problem = in.text("problem");
+  host.differs = in.text("differs");
   for (const Value& window : json::items_at(value, "windows"))
     host.windows.push_back(window_of(window));
   return in.result(std::move(host));

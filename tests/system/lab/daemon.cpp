@@ -4,6 +4,7 @@
 //   LAB_CLOCK_AHEAD_MS       how far this host's wall clock is ahead
 //   LAB_RELEASE              the release it says it is
 //   LAB_LEAK_MIB_S           so much more memory it takes each second
+// and those of planted.cpp.
 #include "runtime/daemon/daemon.hpp"
 
 #include <condition_variable>
@@ -60,13 +61,14 @@ int main(int argc, char** argv) {
     return invocation.exit_code;
   }
   if (invocation.check) return 0;
-  start_logging({});
   const WrongClock clock{Millis{std::stoll(variable("LAB_CLOCK_AHEAD_MS", "0"))}};
   daemon::Surroundings around;
   around.release = variable("LAB_RELEASE", MAINSTAY_VERSION);
   around.clock = &clock;
   around.retention_window_ms =
       std::stoull(variable("LAB_RETENTION_WINDOW_MS", std::to_string(limits::retention_window_ms)));
+  if (invocation.rehearse) return daemon::rehearse(invocation.loaded.config, around);
+  start_logging({});
   std::jthread leaking;
   if (const auto mib = std::stoull(variable("LAB_LEAK_MIB_S", "0")); mib != 0)
     leaking = std::jthread{leak, mib << 20};

@@ -50,6 +50,7 @@ class Hosts:
     def work(self, pause: float) -> None:
         """A writer for each node, which goes on with the next one when its own is away."""
         self.cluster.declare("orders")
+        self.cluster.declare("notes")
         nodes = self.cluster.endpoints
         self.writers = [Writer(f"writer{at + 1}", nodes[at:] + nodes[:at], pause=pause) for at in range(len(nodes))]
         for writer in self.writers:
@@ -77,7 +78,8 @@ class Hosts:
         program = folder / "mainstayd"
         script = self.programs[release].format(release=release, daemon=self._daemon)
         # The environment goes on from one release to the next: what one is to do wrongly, the other must not.
-        program.write_text(f"#!/bin/sh\nunset LAB_RETENTION_WINDOW_MS LAB_LEAK_MIB_S\n{script}\n", encoding="utf-8")
+        program.write_text(f"#!/bin/sh\nunset LAB_RETENTION_WINDOW_MS LAB_LEAK_MIB_S LAB_SLOWER_US LAB_WRONG\n{script}\n",
+                           encoding="utf-8")
         program.chmod(0o755)
 
     def _manage(self) -> None:

@@ -15,24 +15,17 @@ from tests.system.docs_commands import docs_commands
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.client import Client
-from tests.system.lab.process import SLOWNESS, can_trace, wait_until
+from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.lab.writers import verify
 
+from .bad_releases import BAD, MEASURED, NEW, OLD, Bad, forgets_after, slower_by, try_release
 from .hosts import GOOD, Hosts
 from .same_build import try_upgrade
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD, NEW = "0.5.1", "0.5.2"
-CHECKED = 'for last; do :; done; [ "$last" = --check-config ] && exit 0; '
 WATCH = "2s"
-MEASURED = "12s"  # the shortest with which reads and writes are measured
 # Of a client that knows all nodes, on machines that three nodes share with whatever else they run.
 GAP_MAX = 2.0 * SLOWNESS
-
-
-def forgets_after(seconds: float) -> str:
-    """A release that applies wrongly: it forgets so soon what the others remember for two days."""
-    return f"LAB_RETENTION_WINDOW_MS={int(1000 * seconds)} {GOOD}"
 
 
 class UpgradeTest(unittest.TestCase):
@@ -49,10 +42,10 @@ class UpgradeTest(unittest.TestCase):
         self.began = time.monotonic()
         return hosts
 
-    def upgrade(self, new: str, watch: str = WATCH) -> Hosts:
+    def upgrade(self, new: str) -> Hosts:
         """Those hosts, on their way to the release."""
         hosts = self.hosts(new)
-        hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", watch)
+        hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", WATCH)
         return hosts
 
     def show_logs(self, hosts: Hosts) -> None:
@@ -110,28 +103,47 @@ class UpgradeTest(unittest.TestCase):
         self.assertEqual(self.wait_for(hosts, "ended")["why"], "taken back by anybody")
         self.check_work(hosts, OLD)
 
-    def check_returns(self, new: str, why: str, watch: str = WATCH) -> None:
-        hosts = self.upgrade(new, watch)
-        told = self.wait_for(hosts, "ended")["why"]
-        print(told, file=sys.stderr)
-        self.assertRegex(told, why)
+    def check_returns(self, bad: Bad) -> Hosts:
+        hosts = self.hosts(bad.script)
+        told = try_release(hosts, bad.watch)
+        print(told.why, file=sys.stderr)
+        self.assertTrue(told.alone)
+        self.assertRegex(told.why, bad.why)
         self.check_work(hosts, OLD)
+        return hosts
 
     def test_a_release_that_refuses_the_configuration_is_not_begun(self):
-        self.check_returns("echo 'line 3: no such option'; exit 2", r"^node \d: line 3: no such option")
+        self.check_returns(BAD["configuration"])
+
+    def test_a_release_that_applies_a_rare_command_wrongly_is_not_begun(self):
+        hosts = self.check_returns(BAD["rare-command"])
+        for node in hosts.cluster.ids:
+            data = hosts.cluster.node_directory(node) / "data"
+            self.assertEqual(json.loads((data / "release.json").read_text()), {"settled": OLD})
+            self.assertFalse((data / "rehearsal").exists())
+
+    def test_people_skip_what_would_stop_a_release(self):
+        """The rehearsal of this one would end it, and its reads differ."""
+        hosts = self.hosts('case "$*" in *--rehearse) exit 1;; esac; ' + BAD["wrong-read"].script)
+        hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", WATCH, "--skip-rehearsal", "--skip-shadow-reads", "--wait",
+                               seconds=150 * SLOWNESS)
+        self.check_work(hosts, NEW)
 
     def test_a_release_that_crashes_goes_back(self):
-        self.check_returns(CHECKED + "kill -SEGV $$", r"^node \d: it ended, or was not ready in time$")
+        self.check_returns(BAD["crash"])
 
     def test_a_release_that_hangs_goes_back(self):
-        self.check_returns(CHECKED + "exec sleep 1000", r"^node \d: it ended, or was not ready in time$")
+        self.check_returns(BAD["hang"])
 
     def test_a_release_that_ends_later_goes_back(self):
-        self.check_returns(CHECKED + "(sleep 3; kill -KILL $$) & " + GOOD, r"^node \d: .*ended by itself")
+        self.check_returns(BAD["later-crash"])
+
+    def test_a_release_that_reads_wrongly_goes_back(self):
+        self.check_returns(BAD["wrong-read"])
 
     def test_a_release_that_applies_wrongly_goes_back(self):
         """The node that runs it forgets what the others remember."""
-        self.check_returns(forgets_after(1), r"^the nodes' records differ$|^node \d: .*ended")
+        self.check_returns(BAD["wrong-apply"])
 
     def test_a_release_that_applies_wrongly_when_most_nodes_run_it_goes_back(self):
         """The node that is right is in the minority then, and the others compute their records anew."""
@@ -145,13 +157,11 @@ class UpgradeTest(unittest.TestCase):
         self.check_work(hosts, OLD)
 
     def test_a_release_that_leaks_goes_back(self):
-        self.check_returns("LAB_LEAK_MIB_S=16 " + GOOD, r"^node \d takes [\d.]+ times as much memory as the others$", watch=MEASURED)
+        self.check_returns(BAD["leak"])
 
-    @unittest.skipUnless(can_trace(), "strace may not change system calls here")
     def test_a_release_that_is_slower_goes_back(self):
-        """Each turn of its network loop takes a millisecond longer."""
-        slow = GOOD.replace("exec", 'exec strace -D -f --seccomp-bpf -qqq -o /dev/null -e inject=epoll_wait:delay_exit=1000')
-        self.check_returns(CHECKED + slow, r"^node \d is slower: reads take [\d.]+ times as long", watch=MEASURED)
+        """By so much that a busy machine does not hide it."""
+        self.check_returns(BAD["slower"]._replace(script=slower_by(1000)))
 
     def test_a_release_that_is_as_fast_is_not_taken_for_slower(self):
         """On a busy machine it may be held, for people to decide."""

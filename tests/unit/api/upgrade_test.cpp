@@ -31,6 +31,13 @@ TEST_F(UpgradeApiTest, BeginsOneThatTheNodesCouldMake) {
             "an upgrade to release 0.5.2 is under way: it must be finalized or taken back first");
 }
 
+TEST_F(UpgradeApiTest, SkipsWhatItIsAskedTo) {
+  EXPECT_EQ(ask(Method::post, "/v1/upgrade", R"({"to":"0.5.2","skip_rehearsal":true})").status,
+            201);
+  EXPECT_FALSE(json::flag_at(*shown().find("upgrade"), "rehearse"));
+  EXPECT_TRUE(json::flag_at(*shown().find("upgrade"), "shadow_reads"));
+}
+
 TEST_F(UpgradeApiTest, SaysWhatIsInTheWay) {
   const auto missing = ask(Method::post, "/v1/upgrade", R"({"to":"0.6.0"})");
   EXPECT_EQ(missing.status, 409);

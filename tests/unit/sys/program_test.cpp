@@ -18,6 +18,12 @@ TEST(Program, IsEndedWhenItTakesTooLong) {
   EXPECT_EQ(ran.error().code, Errc::deadline_exceeded);
 }
 
+TEST(Program, IsEndedWhenItIsNoLongerWanted) {
+  int asked = 0;
+  EXPECT_FALSE(run_program({"/bin/sleep", "1000"}, Millis{1'000'000}, [&] { return ++asked < 2; }));
+  EXPECT_EQ(asked, 2);
+}
+
 TEST(Program, ThatIsMissingIsAnError) {
   EXPECT_FALSE(run_program({"/no/such/program"}, Millis{5'000}));
   EXPECT_NE(become_program({"/no/such/program"}).message.find("/no/such/program"),

@@ -29,6 +29,7 @@ class PlanTest : public ::testing::Test {
   void obey() {
     for (Host& one : facts.hosts) {
       if (plan.state == State::checking) one.answered = plan.number;
+      if (plan.state == State::rehearsing && rehearses) one.rehearsed = plan.number;
       const std::string release = plan.release_for(one.node);
       if (release == one.release || release == one.failed) continue;
       one.release = release;
@@ -53,6 +54,7 @@ class PlanTest : public ::testing::Test {
 
   std::uint64_t now = 1'700'000'000'000;
   std::uint64_t most_between = 0;
+  bool rehearses = true;
   Facts facts;
   Plan plan;
 };
@@ -131,6 +133,54 @@ TEST_F(PlanTest, OneThatWouldNotStartKeepsAllAsTheyAre) {
   pass(Millis{5'000});
   EXPECT_EQ(plan.state, State::ended);
   EXPECT_EQ(plan.why, "node 3: line 3: no such option");
+  EXPECT_EQ(host(2).release, "0.5.1");
+}
+
+TEST_F(PlanTest, NoNodeMovesUntilTheFirstHasRehearsed) {
+  rehearses = false;
+  host(3).rehearsed = plan.number;
+  pass(Millis{3'600'000});
+  EXPECT_EQ(plan.state, State::rehearsing);
+  EXPECT_EQ(plan.moved, 0U);
+  host(2).rehearsed = plan.number;
+  pass(Millis{20'000});
+  EXPECT_EQ(plan.state, State::soaking);
+}
+
+TEST_F(PlanTest, ARehearsalThatFailsKeepsAllAsTheyAre) {
+  pass(Millis{1'000});
+  host(2).problem = "it makes other records";
+  pass(Millis{1'000});
+  EXPECT_EQ(plan.state, State::ended);
+  EXPECT_EQ(plan.why, "node 2: it makes other records");
+  EXPECT_EQ(host(2).release, "0.5.1");
+}
+
+TEST_F(PlanTest, ARehearsalEndsWithItsNode) {
+  rehearses = false;
+  facts.lost = {2};
+  pass(Millis{2'000});
+  EXPECT_EQ(plan.why, "node 2 has been silent");
+}
+
+TEST_F(PlanTest, OnlyALaterReleaseIsRehearsedAndShadowedUnlessPeopleSkipThat) {
+  const auto steps = [this](const Wish& wish) {
+    const Plan made = make_plan(wish, facts, 1).value();
+    return std::pair{made.rehearse, made.shadow_reads};
+  };
+  EXPECT_EQ(steps({.to = "0.5.2"}), std::pair(true, true));
+  EXPECT_EQ(steps({.to = "0.5.2", .skip_rehearsal = true}), std::pair(false, true));
+  EXPECT_EQ(steps({.to = "0.5.2", .skip_shadow_reads = true}), std::pair(true, false));
+  for (Host& one : facts.hosts) one.release = "0.5.2";
+  EXPECT_EQ(steps({.to = "0.5.1"}), std::pair(false, false));
+}
+
+TEST_F(PlanTest, AReadThatDiffersTakesAllNodesBack) {
+  pass(Millis{3'000});
+  host(1).differs = "node 2 answers a read differently";
+  pass(Millis{20'000});
+  EXPECT_EQ(plan.state, State::ended);
+  EXPECT_EQ(plan.why, "node 2 answers a read differently");
   EXPECT_EQ(host(2).release, "0.5.1");
 }
 
@@ -280,6 +330,8 @@ TEST_F(PlanTest, RowsAreReadAsTheyWereWritten) {
   one.problem = "none";
   one.lost_starts = 1;
   one.stored = 2;
+  one.rehearsed = 7;
+  one.differs = "so";
   EXPECT_EQ(host_of(to_value(one)).value(), one);
   EXPECT_EQ(plan_of(json::Value{}).error().code, Errc::corrupt);
 }

@@ -1,0 +1,68 @@
+#include "actors/upgrade/rehearser.hpp"
+
+#include "runtime/store/rehearsal.hpp"
+#include "tests/unit/store/store_fixture.hpp"
+#include "tests/unit/upgrade/installed_releases.hpp"
+
+namespace mainstay::upgrader {
+namespace {
+
+class RehearserTest : public store::StoreTest, protected upgrade::InstalledReleases {
+ protected:
+  RehearserTest() {
+    formed();
+    run({store::batch_entry(1, 1, {store::put("op-1", "A", "1")}), store::check_entry(2, 1)});
+  }
+
+  // Of a release whose daemon is this script.
+  Result<std::uint64_t> outcome_of(const std::string& script) {
+    install("0.5.2", script);
+    const Rehearser rehearser{*node_, storage, *installation, "0.5.2"};
+    while (!rehearser.outcome()) std::this_thread::yield();
+    EXPECT_FALSE(std::filesystem::exists(copy));
+    EXPECT_TRUE(storage.holds.all().empty());
+    return *rehearser.outcome();
+  }
+
+  const sys::Path copy = options_.directory / "rehearsal";
+  storage::SharedState storage;
+};
+
+TEST_F(RehearserTest, TheReleaseFindsTheCopyAndSaysWhatTheNodeHas) {
+  const std::string line = store::rehearsed_line((*records().read())->state().counters());
+  EXPECT_EQ(outcome_of("test -f '" + (copy / "identity.json").string() + "' && echo '" + line + "'")
+                .value(),
+            2U);
+}
+
+TEST_F(RehearserTest, SilenceDoesNotPass) {
+  EXPECT_EQ(outcome_of("exit 0").error().message,
+            "release 0.5.2 fails its rehearsal: it makes other records of the entries 1 to 2 of "
+            "the log");
+}
+
+TEST_F(RehearserTest, WhatTheReleaseSaysOfItsEndIsTold) {
+  EXPECT_EQ(outcome_of("echo no way back; exit 1").error().message,
+            "release 0.5.2 fails its rehearsal: no way back (exit code 1)");
+  EXPECT_EQ(outcome_of("kill -9 $$").error().message,
+            "release 0.5.2 fails its rehearsal: signal 9");
+}
+
+TEST_F(RehearserTest, EndsWhenTheDiskIsNearlyFull) {
+  storage.disk_low = true;
+  EXPECT_EQ(outcome_of("exec sleep 1000").error().message, "no rehearsal: the disk is nearly full");
+}
+
+TEST_F(RehearserTest, GivesUpAReleaseThatHangsWhenItIsDestroyed) {
+  const sys::Path began = scratch.path() / "began";
+  install("0.5.2", "touch '" + began.string() + "'; exec sleep 1000");
+  {
+    const Rehearser rehearser{*node_, storage, *installation, "0.5.2"};
+    while (!std::filesystem::exists(began) && !rehearser.outcome()) std::this_thread::yield();
+    EXPECT_FALSE(rehearser.outcome());
+  }
+  EXPECT_FALSE(std::filesystem::exists(copy));
+}
+
+}  // namespace
+}  // namespace mainstay::upgrader
