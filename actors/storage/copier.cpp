@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/kit/errors.hpp"
-#include "runtime/sys/disk_priority.hpp"
+#include "runtime/sys/priority.hpp"
 
 namespace mainstay::storage {
 

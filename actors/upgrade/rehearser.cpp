@@ -6,8 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/log.hpp"
 #include "runtime/store/rehearsal.hpp"
-#include "runtime/sys/disk_priority.hpp"
+#include "runtime/sys/priority.hpp"
 
 namespace mainstay::upgrader {
 
@@ -18,15 +19,21 @@ constexpr Millis stage_again{1'000};
 // Only a release that hangs takes so long, also on a host that has little time for it.
 constexpr Millis rehearsal_max{600'000}, for_each_mib{1'000};
 
+Failure no_rehearsal(const Error& why) {
+  return fail(why.code, "no rehearsal: " + why.message + "; --skip-rehearsal goes without one");
+}
+
 // A node without a snapshot that its log reaches back to makes one when an upgrade begins.
 Result<store::Staged> stage_when_possible(store::NodeStore& store, const std::stop_token& ended) {
   std::mutex mutex;
   std::unique_lock lock{mutex};
   std::condition_variable_any never;
   const auto go_on = [&ended] { return !ended.stop_requested(); };
-  for (;;) {
+  for (std::string told;;) {
     auto staged = store::stage_rehearsal(store, go_on);
     if (staged || staged.error().code != Errc::busy || !go_on()) return staged;
+    if (std::exchange(told, staged.error().message) != staged.error().message)
+      log_info("upgrader", "the rehearsal waits: {}", told);
     never.wait_for(lock, ended, stage_again, [] { return false; });
   }
 }
@@ -37,20 +44,20 @@ Result<std::uint64_t> rehearse(store::NodeStore& store, storage::SharedState& st
   storage.holds.hold(hold_name, 1);
   const auto staged = stage_when_possible(store, ended);
   storage.holds.hold(hold_name, 0);
-  if (!staged) return fail(staged.error().code, "no rehearsal: " + staged.error().message);
+  if (!staged) return no_rehearsal(staged.error());
   const Millis most =
       rehearsal_max + for_each_mib * static_cast<Millis::rep>(staged->bytes / limits::mib);
   const auto said = installation.rehearse(
-      release, most, [&] { return !ended.stop_requested() && !storage.disk_low; });
+      release, most, [&ended, &storage] { return !ended.stop_requested() && !storage.disk_low; });
   if (!said && storage.disk_low)
-    return fail(Errc::storage_full, "no rehearsal: the disk is nearly full");
+    return no_rehearsal({Errc::storage_full, "the disk is nearly full"});
   if (!said)
     return fail(said.error().code,
                 fmt::format("release {} fails its rehearsal: {}", release, said.error().message));
   if (said->find(store::rehearsed_line(staged->end)) != std::string::npos) return staged->entries;
   return fail(Errc::corrupt,
-              fmt::format("release {} fails its rehearsal: it makes other records of the entries "
-                          "{} to {} of the log",
+              fmt::format("release {} fails its rehearsal: it does not come to the state hash of "
+                          "this node with the entries {} to {} of the log",
                           release, staged->end.applied_index - staged->entries + 1,
                           staged->end.applied_index));
 }

@@ -98,13 +98,12 @@ ShadowReader::ShadowReader(api::Backend& backend, cluster::Port& port, const sys
 Result<std::string> ShadowReader::ask(const upgrade::Plan& plan) {
   if (port_.monotonic() < next_question_) return "";
   next_question_ = port_.monotonic() + ask_every;
+  if (std::exchange(plan_, plan.number) != plan.number) expected_.clear();
   if (std::string found = difference(plan); !found.empty()) return found;
   question_ = sys::millis_of(port_.wall());
   {
     TRY_ASSIGN(const auto view, port_.view());
-    const record::Counters counters = view->counters();
-    const std::uint64_t commits = std::max<std::uint64_t>(counters.revision - counters.floor, 1);
-    revision_ = counters.revision - xxh3_128(std::to_string(question_))[0] % commits;
+    revision_ = upgrade::draw_commit(*view, xxh3_128(std::to_string(question_))[0]);
   }
   expected_ = read(revision_).value_or(upgrade::Answers{});
   TRY(write(question_key, json::Value::object({{"plan", json::Value::number(plan.number)},
@@ -120,8 +119,9 @@ std::string ShadowReader::difference(const upgrade::Plan& plan) {
     if (!told || json::number_at(*told, "question") != question_) continue;
     const json::Value* answers = told->find("answers");
     if (answers == nullptr) continue;
-    const std::string part = upgrade::first_difference(expected_, upgrade::answers_of(*answers));
-    if (!part.empty() && read(revision_) == expected_)
+    const std::string part = upgrade::first_difference(
+        expected_, upgrade::answers_of(*answers), read(revision_).value_or(upgrade::Answers{}));
+    if (!part.empty())
       return fmt::format("node {} answers a read differently: {}, of revision {}", node, part,
                          revision_);
   }
@@ -152,7 +152,7 @@ std::optional<upgrade::Answers> ShadowReader::read(record::Revision revision) {
     const auto response = own_get(router_, one.target);
     if (!response || is_for_now(*response)) return std::nullopt;
     if (response->status == 200)
-      upgrade::add_answer(answers, one, etag_in(*response), response->body.view());
+      answers[one.name] = upgrade::parts_of(one, etag_in(*response), response->body.view());
   }
   return answers;
 }

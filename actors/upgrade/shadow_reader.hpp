@@ -37,6 +37,7 @@ class ShadowReader {
   http::Router router_;
   MonotonicTime next_question_{};
   std::uint64_t question_ = 0;  // that was asked or answered last; 0: none
+  std::uint64_t plan_ = 0;      // that it was asked for
   record::Revision revision_ = 0;
   upgrade::Answers expected_;
 };

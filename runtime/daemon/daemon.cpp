@@ -27,6 +27,7 @@
 #include "runtime/store/rehearsal.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/priority.hpp"
 #include "runtime/sys/program.hpp"
 #include "runtime/sys/random.hpp"
 #include "runtime/upgrade/installation.hpp"
@@ -354,7 +355,8 @@ int run(const config::Config& config, const Surroundings& around) {
 }
 
 int rehearse(const config::Config& config, const Surroundings& around) {
-  sys::work_in_the_background();
+  sys::end_with_parent();
+  sys::let_others_go_first();
   const auto end = store::rehearse(store_options(config, around, {}), sys::system_random());
   if (!end) {
     std::fprintf(stderr, "%s\n", end.error().message.c_str());

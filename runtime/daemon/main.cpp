@@ -30,7 +30,6 @@ int check(const mainstay::config::Loaded& loaded) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  mainstay::daemon::take_signals();
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   const auto invocation = mainstay::config::parse_command_line(
       arguments, mainstay::config::process_environment(), MAINSTAY_VERSION);
@@ -43,6 +42,7 @@ int main(int argc, char** argv) {
   mainstay::daemon::Surroundings around;
   around.release = MAINSTAY_VERSION;
   if (invocation.rehearse) return mainstay::daemon::rehearse(config, around);
+  mainstay::daemon::take_signals();
   mainstay::start_logging({level_of(config.log_level), config.log_format == "json"});
   for (const std::string& warning : invocation.loaded.warnings)
     mainstay::log_warn("config", "{}", warning);

@@ -51,19 +51,21 @@ Result<consensus::SnapshotMeta> beginning_of(NodeStore& node) {
   return fail(Errc::busy, "the log does not reach back to a snapshot");
 }
 
-Result<void> copy_records(const RecordStore& from, const consensus::SnapshotMeta& snapshot,
+Result<void> copy_records(const sys::Path& from, const consensus::SnapshotMeta& snapshot,
                           const RecordStoreOptions& to, const GoOn& go_on) {
   if (snapshot.index == 0) {
     TRY(create_record_store(to));
     return {};
   }
+  // Open, it stays when the node goes on to the next one.
+  TRY_ASSIGN(const sys::File made, sys::File::open(from / snapshots_name / (snapshot.id + ".snap"),
+                                                   sys::File::Mode::read));
   const sys::Path folder = to.data_directory / records_name;
   TRY(sys::make_directory(folder));
   TRY_ASSIGN(sys::File file, sys::File::open(folder / "data.mdb", sys::File::Mode::create));
   for (std::uint64_t offset = 0; offset < snapshot.bytes; offset += copy_piece_bytes) {
     if (!go_on()) return given_up();
-    TRY_ASSIGN(const std::string piece,
-               from.read_snapshot_chunk(snapshot.id, offset, copy_piece_bytes));
+    TRY_ASSIGN(const std::string piece, made.read_at(offset, copy_piece_bytes));
     TRY(file.write_at(offset, piece));
     TRY(file.sync());
   }
@@ -104,7 +106,7 @@ Result<Staged> stage(NodeStore& node, const GoOn& go_on) {
   there.fatal = throw_damage();
   const Identity& owner = node.identity();
   TRY(sys::make_directory(there.directory));
-  TRY(copy_records(node.records(), snapshot, record_options_of(there, owner), go_on));
+  TRY(copy_records(node.directory(), snapshot, record_options_of(there, owner), go_on));
   TRY_ASSIGN(staged.bytes,
              copy_log(node.log(), snapshot, staged.end, log_options_of(there, owner), go_on));
   staged.bytes += snapshot.bytes;

@@ -10,12 +10,10 @@
 #include <poll.h>
 #include <spawn.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "runtime/sys/clock.hpp"
-#include "runtime/sys/disk_priority.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::sys {
@@ -24,8 +22,6 @@ namespace {
 
 constexpr std::size_t output_max = 64 * 1024;
 constexpr Millis go_on_every{100};
-// A tenth of the share of others: with less, it would never end on a busy host.
-constexpr int background_niceness = 10;
 
 std::vector<char*> pointers_to(std::vector<std::string>& words) {
   std::vector<char*> pointers;
@@ -107,10 +103,8 @@ Result<Ran> run_program(std::vector<std::string> words, Millis most,
   return ran;
 }
 
-void work_in_the_background() {
+void end_with_parent() {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  ::setpriority(PRIO_PROCESS, 0, background_niceness);
-  let_others_to_the_disk_first();
 }
 
 Error become_program(std::vector<std::string> words) {

@@ -21,9 +21,8 @@ struct Ran {
 Result<Ran> run_program(std::vector<std::string> words, Millis most,
                         const std::function<bool()>& go_on = {});
 
-// For a process that another one runs beside its own work: it lets others to the processor and the
-// disk first, and is killed when the thread that started it is gone.
-void work_in_the_background();
+// This process is killed when the thread that started it is gone.
+void end_with_parent();
 
 // Becomes the program: returns only when that fails, with the reason. The process keeps its number;
 // its files are closed but the three standard ones.

@@ -1,5 +1,6 @@
 // drill moment: a moment comes back as it was, as the service `drill` tries it at night.
 #include "runtime/backup/rehearsal.hpp"
+#include "runtime/sys/priority.hpp"
 #include "runtime/tool/drill.hpp"
 #include "runtime/tool/drill_room.hpp"
 #include "runtime/tool/held_signals.hpp"
@@ -48,7 +49,7 @@ Result<int> drill_moment(const Run& run, const DrillOptions& options) {
   try {
     TRY_ASSIGN(std::filesystem::path directory, make_own_directory(options.scratch));
     const Scratch scratch{std::move(directory)};
-    let_others_go_first();
+    sys::let_others_go_first();
     const auto done = practise_moment(run, options, *source, scratch);
     if (!done) return end_drill(run, options, "moment", at, done.error());
     const json::Value moment = backup::figures_of(*done, run.world.clock.monotonic() - began);

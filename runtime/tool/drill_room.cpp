@@ -1,13 +1,9 @@
 #include "runtime/tool/drill_room.hpp"
 
-#include <fstream>
-
 #include <fmt/format.h>
 #include <linux/magic.h>
-#include <sys/resource.h>
 #include <sys/vfs.h>
 
-#include "runtime/sys/disk_priority.hpp"
 #include "runtime/sys/memory.hpp"
 #include "runtime/tool/backup_sets.hpp"
 #include "runtime/tool/print.hpp"
@@ -49,13 +45,6 @@ Result<void> check_room(const std::filesystem::path& directory, const Room& want
               fmt::format("{} of memory are available: the drill may take {}, and leaves {} to "
                           "others",
                           size_text(memory), size_text(taken), size_text(left_memory_bytes)));
-}
-
-void let_others_go_first() {
-  constexpr int nicer = 10, first_to_end = 1000;
-  ::setpriority(PRIO_PROCESS, 0, nicer);
-  sys::let_others_to_the_disk_first();
-  std::ofstream{"/proc/self/oom_score_adj"} << first_to_end;
 }
 
 }  // namespace mainstay::tool

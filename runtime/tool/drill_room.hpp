@@ -23,8 +23,4 @@ Room room_for(std::uint32_t nodes, std::uint64_t row_bytes);
 // busy.
 Result<void> check_room(const std::filesystem::path& directory, const Room& wanted);
 
-// From now on this process and those that it starts come last: at the processor, at the disk, and
-// when the system needs memory.
-void let_others_go_first();
-
 }  // namespace mainstay::tool

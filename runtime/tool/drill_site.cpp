@@ -11,6 +11,7 @@
 #include "runtime/backup/rehearsal.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/sys/priority.hpp"
 #include "runtime/tls/digest.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/drill.hpp"
@@ -255,7 +256,7 @@ Result<void> make_kept(const std::string& directory) {
 // In a directory that is there already.
 Result<int> practise_in(const fs::path& directory, const Run& run, const SiteOptions& options,
                         OpenedSource& source, WallTime at, MonotonicTime began) {
-  let_others_go_first();
+  sys::let_others_go_first();
   Site nodes{run, options, directory, began};
   const auto done = nodes.practise(source);
   if (!options.keep.empty()) nodes.stop();

@@ -1,5 +1,7 @@
 #include "runtime/upgrade/answers.hpp"
 
+#include <optional>
+
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
@@ -9,82 +11,111 @@ namespace mainstay::upgrade {
 
 namespace {
 
-// Of all that has this place in an answer, in its order.
-void add_part(Answers& answers, const std::string& part, std::string_view text) {
-  std::string& sum = answers[part];
-  sum = fmt::format("{:08x}", crc32c(text, crc32c(sum)));
+std::optional<record::Commit> commit_at(const record::StateReader& view,
+                                        record::Revision revision) {
+  std::optional<record::Commit> found;
+  view.scan_commits(revision - 1, [&](const record::Commit& commit) {
+    if (commit.revision == revision) found = commit;
+    return false;
+  });
+  return found;
 }
 
-// A record's value is one part: the names of its members are the users', too. Whether a page has a
-// next one depends on what else there is by then.
-void add_parts(Answers& answers, const std::string& part, const json::Value& value) {
+// Gathers all that has the same place, in its order. A record's value is one part: the names of its
+// members are the users', too. Whether a page has a next one depends on what else there is by then.
+void gather_parts(Parts& texts, const std::string& place, const json::Value& value) {
   if (value.is(json::Type::array)) {
-    for (const json::Value& item : value.items()) add_parts(answers, part, item);
-  } else if (value.is(json::Type::object) && !part.ends_with("/value")) {
+    for (const json::Value& item : value.items()) gather_parts(texts, place, item);
+  } else if (value.is(json::Type::object) && !place.ends_with("/value")) {
     for (const auto& [name, member] : value.members())
-      if (name != "next") add_parts(answers, fmt::format("{}/{}", part, name), member);
+      if (name != "next") gather_parts(texts, fmt::format("{}/{}", place, name), member);
   } else {
-    add_part(answers, part, json::to_text(value));
+    texts[place].append(json::to_text(value)).append("\n");
   }
 }
 
-std::vector<ShadowRead> reads_around(const record::StateReader& view,
-                                     const record::Commit& commit) {
-  const record::Change& change = commit.changes.front();
-  const std::string records = "/v1/collections/" + change.collection + "/records";
-  const std::string key = percent_encode(change.key);
-  std::vector<ShadowRead> reads{
-      {"record", fmt::format("{}/{}?level=local", records, key), true},
-      {"revision", fmt::format("{}/{}?level=local&revision={}", records, key, commit.revision),
-       true},
-      {"history", fmt::format("{}/{}/history?level=local&limit=1&before={}", records, key,
-                              commit.revision + 1)},
-      {"changes", fmt::format("/v1/changes?level=local&limit=1&collection={}&after={}",
-                              change.collection, commit.revision - 1)},
-      {"operation", "/v1/operations/" + percent_encode(commit.operation)}};
-  // Without the record it would show others, which come and go.
-  if (const auto newest = view.find_record(change.collection, change.key);
-      newest && !newest->tombstone)
-    reads.push_back({"list", fmt::format("{}?level=local&limit=1&prefix={}", records, key)});
-  return reads;
+const Parts& parts_in(const Answers& answers, const std::string& read) {
+  static const Parts none;
+  const auto found = answers.find(read);
+  return found == answers.end() ? none : found->second;
 }
 
 }  // namespace
 
+// Revisions leap where a cluster was restored.
+record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance) {
+  const record::Counters counters = view.counters();
+  for (std::uint64_t newest = counters.revision - counters.floor; newest > 0; newest /= 2)
+    if (const record::Revision drawn = counters.revision - chance % newest; commit_at(view, drawn))
+      return drawn;
+  return 0;
+}
+
 std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Revision revision) {
-  std::vector<ShadowRead> reads;
-  view.scan_commits(revision - 1, [&](const record::Commit& commit) {
-    if (commit.revision == revision) reads = reads_around(view, commit);
-    return false;
-  });
+  const auto commit = commit_at(view, revision);
+  if (!commit) return {};
+  const record::Change& change = commit->changes.front();
+  const std::string records = "/v1/collections/" + change.collection + "/records";
+  const std::string key = percent_encode(change.key);
+  const std::string salt = fmt::format("{} {} {}", commit->operation, key, commit->stamp.millis);
+  std::vector<ShadowRead> reads{
+      {"record", fmt::format("{}/{}?level=local", records, key), salt, true},
+      {"revision", fmt::format("{}/{}?level=local&revision={}", records, key, revision), salt,
+       true},
+      {"history",
+       fmt::format("{}/{}/history?level=local&limit=1&before={}", records, key, revision + 1),
+       salt},
+      {"changes",
+       fmt::format("/v1/changes?level=local&limit=1&collection={}&after={}", change.collection,
+                   revision - 1),
+       salt},
+      {"operation", "/v1/operations/" + percent_encode(commit->operation), salt}};
+  // Without the record it would show others, which come and go.
+  if (const auto newest = view.find_record(change.collection, change.key);
+      newest && !newest->tombstone)
+    reads.push_back({"list", fmt::format("{}?level=local&limit=1&prefix={}", records, key), salt});
   return reads;
 }
 
-void add_answer(Answers& answers, const ShadowRead& read, std::string_view etag,
-                std::string_view body) {
-  if (!etag.empty()) add_part(answers, read.name + " ETag", etag);
-  if (read.is_value) return add_part(answers, read.name + " /value", body);
-  // A value within it may be nested too deeply; the other reads show that one.
-  if (const auto value = json::parse(body)) add_parts(answers, read.name + " ", *value);
+Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view body) {
+  Parts parts;
+  if (!etag.empty()) parts["ETag"] = etag;
+  if (read.is_value)
+    parts["/value"] = body;
+  else if (const auto value = json::parse(body))  // not with a value that is nested too deeply
+    gather_parts(parts, "", *value);
+  for (auto& [place, text] : parts) text = fmt::format("{:016x}", xxh3_128(read.salt + text)[0]);
+  return parts;
 }
 
 json::Value to_value(const Answers& answers) {
   json::Value value = json::Value::object();
-  for (const auto& [part, sum] : answers) value.set(part, json::Value::string(sum));
+  for (const auto& [read, parts] : answers) {
+    json::Value sums = json::Value::object();
+    for (const auto& [place, sum] : parts) sums.set(place, json::Value::string(sum));
+    value.set(read, std::move(sums));
+  }
   return value;
 }
 
 Answers answers_of(const json::Value& value) {
   Answers answers;
-  if (value.is(json::Type::object))
-    for (const auto& [part, sum] : value.members()) answers[part] = json::text_of(value, part);
+  if (!value.is(json::Type::object)) return answers;
+  for (const auto& [read, sums] : value.members())
+    if (sums.is(json::Type::object))
+      for (const auto& [place, sum] : sums.members())
+        answers[read][place] = json::text_of(sums, place);
   return answers;
 }
 
-std::string first_difference(const Answers& earlier, const Answers& later) {
-  for (const auto& [part, sum] : earlier)
-    if (const auto found = later.find(part); found == later.end() || found->second != sum)
-      return part;
+std::string first_difference(const Answers& before, const Answers& other, const Answers& after) {
+  for (const auto& [read, parts] : before) {
+    if (parts_in(after, read) != parts) continue;
+    const Parts& others = parts_in(other, read);
+    for (const auto& [place, sum] : parts)
+      if (const auto found = others.find(place); found == others.end() || found->second != sum)
+        return fmt::format("{} {}", read, place);
+  }
   return "";
 }
 

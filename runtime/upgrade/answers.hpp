@@ -1,5 +1,6 @@
-// What two releases answer to the same reads, in a form that tells nothing of the records: a
-// checksum for each part of each answer. A later release may say more, but nothing else. Pure.
+// What two releases answer to the same reads: a checksum for each part of each answer. A later
+// release may say more, but nothing else. Releases compute them apart, so that the reads, their
+// parts and the checksums never change. Pure.
 #pragma once
 
 #include <map>
@@ -13,24 +14,31 @@
 namespace mainstay::upgrade {
 
 struct ShadowRead {
-  std::string name;  // the same in every release
+  std::string name;
   std::string target;
+  // Of the checksums: without it, whoever may not read a record could find a short value by trying.
+  std::string salt;
   bool is_value = false;  // it is answered with a record's value alone
 };
+
+// The revision of one of the commits in the timeline; 0: there is none.
+record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance);
 
 // Reads around what a commit changed. Whatever is written later, none of them is answered one way,
 // another way, and the first way again. None: the commit has left the timeline.
 std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Revision revision);
 
-// By the name of the read and the part: "history /versions/time".
-using Answers = std::map<std::string, std::string>;
-void add_answer(Answers& answers, const ShadowRead& read, std::string_view etag,
-                std::string_view body);
+// By the place in the answer: "/versions/time".
+using Parts = std::map<std::string, std::string>;
+Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view body);
 
+// By the name of the read.
+using Answers = std::map<std::string, Parts>;
 json::Value to_value(const Answers& answers);
 Answers answers_of(const json::Value& value);
 
-// The first part of `earlier` that `later` lacks or has differently; "": none.
-std::string first_difference(const Answers& earlier, const Answers& later);
+// The first read and part that `other` lacks or has differently, of the reads that were answered
+// the same `before` and `after` it; "": none.
+std::string first_difference(const Answers& before, const Answers& other, const Answers& after);
 
 }  // namespace mainstay::upgrade

@@ -1,9 +1,11 @@
 #include "runtime/upgrade/installation.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <utility>
 
 #include "runtime/base/json.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/sys/program.hpp"
 
 namespace mainstay::upgrade {
@@ -11,6 +13,8 @@ namespace mainstay::upgrade {
 namespace {
 
 constexpr std::size_t file_bytes_max = 64 * 1024;
+// It stands in a record, and in messages.
+constexpr std::size_t said_bytes_max = 2048;
 constexpr Millis check_max{20'000};
 
 std::string variable(const char* name) {
@@ -36,7 +40,8 @@ Result<std::string> ask_daemon(const sys::Path& program, std::vector<std::string
   words.emplace_back(flag);
   TRY_ASSIGN(const sys::Ran ran, sys::run_program(std::move(words), most, go_on));
   if (ran.exit_code == 0) return ran.output;
-  const std::string said = ran.output.substr(0, ran.output.find_last_not_of('\n') + 1);
+  const std::string said = well_formed(
+      ran.output.substr(0, std::min(ran.output.find_last_not_of('\n') + 1, said_bytes_max)));
   const std::string end = ran.exit_code < 0 ? "signal " + std::to_string(-ran.exit_code)
                                             : "exit code " + std::to_string(ran.exit_code);
   return fail(Errc::invalid_argument, said.empty() ? end : said + " (" + end + ")");

@@ -20,6 +20,7 @@ constexpr int looks_max = 4;
 // Longer than a trial may take (releases.hpp), and than a node needs that computes its records
 // anew.
 constexpr Millis step_max{180'000};
+constexpr Millis rehearses_max{3'600'000};
 // Nobody is told of it for ever that one was taken back.
 constexpr Millis soaks_max{7 * 24 * 3'600'000}, told_for{24 * 3'600'000};
 
@@ -109,6 +110,7 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
 // How long it may take, the node knows.
 std::optional<Plan> rehearse(const Plan& plan, const Facts& facts, std::uint64_t now) {
   const std::uint64_t node = plan.order[plan.moved];
+  if (!has(facts.voters, node)) return with(plan, State::ended, now, named(node) + " has left");
   if (has(facts.lost, node)) return with(plan, State::ended, now, named(node) + " has been silent");
   const Host* host = find_host(facts, node);
   if (host == nullptr || host->rehearsed != plan.number) return std::nullopt;
@@ -317,6 +319,8 @@ std::string question_of(const Plan& plan, std::uint64_t now) {
   if (plan.state == State::ended)
     return plan.why.empty() || is_over(plan, told_for, now) ? "" : "taken back: " + plan.why;
   if (plan.paused) return plan.why.empty() ? "somebody paused it" : plan.why;
+  if (plan.state == State::rehearsing && is_over(plan, rehearses_max, now))
+    return "its rehearsal has taken more than an hour";
   if (plan.state == State::soaking && is_over(plan, soaks_max, now))
     return "all nodes have run it for more than a week";
   return plan.state == State::returning ? "" : plan.why;

@@ -44,6 +44,12 @@ class ShadowReaderTest : public ::testing::Test {
       ASSERT_EQ(ask(), "");
     } while (!is_of_it());
   }
+  void answer_wrongly() {
+    ASSERT_TRUE(moved.answer(plan));
+    json::Value told = row("shadow/2");
+    told.find("answers")->find("history")->set("/versions/time", json::Value::string("0"));
+    put(upgrade::rows, "shadow/2", told);
+  }
 
   const std::string key = "A/1 ä?&";
   api::ManualClock clock;
@@ -57,8 +63,8 @@ TEST_F(ShadowReaderTest, EveryKindOfReadIsAnswered) {
   ask_of_the_order();
   ASSERT_TRUE(moved.answer(plan));
   std::set<std::string> reads;
-  for (const auto& [part, sum] : upgrade::answers_of(*row("shadow/2").find("answers")))
-    reads.insert(part.substr(0, part.find(' ')));
+  for (const auto& [read, parts] : upgrade::answers_of(*row("shadow/2").find("answers")))
+    reads.insert(read);
   EXPECT_EQ(reads, (std::set<std::string>{"changes", "history", "list", "operation", "record",
                                           "revision"}));
   EXPECT_EQ(ask(), "");
@@ -66,13 +72,18 @@ TEST_F(ShadowReaderTest, EveryKindOfReadIsAnswered) {
 
 TEST_F(ShadowReaderTest, AnotherAnswerIsNamed) {
   ask_of_the_order();
-  ASSERT_TRUE(moved.answer(plan));
-  json::Value told = row("shadow/2");
-  told.find("answers")->set("history /versions/time", json::Value::string("00000000"));
-  put(upgrade::rows, "shadow/2", told);
+  answer_wrongly();
   const std::string revision = row("shadow").find("revision")->text();
   EXPECT_EQ(ask(),
             "node 2 answers a read differently: history /versions/time, of revision " + revision);
+}
+
+TEST_F(ShadowReaderTest, ItDoesNotCountAgainstTheNextUpgrade) {
+  ask_of_the_order();
+  answer_wrongly();
+  ASSERT_NE(ask(), "");
+  plan.number += 1;
+  EXPECT_EQ(ask(), "");
 }
 
 TEST_F(ShadowReaderTest, AWriteBetweenTheReadsIsNoDifference) {

@@ -49,6 +49,9 @@ class Cluster:
     def endpoint(self, node):
         return f"127.0.0.1:{self._api[node]}"
 
+    def peer_port(self, node):
+        return self._peer[node]
+
     @property
     def endpoints(self):
         return [self.endpoint(node) for node in self.ids]

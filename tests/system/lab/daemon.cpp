@@ -52,7 +52,6 @@ std::string variable(const char* name, const std::string& otherwise) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  daemon::take_signals();
   const auto invocation =
       config::parse_command_line(std::vector<std::string>(argv + 1, argv + argc),
                                  config::process_environment(), MAINSTAY_VERSION);
@@ -68,6 +67,7 @@ int main(int argc, char** argv) {
   around.retention_window_ms =
       std::stoull(variable("LAB_RETENTION_WINDOW_MS", std::to_string(limits::retention_window_ms)));
   if (invocation.rehearse) return daemon::rehearse(invocation.loaded.config, around);
+  daemon::take_signals();
   start_logging({});
   std::jthread leaking;
   if (const auto mib = std::stoull(variable("LAB_LEAK_MIB_S", "0")); mib != 0)

@@ -53,7 +53,7 @@ BAD = {
     "crash": Bad(AS_A_NODE + "kill -SEGV $$", NOT_READY),
     "later-crash": Bad(AS_A_NODE + "(sleep 3; kill -KILL $$) & " + GOOD, r"^node \d: .*ended by itself"),
     "wrong-apply": Bad(forgets_after(1), r"^the nodes' records differ$|^node \d: .*ended"),
-    "rare-command": Bad("LAB_WRONG=patch " + GOOD, r"^node \d: release 0.5.2 fails its rehearsal: it makes other records"),
+    "rare-command": Bad("LAB_WRONG=patch " + GOOD, r"^node \d: release 0.5.2 fails its rehearsal: it does not come to the"),
     "wrong-read": Bad("LAB_WRONG=read " + GOOD, r"^node \d answers a read differently: revision", "10s"),
 }
 

@@ -33,7 +33,7 @@ class Outcome(typing.NamedTuple):
 
 
 def try_upgrade(hosts: Hosts, release: str, watch: str) -> Outcome:
-    """Takes the nodes to the release, for good if it passes. No upgrade is under way afterwards."""
+    """Takes the nodes to the release, and back. No upgrade is under way afterwards."""
     tool = hosts.cluster.run_tool
     hosts.wait_able(release)
     last = hosts.status()["upgrade"]
@@ -44,7 +44,7 @@ def try_upgrade(hosts: Hosts, release: str, watch: str) -> Outcome:
     verdict = "held" if plan["paused"] else {"soaking": "passed", "ended": "returned"}[plan["state"]]
     figures = [json.loads(line) for line in tool("upgrade", "report", "--json").splitlines()]
     if verdict != "returned":
-        tool("upgrade", "finalize" if verdict == "passed" else "back")
+        tool("upgrade", "back")
         wait_until(lambda: hosts.status()["upgrade"]["state"] == "ended", 180 * SLOWNESS, "the end of the upgrade")
     return Outcome(verdict, plan.get("why", ""), figures)
 
@@ -55,14 +55,11 @@ def run(build: str, times: int, clusters: int, watch: str) -> Counter[str]:
     verdicts: Counter[str] = Counter()
 
     def upgrade_on(hosts: Hosts) -> None:
-        old, new = RELEASES
         for number in numbers:
             began = time.monotonic()
-            outcome = try_upgrade(hosts, new, watch)
+            outcome = try_upgrade(hosts, RELEASES[1], watch)
             print(f"{number} of {times}, {time.monotonic() - began:.0f} s: {outcome}", flush=True)
             verdicts[outcome.verdict] += 1
-            if outcome.verdict == "passed":
-                old, new = new, old
 
     with ExitStack() as stack:
         all_hosts = []

@@ -163,6 +163,13 @@ TEST_F(PlanTest, ARehearsalEndsWithItsNode) {
   EXPECT_EQ(plan.why, "node 2 has been silent");
 }
 
+TEST_F(PlanTest, ARehearsalEndsWhenItsNodeIsRemoved) {
+  rehearses = false;
+  facts.voters = {1, 3};
+  pass(Millis{2'000});
+  EXPECT_EQ(plan.why, "node 2 has left");
+}
+
 TEST_F(PlanTest, OnlyALaterReleaseIsRehearsedAndShadowedUnlessPeopleSkipThat) {
   const auto steps = [this](const Wish& wish) {
     const Plan made = make_plan(wish, facts, 1).value();
@@ -288,6 +295,8 @@ TEST_F(PlanTest, TellsWhatWaitsForPeople) {
   EXPECT_EQ(asked(State::moving, "", false, day), "");
   EXPECT_EQ(asked(State::moving, "", true, 0), "somebody paused it");
   EXPECT_EQ(asked(State::moving, "node 2 may be slower", true, 0), "node 2 may be slower");
+  EXPECT_EQ(asked(State::rehearsing, "", false, 0), "");
+  EXPECT_EQ(asked(State::rehearsing, "", false, day), "its rehearsal has taken more than an hour");
   EXPECT_EQ(asked(State::soaking, "", false, day), "");
   EXPECT_EQ(asked(State::soaking, "", false, 8 * day),
             "all nodes have run it for more than a week");

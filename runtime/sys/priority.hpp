@@ -1,4 +1,4 @@
-// Which disk requests go first.
+// Who goes first at the disk, the processor and the memory.
 #pragma once
 
 namespace mainstay::sys {
@@ -6,5 +6,9 @@ namespace mainstay::sys {
 // From now on what the calling thread reads and writes waits for everybody else's requests, where
 // the disk's scheduler knows priorities (mq-deadline, bfq). Elsewhere, nothing happens.
 void let_others_to_the_disk_first();
+
+// From now on this process and those that it starts come last: at the processor, at the disk, and
+// when the system needs memory.
+void let_others_go_first();
 
 }  // namespace mainstay::sys

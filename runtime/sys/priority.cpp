@@ -1,5 +1,8 @@
-#include "runtime/sys/disk_priority.hpp"
+#include "runtime/sys/priority.hpp"
 
+#include <fstream>
+
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -17,6 +20,13 @@ constexpr int class_idle = 3;
 // A refusal changes nothing.
 void let_others_to_the_disk_first() {
   ::syscall(SYS_ioprio_set, who_process, 0, class_idle << class_shift);
+}
+
+void let_others_go_first() {
+  constexpr int nicer = 10, first_to_end = 1000;
+  ::setpriority(PRIO_PROCESS, 0, nicer);
+  let_others_to_the_disk_first();
+  std::ofstream{"/proc/self/oom_score_adj"} << first_to_end;
 }
 
 }  // namespace mainstay::sys
