@@ -248,7 +248,8 @@ upgrade_exercises() {
       exercise "build/released/$release/build/check/bin/mainstayd" build/check/bin/mainstayd "$release" || return 1
   done
   next_daemon && exercise build/check/bin/mainstayd build/next/bin/mainstayd next || return 1
-  MAINSTAY_EXERCISE=full run_tests build/check -R "$(one_of system_exercise_test system_versions_test)"
+  MAINSTAY_EXERCISE=full run_tests build/check -R "$(one_of system_exercise_test system_versions_test)" || return 1
+  [ ! -d build/released ] || as_root /usr/bin/python3 -B -m tests.system.upgrade.walks --walks 8 --clusters "$(jobs)"
 }
 
 million_entries() {
