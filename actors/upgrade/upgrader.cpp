@@ -140,11 +140,34 @@ void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   self_.problem = accepted ? "" : accepted.error().message;
   if (!accepted) return;
   const bool as_trial = release == plan.to;
+  if (as_trial && !is_kept(tell_leaving(plan))) return;
   if (as_trial) parts_.storage->on_trial = true;  // no snapshot is made from here on
   const std::uint64_t applied = parts_.backend->cluster().applied;
   if (is_kept(as_trial ? parts_.installation->choose_for_trial(release, applied)
                        : parts_.installation->choose(release)))
     leave();
+}
+
+// Only while the plan still says so: an upgrade that is taken back sends no other node away as long
+// as this one is on its way.
+Result<void> Upgrader::tell_leaving(const upgrade::Plan& plan) {
+  const Error changed{Errc::conflict, "the upgrade has changed while this node was about to go"};
+  record::Command command;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    const auto value = record::find_value(*view, upgrade::rows, upgrade::plan_key);
+    if (!value || upgrade::plan_of(*value).value_or(upgrade::Plan{}) != plan)
+      return Failure{changed};
+    command.checks = record::guarded_put(*view, upgrade::rows, upgrade::plan_key, *value).checks;
+  }
+  upgrade::Host away = self_;
+  away.ready_since = 0;
+  command.actions.push_back(
+      record::put_action(upgrade::rows, upgrade::node_key(self_.node), to_value(away)));
+  TRY_ASSIGN(const auto outcome, port_.commit(std::move(command)));
+  if (outcome.refused == Errc::precondition_failed) return Failure{changed};
+  if (outcome.refused) return fail(*outcome.refused, outcome.detail);
+  return {};
 }
 
 // Whether it is so; else the log says why.

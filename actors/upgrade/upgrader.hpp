@@ -59,6 +59,7 @@ class Upgrader final : public caf::event_based_actor {
   void measure(const upgrade::Plan& plan);
   void rehearse(const upgrade::Plan& plan);
   Result<void> compare_answers(const upgrade::Plan& plan);
+  Result<void> tell_leaving(const upgrade::Plan& plan);
   static bool is_kept(const Result<void>& change);
   void leave();
   void return_alone();

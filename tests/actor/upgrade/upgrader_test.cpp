@@ -85,6 +85,20 @@ TEST_F(UpgraderTest, TriesTheReleaseThatThePlanNames) {
   EXPECT_EQ(installation->choice().trial, "0.5.2");
   EXPECT_EQ(installation->choice().settled, "0.5.1");
   EXPECT_EQ(installation->choice().applied, 42U);
+  EXPECT_EQ(upgrade::host_of(row(upgrade::node_key(1))).value().ready_since, 0U);
+}
+
+// Else it would be away together with the node that goes back.
+TEST_F(UpgraderTest, StaysWhenTheUpgradeIsTakenBackAtTheLastMoment) {
+  backend.on_submit = [this] {
+    if (std::exchange(plan.moved, 0) == 0) return;
+    plan.state = State::returning;
+    put(upgrade::plan_key, to_value(plan));
+  };
+  begin(State::moving, 1);
+  pass(Millis{600});
+  EXPECT_EQ(starts, 0);
+  EXPECT_EQ(installation->choice().trial, "");
 }
 
 // As long as the node replays its log.

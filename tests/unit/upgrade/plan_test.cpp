@@ -237,6 +237,16 @@ TEST_F(PlanTest, WaitsWhileAnotherNodeIsDown) {
   EXPECT_EQ(plan.state, State::soaking);
 }
 
+TEST_F(PlanTest, NoNodeGoesBackWhileAnotherIsOnItsWay) {
+  while (plan.moved < 2) pass(Millis{1'000});
+  host(3).ready_since = 0;
+  plan = steer(plan, Ask::back, "ops", now).value();
+  plan = next(plan, facts, now).value();
+  EXPECT_FALSE(next(plan, facts, now));
+  host(3).ready_since = now;
+  EXPECT_EQ(next(plan, facts, now).value().moved, 0U);
+}
+
 TEST_F(PlanTest, ANodeThatIsSilentWhileItIsWatchedTakesAllBack) {
   plan.watch = Millis{5'000};
   while (plan.moved < 2) pass(Millis{1'000});
