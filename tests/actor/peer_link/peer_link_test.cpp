@@ -127,10 +127,17 @@ TEST(Links, a_node_that_is_no_peer_is_refused_until_it_is_listed) {
 }
 
 TEST(Links, when_a_peer_is_lost_the_missing_ones_are_dialled_at_once) {
-  TestNode one{NodeId{1},
-               [](LinksConfig& config) { config.backoff_ms_min = config.backoff_ms_max = 1h; }};
-  auto two = std::make_unique<TestNode>(NodeId{2});
-  TestNode three{NodeId{3}};
+  // Each dial is the only one: no timer may end it on a busy machine.
+  kit::SystemOptions calm;
+  calm.heartbeat = 1h;
+  calm.silence_max = 10h;
+  const auto once = [](LinksConfig& config) {
+    config.backoff_ms_min = config.backoff_ms_max = 1h;
+    config.hello_ms = 30s;
+  };
+  TestNode one{NodeId{1}, once, calm};
+  auto two = std::make_unique<TestNode>(NodeId{2}, once, calm);
+  TestNode three{NodeId{3}, once, calm};
   two->set_peers({&one});
   ASSERT_EQ(two->status().links.size(), 1u);
   one.set_peers({two.get(), &three});
