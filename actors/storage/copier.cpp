@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/kit/errors.hpp"
-#include "runtime/sys/priority.hpp"
+#include "runtime/sys/disk_priority.hpp"
 
 namespace mainstay::storage {
 

@@ -8,7 +8,7 @@
 #include "actors/storage/scrub_pace.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/sys/priority.hpp"
+#include "runtime/sys/disk_priority.hpp"
 
 namespace mainstay::storage {
 

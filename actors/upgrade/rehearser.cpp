@@ -8,7 +8,7 @@
 
 #include "runtime/base/log.hpp"
 #include "runtime/store/rehearsal.hpp"
-#include "runtime/sys/priority.hpp"
+#include "runtime/sys/disk_priority.hpp"
 
 namespace mainstay::upgrader {
 

@@ -11,8 +11,8 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/store/byte_order.hpp"
 #include "runtime/store/record_store_open.hpp"
+#include "runtime/sys/disk_priority.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/sys/priority.hpp"
 
 namespace mainstay::store {
 namespace {

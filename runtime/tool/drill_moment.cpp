@@ -1,6 +1,6 @@
 // drill moment: a moment comes back as it was, as the service `drill` tries it at night.
 #include "runtime/backup/rehearsal.hpp"
-#include "runtime/sys/priority.hpp"
+#include "runtime/sys/disk_priority.hpp"
 #include "runtime/tool/drill.hpp"
 #include "runtime/tool/drill_room.hpp"
 #include "runtime/tool/held_signals.hpp"

@@ -11,7 +11,7 @@
 #include "runtime/backup/rehearsal.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/sys/priority.hpp"
+#include "runtime/sys/disk_priority.hpp"
 #include "runtime/tls/digest.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/drill.hpp"

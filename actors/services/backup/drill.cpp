@@ -12,7 +12,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/sys/priority.hpp"
+#include "runtime/sys/disk_priority.hpp"
 
 namespace mainstay::services {
 

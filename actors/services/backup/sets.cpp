@@ -3,7 +3,7 @@
 #include "actors/kit/service.hpp"
 #include "actors/services/backup/hand.hpp"
 #include "runtime/store/row_export.hpp"
-#include "runtime/sys/priority.hpp"
+#include "runtime/sys/disk_priority.hpp"
 
 namespace mainstay::services {
 

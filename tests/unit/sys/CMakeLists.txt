@@ -3,7 +3,7 @@ mainstay_test(sys_test
     clock_test.cpp
     crash_dump_test.cpp
     directory_watch_test.cpp
-    priority_test.cpp
+    disk_priority_test.cpp
     file_test.cpp
     map_fault_test.cpp
     memory_test.cpp

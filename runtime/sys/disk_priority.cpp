@@ -1,4 +1,4 @@
-#include "runtime/sys/priority.hpp"
+#include "runtime/sys/disk_priority.hpp"
 
 #include <fstream>
 
