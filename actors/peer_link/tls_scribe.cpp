@@ -60,7 +60,11 @@ class TlsScribe final : public caf::io::scribe {
     tell_closed();
   }
   void add_to_loop() override {
-    if (!std::exchange(receiving_, true)) receive_soon();
+    if (std::exchange(receiving_, true)) return;
+    // BASP counts the silence of a dialled connection from the start of its clock, and would end it
+    // with the next heartbeat: this makes it count from now.
+    dynamic_cast<caf::io::basp_broker&>(*parent()).set_context(hdl());
+    receive_soon();
   }
   // BASP does that only when it lets go of the connection.
   void remove_from_loop() override {

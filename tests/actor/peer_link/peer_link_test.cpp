@@ -12,6 +12,7 @@
 
 #include "actors/kit/actor_system.hpp"
 #include "actors/kit/errors.hpp"
+#include "actors/kit/network_loop.hpp"
 #include "actors/peer_link/parcel.hpp"
 #include "actors/peer_link/tls_scribe.hpp"
 #include "runtime/sys/clock.hpp"
@@ -126,18 +127,38 @@ TEST(Links, a_node_that_is_no_peer_is_refused_until_it_is_listed) {
   EXPECT_TRUE(two.events.wait_for([](const Seen& seen) { return seen.ups.size() == 1; }));
 }
 
+// No timer ends a dial on a busy machine, and none makes another.
+void dial_once(LinksConfig& config) {
+  config.backoff_ms_min = config.backoff_ms_max = 1h;
+  config.hello_ms = patience;
+}
+
+TEST(Links, a_peer_may_take_longer_than_a_heartbeat_to_answer) {
+  kit::SystemOptions hasty;
+  hasty.heartbeat = 1ms;
+  TestNode one{NodeId{1}, dial_once, hasty};
+  TestNode two{NodeId{2}, dial_once};
+  two.set_peers({&one});
+  SetPeers peers;
+  peers.peers.push_back({NodeId{2}, two.address()});
+  std::promise<void> may_answer;
+  kit::NetworkLoop::of(*two.system).post([until = may_answer.get_future().share()] {
+    until.wait();
+  });
+  caf::anon_send(one.links, peers);
+  EXPECT_TRUE(one.wait_until([&] { return one.status().links.at(0).state == LinkState::joining; }));
+  caf::scoped_actor self{*one.system};
+  self->delayed_send(self, 5 * hasty.heartbeat, caf::tick_atom::value);
+  self->receive([](caf::tick_atom) {});
+  EXPECT_EQ(one.status().links.at(0).last_error, "");
+  may_answer.set_value();
+  EXPECT_TRUE(one.events.wait_for([](const Seen& seen) { return seen.ups.size() == 1; }));
+}
+
 TEST(Links, when_a_peer_is_lost_the_missing_ones_are_dialled_at_once) {
-  // Each dial is the only one: no timer may end it on a busy machine.
-  kit::SystemOptions calm;
-  calm.heartbeat = 1h;
-  calm.silence_max = 10h;
-  const auto once = [](LinksConfig& config) {
-    config.backoff_ms_min = config.backoff_ms_max = 1h;
-    config.hello_ms = 30s;
-  };
-  TestNode one{NodeId{1}, once, calm};
-  auto two = std::make_unique<TestNode>(NodeId{2}, once, calm);
-  TestNode three{NodeId{3}, once, calm};
+  TestNode one{NodeId{1}, dial_once};
+  auto two = std::make_unique<TestNode>(NodeId{2}, dial_once);
+  TestNode three{NodeId{3}, dial_once};
   two->set_peers({&one});
   ASSERT_EQ(two->status().links.size(), 1u);
   one.set_peers({two.get(), &three});
