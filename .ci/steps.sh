@@ -119,12 +119,17 @@ check_all() {
   step "clang-tidy of all files" tidy_all
   step "clang with ASan, UBSan and coverage: build" address_sanitizer_build
   step "clang with ASan, UBSan and coverage: tests" address_sanitizer_tests
-  step "coverage" coverage
+  step "coverage by unit tests" reaches build/asan 90
   step "fuzz smoke" run_tests build/asan -L fuzz
+  step "counterparts" ensure_counterparts
+  step "clang with coverage: build" coverage_build
+  step "clang with coverage: tests with real processes" coverage_tests
+  step "coverage by integration tests" reaches build/coverage 80
   step "TSan: build" thread_sanitizer_build
   step "TSan: tests" thread_sanitizer_tests
   step "more seeds" more_seeds
   step "a million ledger entries" million_entries
+  step "the test release" next_daemon
   step "Debian packages" debian_packages
   step "containers" containers
   step "upgrade from each release and back" upgrade_exercises
@@ -160,34 +165,34 @@ sanitized() {
 sanitized_system_tests=(system_faults_test records_feed_test flows_business_test system_tool_test)
 
 address_sanitizer_tests() {
-  rm -rf build/asan/profile
   # The fuzzers do what the smoke tests do, next.
-  counted_as unit sanitized build/asan run_tests build/asan -LE 'fuzz|system|integration' -E smoke_test &&
-    counted_as integration sanitized build/asan run_tests build/asan -R "$(one_of "${sanitized_system_tests[@]}")"
+  counted build/asan sanitized build/asan run_tests build/asan -LE 'fuzz|system|integration' -E smoke_test &&
+    LLVM_PROFILE_FILE=/dev/null sanitized build/asan run_tests build/asan -R "$(one_of "${sanitized_system_tests[@]}")"
 }
 
-# counted_as KIND COMMAND...: the lines that it runs are reached by tests of this kind.
-counted_as() {
-  local -x LLVM_PROFILE_FILE="$top/build/asan/profile/$1/%4m.profraw"
+# Without sanitizers, which would make hours of all tests with real processes; and only the programs that these start.
+coverage_build() {
+  configure build/coverage -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_COVERAGE=ON -DMAINSTAY_BENCH=OFF &&
+    build_in build/coverage --target runtime/all actors/all tests/harness/all tests/system/all mainstay-sim
+}
+
+coverage_tests() { MAINSTAY_COUNTERPARTS=required counted build/coverage run_tests build/coverage -L 'system|integration'; }
+
+# counted DIR COMMAND...: notes which lines of that build it runs.
+counted() {
+  rm -rf "$1/profile"
+  local -x LLVM_PROFILE_FILE="$top/$1/profile/%4m.profraw"
   "${@:2}"
 }
 
-# Line coverage of the node and the tool by each kind of test that ran before, with floors that only go up.
-coverage() {
-  local status=0
-  reaches unit 90 || status=1
-  reaches integration 80 || status=1
-  return $status
-}
-
-# reaches KIND PERCENT
+# reaches DIR PERCENT: whether so many lines of the node and the tool were counted. The floors only go up.
 reaches() {
-  local profile=build/asan/profile/$1 report=build/asan/coverage-$1.txt percent
+  local profile=$1/profile report=$1/coverage.txt percent
   llvm-profdata merge -o "$profile/all.profdata" "$profile"/*.profraw &&
-    llvm-cov report build/asan/bin/mainstayd -object build/asan/bin/mainstay -instr-profile "$profile/all.profdata" \
-      -ignore-filename-regex '^/usr/|/build/asan/[^.]' >"$report" || return 1
+    llvm-cov report "$1/bin/mainstayd" -object "$1/bin/mainstay" -instr-profile "$profile/all.profdata" \
+      -ignore-filename-regex "^/usr/|/$1/[^.]" >"$report" || return 1
   percent=$(awk '$1 == "TOTAL" { print int($10) }' "$report")
-  say "$1 tests run $percent % of the lines, and must run $2 %; each file in $report"
+  say "the tests run $percent % of the lines, and must run $2 %; each file in $report"
   [ "$percent" -ge "$2" ]
 }
 
@@ -216,7 +221,9 @@ thread_sanitizer_tests() {
 
 # Also as it is judged by Debian.
 debian_packages() {
-  release/make --image && lintian --fail-on=error,warning build/packages/*.deb && tests/system/packages/fresh_debian.sh build/packages
+  release/make --image && lintian --fail-on=error,warning build/packages/*.deb &&
+    (cd build/packages && sha256sum --check --quiet SHA256SUMS && cd ../image && sha256sum --check --quiet SHA256SUMS) &&
+    tests/system/packages/fresh_debian.sh build/packages build/next/bin/mainstayd
 }
 
 containers() { as_root /usr/bin/python3 -B -m tests.system.containers.main_job build; }
@@ -245,11 +252,13 @@ upgrade_exercises() {
     commit=$(<"$release/commit") release=${release##*/}
     git -C "$top" cat-file -e "$commit" 2>/dev/null || { say "not run: the history does not go back to release $release" && continue; }
     released_daemon "$release" "$commit" &&
-      exercise "build/released/$release/build/check/bin/mainstayd" build/check/bin/mainstayd "$release" || return 1
+      exercise "build/released/$release/build/check/bin/mainstayd" this "$release" || return 1
   done
-  next_daemon && exercise build/check/bin/mainstayd build/next/bin/mainstayd next || return 1
+  exercise build/check/bin/mainstayd build/next/bin/mainstayd next || return 1
   MAINSTAY_EXERCISE=full run_tests build/check -R "$(one_of system_exercise_test system_versions_test)" || return 1
-  [ ! -d build/released ] || as_root /usr/bin/python3 -B -m tests.system.upgrade.walks --walks 8 --clusters "$(jobs)"
+  [ -d build/released ] || return 0
+  MAINSTAY_EXERCISE=full run_tests build/check -R "$(one_of released_plant_test)" &&
+    as_root /usr/bin/python3 -B -m tests.system.upgrade.walks --walks 8 --clusters "$(jobs)"
 }
 
 million_entries() {

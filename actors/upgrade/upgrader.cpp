@@ -286,6 +286,13 @@ upgrade::Facts Upgrader::facts() {
     if (silence > silent_after) facts.silent.push_back(member.id.value);
     if (silence > lost_after) facts.lost.push_back(member.id.value);
   }
+  for (const upgrade::Host& host : facts.hosts) {
+    const bool excused = host.ready_since != 0 ||
+                         std::count(facts.silent.begin(), facts.silent.end(), host.node) > 0;
+    if (excused || !ready_seen_.contains(host.node)) ready_seen_[host.node] = now;
+    if (between(ready_seen_[host.node], now) > upgrade::trial_ready_max)
+      facts.unready.push_back(host.node);
+  }
   return facts;
 }
 
@@ -295,6 +302,7 @@ Result<void> Upgrader::conduct(const upgrade::Plan& plan) {
   if (!parts_.backend->standing().leads) {
     leads_since_ = {};
     heard_.clear();
+    ready_seen_.clear();
     return {};
   }
   if (leads_since_ == MonotonicTime{}) leads_since_ = now;

@@ -86,6 +86,7 @@ class Upgrader final : public caf::event_based_actor {
   // When it was otherwise last; zero: never.
   MonotonicTime unready_since_{}, leader_seen_{}, leads_since_{}, version_asked_{};
   std::map<NodeId, MonotonicTime> heard_;
+  std::map<std::uint64_t, MonotonicTime> ready_seen_;  // or silent
 };
 
 }  // namespace mainstay::upgrader

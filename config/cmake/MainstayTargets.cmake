@@ -5,7 +5,8 @@
 #   One GoogleTest program, registered with ctest as one test.
 # mainstay_system_test(NAME MODULE python.module [UNSANITIZED] [ARGS ...] [LABELS ...] [TIMEOUT s])
 #   A Python module that works on the programs of this build (it is given --build DIR), one at a time: their gaps and rates are only
-#   worth something alone. UNSANITIZED: not in a build with sanitizers, where ctest names it as disabled.
+#   worth something alone; side by side in a build that only counts lines. UNSANITIZED: not in a build with sanitizers, where ctest names
+#   it as disabled.
 # mainstay_fuzzer(NAME [SOURCES ...] [DEPENDS ...])
 #   One libFuzzer program (only with MAINSTAY_FUZZ); ctest runs it for a short while, on the corpus in corpus/<NAME> if there is one.
 # mainstay_mutants_library(TARGET LAYERS ... [SOURCES ...])
@@ -114,8 +115,11 @@ function(mainstay_system_test NAME)
   endif()
   add_test(NAME ${NAME} COMMAND ${python} -B -m ${ARG_MODULE} --build ${CMAKE_BINARY_DIR} ${ARG_ARGS}
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(${NAME} PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}" RESOURCE_LOCK machine
+  set_tests_properties(${NAME} PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}"
                        ENVIRONMENT "MAINSTAY_TEST_SLOWNESS=${MAINSTAY_TEST_SLOWNESS}")
+  if(MAINSTAY_SANITIZE OR NOT MAINSTAY_COVERAGE)
+    set_tests_properties(${NAME} PROPERTIES RESOURCE_LOCK machine)
+  endif()
   if(ARG_UNSANITIZED AND MAINSTAY_SANITIZE)
     set_tests_properties(${NAME} PROPERTIES DISABLED TRUE)
   endif()

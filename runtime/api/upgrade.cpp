@@ -87,12 +87,8 @@ void begin_upgrade(const CallPtr& call) {
   change_rows(call, "upgrade", "to release " + wanted->to,
               [call, wanted = *wanted](const record::StateReader& view,
                                        const std::string&) -> Result<Write> {
-                const auto known = record::find_value(view, upgrade::rows, upgrade::plan_key);
-                if (const auto open = known ? upgrade::plan_of(*known) : upgrade::Plan{};
-                    known && open && open->is_open())
-                  return fail(Errc::conflict,
-                              "an upgrade to release " + open->to +
-                                  " is under way: it must be finalized or taken back first");
+                if (const auto last = record::find_value(view, upgrade::rows, upgrade::plan_key))
+                  TRY(upgrade::check_ended(*last));
                 const ClusterView cluster = call->backend().cluster();
                 const upgrade::Facts facts = upgrade::facts_of(cluster, hosts_in(view));
                 TRY_ASSIGN(upgrade::Plan plan,

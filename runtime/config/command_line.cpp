@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "runtime/config/options.hpp"
+#include "runtime/config/toml.hpp"
 
 namespace mainstay::config {
 
@@ -37,13 +38,13 @@ std::string help_of(const Option& option) {
   return text;
 }
 
-std::string value_of(const Settings& environment, std::string_view variable) {
-  for (const auto& [name, value] : environment)
-    if (name == variable) return value;
+std::string value_of(const Settings& settings, std::string_view wanted) {
+  for (const auto& [name, value] : settings)
+    if (name == wanted) return value;
   return {};
 }
 
-Result<Loaded> load_all(std::string file_name, const Settings& environment, Settings flags) {
+Result<Sources> sources_of(std::string file_name, const Settings& environment, Settings flags) {
   Sources sources;
   sources.flags = std::move(flags);
   sources.environment = environment;
@@ -52,7 +53,19 @@ Result<Loaded> load_all(std::string file_name, const Settings& environment, Sett
     TRY_ASSIGN(sources.file_text, read_file(file_name));
     sources.file_name = file_name;
   }
-  return load(sources);
+  return sources;
+}
+
+// Whatever else they say.
+std::string data_directory_in(const Sources& sources) {
+  constexpr std::string_view option = "data.directory";
+  const auto settings = read_toml(sources.file_name, sources.file_text);
+  if (!settings) return {};
+  std::string directory = value_of(sources.flags, option);
+  if (directory.empty()) directory = value_of(sources.environment, environment_name(option));
+  for (const FileSetting& setting : *settings)
+    if (directory.empty() && setting.name == option) directory = setting.text;
+  return directory.empty() ? default_config(NodeId{}).data_directory : directory;
 }
 
 }  // namespace
@@ -96,12 +109,17 @@ Invocation parse_command_line(const std::vector<std::string>& arguments,
   Settings flags;
   for (const Option& option : options())
     if (app.count(flag_name(option.name)) > 0) flags.emplace_back(option.name, values[option.name]);
-  auto loaded = load_all(file_name, environment, std::move(flags));
-  if (!loaded) return failed(loaded.error());
-  invocation.run = true;
+  const auto sources = sources_of(file_name, environment, std::move(flags));
+  if (!sources) return failed(sources.error());
+  if (auto loaded = load(*sources)) {
+    invocation.run = true;
+    invocation.loaded = std::move(*loaded);
+  } else {
+    invocation = failed(loaded.error());
+  }
   invocation.check = check_only;
   invocation.rehearse = rehearse;
-  invocation.loaded = std::move(*loaded);
+  invocation.data_directory = data_directory_in(*sources);
   return invocation;
 }
 

@@ -12,11 +12,14 @@ namespace mainstay::config {
 // What the command line asks for: to run with a configuration, or only to print something and exit.
 struct Invocation {
   bool run = false;
-  bool check = false;     // with run: only whether it could
-  bool rehearse = false;  // with run: only the copy that an upgrade has left for this release
+  bool check = false;     // only whether it could run
+  bool rehearse = false;  // only the copy that an upgrade has left for this release
   Loaded loaded;          // run only
   std::string output;     // otherwise: for standard output, or standard error if exit_code is not 0
   int exit_code = 0;
+  // Also where the configuration is refused, which another release may take. "": no node was asked
+  // for, or its file cannot be read.
+  std::string data_directory;
 };
 
 // `arguments` without the program's name; `environment` as name and value. Reads the file named by

@@ -62,8 +62,8 @@ int main(int argc, char** argv) {
   const auto asked =
       config::parse_command_line(arguments, config::process_environment(), installed.back());
   std::string release = installed.back();
-  if (asked.run) {
-    const sys::Path file = sys::Path{asked.loaded.config.data_directory} / upgrade::choice_file;
+  if (!asked.data_directory.empty()) {
+    const sys::Path file = sys::Path{asked.data_directory} / upgrade::choice_file;
     upgrade::Choice kept = upgrade::read_choice(file);
     release = asked.check || asked.rehearse ? upgrade::next_start(kept, installed, "")
                                             : choose(releases, installed, file, arguments);

@@ -1,6 +1,8 @@
 // backup status and backup run: what the cluster's backup services do.
 #include <ostream>
 
+#include <fmt/format.h>
+
 #include "runtime/cluster/backups.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/http/target.hpp"
@@ -107,9 +109,10 @@ Result<int> wait_for_set(Run& run, const std::string& name, const std::string& o
     const std::string state = text_of(service, "state");
     down = state == "running" ? Millis{} : down + look_every;
     if (state == "paused" || down > down_max)
-      return fail(Errc::unavailable, "service " + name + " is " + state +
-                                         ", and makes the set when it runs again: mainstay "
-                                         "service list");
+      return fail(Errc::unavailable,
+                  fmt::format("service {} is {}, and makes the set when it runs again: "
+                              "mainstay service list",
+                              name, state));
     TRY_ASSIGN(const json::Value last, run.get(record_target(backups::requests, name)));
     if (text_of(last, "operation") != operation)
       return fail(Errc::conflict,

@@ -60,8 +60,9 @@ Result<fs::path> find_daemon(const config::Settings& environment, const std::str
 Result<fs::path> find_release(const config::Settings& environment, const std::string& name) {
   std::error_code none;
   const bool is_path = name.find('/') != std::string::npos || fs::is_regular_file(name, none);
-  TRY_ASSIGN(const fs::path program,
-             is_path ? find_daemon(environment, name) : installed_release(environment, name));
+  TRY_ASSIGN(const fs::path program, name == "this" ? find_daemon(environment)
+                                     : is_path      ? find_daemon(environment, name)
+                                                    : installed_release(environment, name));
   TRY_ASSIGN(const sys::Ran said,
              sys::run_program({program.string(), "--version"}, says_version_within));
   if (said.exit_code != 0 || said.output.empty() || said.output[0] < '0' || said.output[0] > '9')

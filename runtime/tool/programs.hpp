@@ -14,8 +14,8 @@ Result<std::filesystem::path> this_program();
 // `given`: another one, for tests. Errors: not_found.
 Result<std::filesystem::path> find_daemon(const config::Settings& environment,
                                           const std::string& given = {});
-// Another release's `mainstayd`: its path, or the name of one of the releases that are installed
-// with this program. Errors: not_found; invalid_argument: it is none.
+// Another release's `mainstayd`: its path, the name of one of the releases that are installed
+// with this program, or "this". Errors: not_found; invalid_argument: it is none.
 Result<std::filesystem::path> find_release(const config::Settings& environment,
                                            const std::string& name);
 

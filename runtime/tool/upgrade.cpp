@@ -44,6 +44,7 @@ Result<std::string> lowering_to(Run& run, record::ClusterVersion version) {
 
 Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
+  if (const json::Value* last = answer.find("upgrade")) TRY(upgrade::check_ended(*last));
   TRY_ASSIGN(std::vector<upgrade::Host> hosts, hosts_in(answer));
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
   const upgrade::Facts facts = upgrade::facts_of(view, std::move(hosts));
@@ -185,6 +186,8 @@ using UpgradeOptionsPtr = std::shared_ptr<UpgradeOptions>;
 
 void add_release(CLI::App* command, const UpgradeOptionsPtr& options) {
   command->add_option("--to", options->to, "The release, installed on every host")->required();
+  command->add_flag("--accept-gap", options->accept_gap,
+                    "Also where requests wait while a node is on its way: with fewer than three.");
 }
 
 // Of whatever takes the nodes to a release.
@@ -192,8 +195,6 @@ void add_way(Run& run, CLI::App* command, const UpgradeOptionsPtr& options) {
   add_release(command, options);
   command->add_option("--watch", options->watch, "How long each node is watched before the next.")
       ->capture_default_str();
-  command->add_flag("--accept-gap", options->accept_gap,
-                    "Also where requests wait while a node is on its way: with fewer than three.");
   command->add_flag("--accept-loss", options->accept_loss,
                     "Also where an earlier release cannot hold all that is stored.");
   command->add_flag("--wait", options->wait, "Until all nodes run it, or are back.");

@@ -33,7 +33,9 @@ void add_exercise_command(CLI::App& upgrade, Run& run) {
       "Start a cluster of its own on this machine, take it from one release to another, back and "
       "over again under load, finalize and downgrade it, then mix them under faults; exit code 0 "
       "only if no client saw anything lost, doubled, different or refused");
-  command->add_option("--from", options->from, "A mainstayd, or the name of an installed release.")
+  command
+      ->add_option("--from", options->from,
+                   "A mainstayd, the name of an installed release, or the word this.")
       ->required();
   command->add_option("--to", options->to, "The same, of the other release.")->required();
   command->add_option("--minutes", options->minutes, "How long the faults last.")

@@ -1,6 +1,7 @@
 // What an exercise of an upgrade has to tell beside the rest: its steps, and both releases beside
 // each other.
 #include <algorithm>
+#include <array>
 
 #include <fmt/format.h>
 
@@ -70,6 +71,26 @@ std::string speed_lines(const Outcome& outcome) {
          rows("reads/s", "  half within, ms", "  99% within, ms", &Speed::reads);
 }
 
+// The releases had their turns alternately, the earlier one first. The later one is slower or
+// faster only if each of its turns was, by a tenth, than each of the other's.
+std::string judged(const Outcome& outcome, Bands Speed::*bands) {
+  std::array<std::vector<double>, 2> rates;
+  for (std::size_t turn = 0; turn < outcome.speeds.size(); ++turn)
+    rates[turn % 2].push_back(rate_of(outcome.speeds[turn].*bands, outcome.speeds[turn]));
+  for (auto& turns : rates) std::sort(turns.begin(), turns.end());
+  const auto& [earlier, later] = rates;
+  constexpr double surely = 1.1;
+  if (later.back() * surely < earlier.front()) return "slower";
+  return earlier.back() * surely < later.front() ? "faster" : "not surely different";
+}
+
+std::string judgement_line(const Outcome& outcome) {
+  if (outcome.speeds.size() < 2) return "";
+  return fmt::format("{} beside {}: writes are {}, reads are {}\n", outcome.speeds[1].release,
+                     outcome.speeds[0].release, judged(outcome, &Speed::writes),
+                     judged(outcome, &Speed::reads));
+}
+
 json::Value figures_of(const Bands& bands, const Speed& speed) {
   return json::Value::object(
       {{"per_second", json::Value::number(fmt::format("{:.1f}", rate_of(bands, speed)))},
@@ -80,8 +101,9 @@ json::Value figures_of(const Bands& bands, const Speed& speed) {
 }  // namespace
 
 std::string release_lines(const Outcome& outcome) {
-  return fmt::format("{}\n{}\nat the end the nodes run {}\n\n", step_lines(outcome),
-                     speed_lines(outcome), fmt::join(outcome.releases, " "));
+  return fmt::format("{}\n{}{}\nat the end the nodes run {}\n\n", step_lines(outcome),
+                     speed_lines(outcome), judgement_line(outcome),
+                     fmt::join(outcome.releases, " "));
 }
 
 json::Value speeds_document(const Outcome& outcome) {

@@ -84,7 +84,8 @@ Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view b
     parts["/value"] = body;
   else if (const auto value = json::parse(body))  // not with a value that is nested too deeply
     gather_parts(parts, "", *value);
-  for (auto& [place, text] : parts) text = fmt::format("{:016x}", xxh3_128(read.salt + text)[0]);
+  for (auto& [place, text] : parts)
+    text = fmt::format("{:016x}", xxh3_128(text.insert(0, read.salt))[0]);
   return parts;
 }
 

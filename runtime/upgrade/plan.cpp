@@ -43,6 +43,7 @@ Plan with(Plan plan, State state, std::uint64_t now, std::string why) {
   plan.state = state;
   plan.since = now;
   plan.why = std::move(why);
+  if (state == State::returning || state == State::ended) plan.paused = false;
   return plan;
 }
 
@@ -137,6 +138,8 @@ std::optional<Plan> move(const Plan& plan, const Facts& facts, std::uint64_t now
     if (!is_over(plan, step_max, now)) return std::nullopt;
     return with(plan, State::returning, now, named(node) + " did not come up with it");
   }
+  if (has(facts.unready, node))
+    return with(plan, State::returning, now, named(node) + " is not ready any more");
   if (host->ready_since == 0 || has(facts.silent, node) || plan.paused) return std::nullopt;
   const auto watched = [&](int times) {
     return now >= std::max(host->ready_since, plan.since) +
@@ -240,6 +243,13 @@ std::optional<record::ClusterVersion> next_version(const Plan& plan, const Facts
   return needed == 0U || needed == facts.version ? std::nullopt : needed;
 }
 
+Result<void> check_ended(const json::Value& last) {
+  const auto plan = plan_of(last);
+  if (!plan || !plan->is_open()) return {};
+  return fail(Errc::conflict, "an upgrade to release " + plan->to +
+                                  " is under way: it must be finalized or taken back first");
+}
+
 Result<Plan> make_plan(const Wish& wish, const Facts& facts, std::uint64_t leader) {
   const std::string& to = wish.to;
   if (is_older(to, first_to_know))
@@ -293,6 +303,8 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
   switch (ask) {
     case Ask::pause:
     case Ask::resume:
+      if (plan.state == State::returning)
+        return fail(Errc::conflict, "the nodes go back, which nothing holds up: " + plan.why);
       // Who lets a node go on that was neither slower nor as good goes by its faults alone.
       if (ask == Ask::resume && plan.paused && !plan.why.empty()) plan.compare = false;
       if (ask == Ask::resume) plan.why.clear();

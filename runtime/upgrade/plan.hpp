@@ -97,8 +97,9 @@ Judgement judge(const std::vector<Host>& hosts, std::uint64_t node, const std::s
 struct Facts {
   std::vector<Host> hosts;
   std::vector<std::uint64_t> voters;
-  std::vector<std::uint64_t> silent;  // for seconds
-  std::vector<std::uint64_t> lost;    // for a minute
+  std::vector<std::uint64_t> silent;   // for seconds
+  std::vector<std::uint64_t> lost;     // for a minute
+  std::vector<std::uint64_t> unready;  // not silent, for as long as a start may take
   bool hashes_agree = true;
   record::ClusterVersion version = 1;      // in force
   record::ClusterVersion version_max = 1;  // that every member knows; 0: one does not answer
@@ -112,6 +113,9 @@ struct Wish {
   Millis watch{};
   bool accept_gap = false, accept_loss = false, skip_rehearsal = false, skip_shadow_reads = false;
 };
+
+// Of the record of the last upgrade. Errors: conflict: no other can begin yet.
+Result<void> check_ended(const json::Value& last);
 
 // A plan for all nodes, without its number. Errors: conflict: naming the node that is in the way.
 Result<Plan> make_plan(const Wish& wish, const Facts& facts, std::uint64_t leader);

@@ -1,20 +1,25 @@
-"""A plant that runs on a released version goes on with today's programs: same data directories, configuration and adapters.
+"""A plant that runs on a released version goes on with today's programs: same data directories, configuration and adapters. So it does when
+the cluster's version has gone up and down, also with that release again.
 
     python3 -m tests.compat.plant_test --build DIR
 """
 import json
+import os
 import pathlib
 import shutil
 import tomllib
 import unittest
+from contextlib import closing
 
 from tests.compat.stored_plant import ORDERS, RELEASED, Held, StoredCluster, held_by, unpack
 from tests.system.flows import harness
 from tests.system.flows.harness import OPTIONS, Factory
 from tests.system.lab import scratch
-from tests.system.lab.process import wait_until
+from tests.system.lab.client import Client
+from tests.system.lab.process import SLOWNESS, wait_until
 
 MORE_ORDERS = 4
+RELEASES = sorted(path.name for path in RELEASED.iterdir())
 
 
 class StoredFactory(Factory):
@@ -56,19 +61,60 @@ def differences(stored: Held, shown: Held) -> list[str]:
 
 
 class StoredPlantTest(unittest.TestCase):
-    def test_every_node_holds_what_it_held_and_the_plant_goes_on(self) -> None:
-        for release in sorted(path.name for path in RELEASED.iterdir()):
-            with self.subTest(release=release), scratch.directory("stored") as place:
-                factory = StoredFactory(release, pathlib.Path(place), OPTIONS.build)
-                try:
-                    factory.start()
-                    for node in factory.cluster.ids:
-                        self.assertEqual([], differences(factory.held, held_by(factory.cluster, node))[:10], f"node {node}")
-                    factory.plant.options.orders += MORE_ORDERS
-                    factory.wait_settled()
-                    wait_until(lambda: factory.plant.store.count("erp", "order") == ORDERS + MORE_ORDERS, 5, "new orders")
-                finally:
-                    factory.stop()
+    def upgraded(self, release: str) -> StoredFactory:
+        place = scratch.make("stored")
+        self.addCleanup(scratch.remove, place)
+        factory = StoredFactory(release, pathlib.Path(place), OPTIONS.build)
+        self.addCleanup(factory.stop)
+        factory.start()
+        self.check_holds(factory)
+        return factory
+
+    def check_holds(self, factory: StoredFactory) -> None:
+        """Each node what the release had stored, and all of them the same."""
+        cluster = factory.cluster
+        for node in cluster.ids:
+            self.assertEqual([], differences(factory.held, held_by(cluster, node))[:10], f"node {node}")
+            wait_until(lambda node=node: (view := cluster.view(node)) and view["hashes_agree"] and view["checked_index"] > 0, 30 * SLOWNESS,
+                       f"the state hash of the others on node {node}")
+
+    def finalize_and_downgrade(self, factory: StoredFactory) -> None:
+        cluster = factory.cluster
+        for version in (2, 1):
+            with closing(Client(cluster.endpoints)) as client:
+                wait_until(lambda: client.request("POST", "/v1/cluster/version", json.dumps({"to": version})).status == 200, 30 * SLOWNESS,
+                           f"version {version}")
+            wait_until(lambda: all((cluster.view(node) or {}).get("cluster_version_stored") == version for node in cluster.ids),
+                       60 * SLOWNESS, f"nodes that hold version {version} alone")
+            self.check_holds(factory)
+
+    def check_goes_on(self, factory: StoredFactory) -> None:
+        factory.plant.options.orders += MORE_ORDERS
+        factory.wait_settled()
+        wait_until(lambda: factory.plant.store.count("erp", "order") == ORDERS + MORE_ORDERS, 5, "new orders")
+
+    def test_every_node_holds_what_it_held_with_each_version_and_the_plant_goes_on(self) -> None:
+        for release in RELEASES:
+            with self.subTest(release=release):
+                factory = self.upgraded(release)
+                self.finalize_and_downgrade(factory)
+                self.check_goes_on(factory)
+                self.doCleanups()
+
+    @unittest.skipUnless(os.environ.get("MAINSTAY_EXERCISE") == "full", "needs the releases' daemons: ./check --all builds them")
+    def test_the_release_itself_goes_on_after_a_downgrade(self) -> None:
+        for release in RELEASES:
+            with self.subTest(release=release):
+                factory = self.upgraded(release)
+                self.finalize_and_downgrade(factory)
+                factory.cluster.daemon = pathlib.Path(f"build/released/{release}/build/check/bin/mainstayd").resolve()
+                for node in factory.cluster.ids:
+                    self.assertEqual(0, factory.cluster.terminate(node))
+                    factory.revive(node)
+                    self.assertEqual(release, factory.cluster.view(node)["release"])
+                self.check_holds(factory)
+                self.check_goes_on(factory)
+                self.doCleanups()
 
 
 if __name__ == "__main__":

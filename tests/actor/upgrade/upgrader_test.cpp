@@ -137,6 +137,17 @@ TEST_F(UpgraderTest, TheLeaderTakesTheClusterToTheVersionThatAllKnow) {
   EXPECT_EQ(shown().state, State::ended);
 }
 
+TEST_F(UpgraderTest, TheLeaderWaitsForANodeThatIsNotReadyAsLongAsForItsStart) {
+  plan.order = {2, 1};
+  plan.since = sys::millis_of(clock.wall());
+  put(upgrade::node_key(2), to_value(upgrade::Host{.node = 2, .release = "0.5.2"}));
+  begin(State::moving, 1);
+  pass(upgrade::trial_ready_max);
+  EXPECT_EQ(shown().state, State::moving);
+  pass(Millis{2'000});
+  EXPECT_EQ(shown().why, "node 2 is not ready any more");
+}
+
 TEST_F(UpgraderTest, ShowsThatAnUpgradeWaitsForPeople) {
   plan.since = sys::millis_of(clock.wall());
   plan.why = "node 2 has been silent";

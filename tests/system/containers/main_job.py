@@ -2,7 +2,7 @@
 
     main_job.py BUILD
 
-As root, after release/make --image, which puts the image, the packages and the tool into BUILD.
+As root, after release/make --image, which puts the image, the packages and the tool into BUILD; the test release is in BUILD/next.
 """
 import pathlib
 import sys
@@ -23,7 +23,7 @@ def main() -> None:
         enter_own_network()
         podman.load(next((build / "image").glob("mainstay-*.tar")))
         hosts = [Host(number) for number in (1, 2, 3)]
-        image_check.check(podman, tool, hosts)
+        image_check.check(podman, tool, hosts, build / "next/bin/mainstayd")
         kubernetes_check.check(podman, tool, hosts)
         deploy_check.check(podman, debian, build / "packages", tool, hosts)
     finally:

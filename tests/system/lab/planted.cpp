@@ -2,16 +2,20 @@
 // product's and their callers.
 //   LAB_WRONG=patch  a merge patch changes nothing
 //   LAB_WRONG=read   a read as of a revision shows the one before
-//   LAB_SLOWER_US    so much longer each wait of a network loop takes
+//   LAB_WRONG=actor  the upgrader fails four times
+//   LAB_SLOWER_US    so much longer a network loop works each time it is woken
+#include <atomic>
 #include <chrono>
 #include <cstdlib>
+#include <stdexcept>
 #include <string_view>
-#include <thread>
 
 #include <sys/epoll.h>
 
 #include "runtime/base/json.hpp"
 #include "runtime/record/state_machine.hpp"
+#include "runtime/sys/clock.hpp"
+#include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::planted {
 
@@ -20,6 +24,8 @@ using FoundRecord = Result<std::optional<record::Record>>;
 decltype(json::merge) real_merge asm("__real_" MERGE), merge asm("__wrap_" MERGE);
 decltype(record::record_at) real_record_at asm("__real_" RECORD_AT), record_at
     asm("__wrap_" RECORD_AT);
+decltype(upgrade::installed) real_installed asm("__real_" INSTALLED), installed
+    asm("__wrap_" INSTALLED);
 decltype(::epoll_wait) real_wait asm("__real_epoll_wait"), wait asm("__wrap_epoll_wait");
 
 namespace {
@@ -43,9 +49,17 @@ FoundRecord record_at(const record::StateReader& state, std::string_view collect
   return real_record_at(state, collection, key, wrong == "read" ? revision - 1 : revision);
 }
 
+std::vector<std::string> installed(const sys::Path& directory) {
+  static std::atomic<int> failures{4};
+  if (wrong == "actor" && failures-- > 0) throw std::runtime_error{"planted"};
+  return real_installed(directory);
+}
+
 int wait(int loop, epoll_event* events, int most, int timeout) {
   const int ready = real_wait(loop, events, most, timeout);
-  if (ready > 0) std::this_thread::sleep_for(slower);
+  if (ready <= 0 || slower.count() == 0) return ready;
+  const auto until = sys::system_clock().monotonic() + slower;
+  while (sys::system_clock().monotonic() < until) continue;
   return ready;
 }
 

@@ -32,7 +32,6 @@ FORGE = "tests/system/faults/forge_state"
 EXIT_START_OVER = 75
 CLIENTS = 30  # enough of them to be worth an alert
 STANDING = {"MainstayDrillFailed", "MainstayApiCertificateExpires"}  # from the start: a drill has the wrong key, a certificate ends soon
-NOT_RAISED = {"MainstayActorRestarts": "a part of a node that fails again and again needs a worse program"}
 
 
 def hastened(alerts: dict[str, Any]) -> dict[str, Any]:
@@ -208,6 +207,17 @@ class RaisedTest(unittest.TestCase):
         upgrade = ("upgrade", "run", "--to", "99.0.0", "--accept-gap", "--ca", self.alone.directory / "certs" / "ca.pem")
         with self.raises("MainstayUpgradeWaits"):
             wait_until(lambda: self.alone.run_tool(*upgrade, check=False).returncode == 0, 30, "a node that knows of the release")
+
+    def test_a_part_that_fails_again_and_again(self) -> None:
+        """The upgrader, which a node has when it believes that the starter has started it."""
+        node = self.follower()
+        self.cluster.node_environment[node] = {"MAINSTAY_STARTER": "/bin/false", "MAINSTAY_RELEASES": str(self.place / "releases")}
+        self.restart(node)
+        with self.raises("MainstayActorRestarts"):
+            self.cluster.node_environment[node]["LAB_WRONG"] = "actor"
+            self.restart(node)
+        del self.cluster.node_environment[node]
+        self.restart(node)
 
     def test_a_host_without_time(self) -> None:
         process, enough = self.cluster.processes[self.follower()], threading.Event()

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# fresh_debian.sh PACKAGES: the life of the packages in this folder, in a Debian 12 that holds nothing else and is gone afterwards.
+# fresh_debian.sh PACKAGES NEXT-DAEMON: the life of the packages in this folder, in a Debian 12 that holds nothing else and is gone
+# afterwards. They are upgraded to packages with that daemon.
 set -euo pipefail
 packages=$(readlink -f "$1")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
@@ -13,4 +14,5 @@ fresh_debian /dev/null --variant=minbase --format=null \
   --customize-hook="copy-in '$packages' /mainstay" \
   --customize-hook="copy-in '$tests/crash_kit' '$tests/install' '$tests/lab' '$tests/packages' /mainstay/tests/system" \
   --customize-hook="upload '$adapter' /mainstay/adapter.so" \
-  --customize-hook="chroot \"\$1\" /mainstay/tests/system/packages/life.sh /mainstay/$(basename "$packages") /mainstay/adapter.so"
+  --customize-hook="upload '$(readlink -f "$2")' /mainstay/next" \
+  --customize-hook="chroot \"\$1\" /mainstay/tests/system/packages/life.sh /mainstay/${packages##*/} /mainstay/adapter.so /mainstay/next"

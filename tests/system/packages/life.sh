@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# life.sh PACKAGES ADAPTER-LIBRARY: installs the packages, works with them, upgrades, removes and purges them. As root, and only where
-# nobody else lives: fresh_debian.sh makes such a place.
+# life.sh PACKAGES ADAPTER-LIBRARY NEXT-DAEMON: installs the packages, works with them, upgrades, removes and purges them. As root, and only
+# where nobody else lives: fresh_debian.sh makes such a place.
 set -euo pipefail
 trap 'echo "failed in line $LINENO: $BASH_COMMAND" >&2' ERR
-packages=$1 adapter=$2
+packages=$1 adapter=$2 next_daemon=$3
 work=$(mktemp -d)
 export DEBIAN_FRONTEND=noninteractive
 
@@ -18,7 +18,7 @@ pretend_systemd() {
   chmod 755 "$work/systemctl" && mv "$work/systemctl" /usr/bin/systemctl
 }
 
-# make_release OLD NEW: the packages of a release that differs in its number only.
+# make_release OLD NEW: the packages of a release that differs in its number and its daemon only.
 make_release() {
   local file files=$work/files place
   mkdir "$work/next"
@@ -27,6 +27,7 @@ make_release() {
     for place in usr/lib/mainstay/releases/ usr/share/doc/mainstay- usr/share/lintian/overrides/mainstay-; do
       [ ! -e "$files/$place$1" ] || mv "$files/$place$1" "$files/$place$2"
     done
+    [ ! -e "$files$(daemon_of "$2")" ] || install "$next_daemon" "$files$(daemon_of "$2")"
     sed -i "s/${1//./\\.}/$2/g" "$files/DEBIAN/control" "$files/DEBIAN/md5sums"
     dpkg-deb --build -Znone "$files" "$work/next" >/dev/null
   done
@@ -64,9 +65,9 @@ say "upgrade to $next"
 pretend_systemd
 make_release "$release" "$next"
 echo '# mine' >>/etc/needrestart/conf.d/mainstay.conf
-apt install "$work"/next/*.deb
+job upgrade_job "$next" "$work"/next/*.deb
 apt autoremove
-[ "$(mainstayd --version)" = "$release" ]  # the packages of the next one hold the same program
+[ "$(mainstayd --version)" = "$next" ]
 [ -x "$(daemon_of "$release")" ]
 [ "$(tail -n 1 /etc/needrestart/conf.d/mainstay.conf)" = '# mine' ]
 grep -q mainstayd.service "$work/systemctl.log"

@@ -41,10 +41,10 @@ class Hosts:
     def start(self) -> None:
         """With the first release; the others are installed while it runs."""
         first, *others = self.programs
-        self._install(first)
+        self.install(first)
         self.cluster.start()
         for release in others:
-            self._install(release)
+            self.install(release)
         self._manager.start()
 
     def work(self, pause: float) -> None:
@@ -72,7 +72,7 @@ class Hosts:
         return all(view and view["hashes_agree"] and view["checked_index"] == views[0]["checked_index"] > 0
                    and all(member["role"] == "voter" for member in view["members"]) for view in views)
 
-    def _install(self, release: str) -> None:
+    def install(self, release: str) -> None:
         folder = self.releases / release
         folder.mkdir(parents=True)
         program = folder / "mainstayd"

@@ -4,7 +4,9 @@
 """
 import argparse
 import json
+import os
 import pathlib
+import subprocess
 import sys
 import time
 import unittest
@@ -88,10 +90,10 @@ class UpgradeTest(unittest.TestCase):
                                for node in hosts.cluster.ids), 10, "nodes that have settled on it")
         self.assertEqual(hosts.starts, {1: 0, 2: 0, 3: 0})
 
-    def test_the_commands_of_the_page_work(self):
+    def test_the_commands_of_the_pages_work(self):
         hosts = self.hosts(GOOD)
-        page = pathlib.Path("docs/upgrade.md").read_text(encoding="utf-8")
-        for command, expected in docs_commands.commands(page):
+        pages = "".join(pathlib.Path(f"docs/{name}.md").read_text(encoding="utf-8") for name in ("upgrade", "upgrade-from-0.5.0"))
+        for command, expected in docs_commands.commands(pages):
             with self.subTest(command):
                 self.assertIsNone(docs_commands.run(command, expected, hosts.cluster, hosts.cluster.directory, 120 * SLOWNESS))
         self.check_work(hosts, OLD)
@@ -99,6 +101,7 @@ class UpgradeTest(unittest.TestCase):
     def test_people_take_it_back(self):
         hosts = self.upgrade(GOOD)
         self.wait_for(hosts, "soaking")
+        self.assertIn("is under way", hosts.cluster.run_tool("upgrade", "check", "--to", OLD, check=False).stderr)
         hosts.cluster.run_tool("upgrade", "back")
         self.assertEqual(self.wait_for(hosts, "ended")["why"], "taken back by anybody")
         self.check_work(hosts, OLD)
@@ -114,6 +117,19 @@ class UpgradeTest(unittest.TestCase):
 
     def test_a_release_that_refuses_the_configuration_is_not_begun(self):
         self.check_returns(BAD["configuration"])
+
+    def test_a_node_starts_its_release_with_a_configuration_that_the_newest_refuses(self):
+        """The starter is of the newest release, too."""
+        place = scratch.make("starter")
+        self.addCleanup(scratch.remove, place)
+        hosts = Hosts(place, OPTIONS.build, {OLD: "echo {release}", NEW: "exit 2"})
+        hosts.install(OLD)
+        hosts.install(NEW)
+        pathlib.Path(place, "release.json").write_text(json.dumps({"settled": OLD}), encoding="utf-8")
+        pathlib.Path(place, "node.toml").write_text(f'[data]\ndirectory = "{place}"\nof_that_release = 1\n', encoding="utf-8")
+        started = subprocess.run([hosts.cluster.daemon, "--config", f"{place}/node.toml"], capture_output=True, text=True, timeout=30,
+                                 env={**os.environ, "MAINSTAY_RELEASES": str(hosts.releases)}, check=False)
+        self.assertEqual((started.returncode, started.stdout), (0, OLD + "\n"))
 
     def test_a_release_that_applies_a_rare_command_wrongly_is_not_begun(self):
         hosts = self.check_returns(BAD["rare-command"])

@@ -41,6 +41,18 @@ TEST(CommandLine, FlagsAndFileMakeAConfiguration) {
   EXPECT_EQ(invocation.loaded.config.api_listen, "0.0.0.0:80");
 }
 
+TEST(CommandLine, AConfigurationThatIsRefusedStillTellsItsDataDirectory) {
+  const TempFile file{"[data]\ndirectory = '/file'\n[node]\ncolour = 'red'\n"};
+  const Settings environment{{"MAINSTAY_DATA_DIRECTORY", "/environment"}};
+  EXPECT_FALSE(run({"--config", file.name()}).run);
+  EXPECT_EQ(run({"--config", file.name()}).data_directory, "/file");
+  EXPECT_EQ(run({"--config", file.name()}, environment).data_directory, "/environment");
+  EXPECT_EQ(run({"--data-directory=/flag"}, environment).data_directory, "/flag");
+  EXPECT_EQ(run({"--node-id=1"}).data_directory, "/var/lib/mainstay");
+  EXPECT_EQ(run({"--version"}).data_directory, "");
+  EXPECT_EQ(run({"--config", file.name() + ".missing"}).data_directory, "");
+}
+
 TEST(CommandLine, TheFileCanBeNamedByTheEnvironment) {
   const TempFile file{"[node]\nid = 4\n"};
   const Invocation invocation = run({}, {{"MAINSTAY_CONFIG", file.name()}});

@@ -124,6 +124,12 @@ TEST(ReportTest, AnExerciseShowsItsStepsAndBothReleases) {
             R"({"per_second":50.0,"p50_us":1500,"p99_us":1500})");
   EXPECT_EQ(json::to_text(*document.find("faults")->items()[2].find("releases")),
             R"(["0.5.1","0.5.0","0.5.0"])");
+  exercise.speeds[1].lasted = Millis{2300};
+  EXPECT_NE(verdict_text(exercise).find(
+                "0.5.1 beside 0.5.0: writes are slower, reads are not surely different\n"),
+            std::string::npos);
+  exercise.speeds.push_back(exercise.speeds[1]);  // a turn of the earlier release that is as slow
+  EXPECT_NE(verdict_text(exercise).find("writes are not surely different"), std::string::npos);
 }
 
 TEST(ReportTest, AnInterruptedRunHasNotPassed) {

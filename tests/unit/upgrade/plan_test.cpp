@@ -257,6 +257,28 @@ TEST_F(PlanTest, ANodeThatIsSilentWhileItIsWatchedTakesAllBack) {
   EXPECT_EQ(host(2).release, "0.5.1");
 }
 
+TEST_F(PlanTest, ANodeThatIsNotReadyAnyMoreWhileItIsWatchedTakesAllBack) {
+  plan.watch = Millis{5'000};
+  while (plan.moved < 2) pass(Millis{1'000});
+  pass(Millis{1'000});
+  host(3).ready_since = 0;
+  facts.unready = {3};
+  pass(Millis{10'000});
+  EXPECT_EQ(plan.state, State::ended);
+  EXPECT_EQ(plan.why, "node 3 is not ready any more");
+}
+
+TEST_F(PlanTest, NobodyPausesOrResumesTheWayBack) {
+  while (plan.moved < 2) pass(Millis{1'000});
+  plan = steer(plan, Ask::pause, "ops", now).value();
+  facts.hashes_agree = false;
+  plan = next(plan, facts, now).value();
+  EXPECT_EQ(plan.state, State::returning);
+  EXPECT_FALSE(plan.paused);
+  EXPECT_FALSE(steer(plan, Ask::pause, "ops", now));
+  EXPECT_FALSE(steer(plan, Ask::resume, "ops", now));
+}
+
 TEST_F(PlanTest, AHostThatRestartsTakesNothingBack) {
   pass(Millis{20'000});
   facts.silent = facts.lost = {3};
