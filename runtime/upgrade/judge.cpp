@@ -19,7 +19,8 @@ using Figure = std::uint64_t Window::*;
 // Three nodes, two figures, four looks: less than one upgrade in fifty is taken back for nothing.
 constexpr double slower_chance = 0.02 / 24;
 constexpr double as_good_chance = 0.05;
-const double slower_by = std::log(1.10);
+// What two processes of one release may differ by.
+constexpr double slower_from = 1.2;
 const double as_good_by = std::log(1.25);
 // In each of the latest windows, since a process may take much for a moment.
 constexpr double leaking_from = 2;
@@ -78,7 +79,8 @@ Judgement compare_speeds(const std::vector<Window>& node,
   if (reads.after.empty() || writes.after.empty()) return {};
   Judgement judgement{Verdict::as_good, reads.times, writes.times};
   for (const Series* series : {&reads, &writes}) {
-    if (rank_chance(moved(series->before, slower_by), series->after) < slower_chance) {
+    if (series->times >= slower_from &&
+        rank_chance(series->before, series->after) < slower_chance) {
       judgement.verdict = Verdict::slower;
       break;
     }

@@ -30,7 +30,7 @@ def free_ports(count):
     return found
 
 
-def wait_until(check, seconds, what):
+def wait_until(check, seconds, what, pause=0.02):
     """Polls `check` until it is true and returns its value; raises TimeoutError naming `what`, which may be a function that
     tells it then, when the deadline has passed."""
     deadline = time.monotonic() + seconds
@@ -40,7 +40,7 @@ def wait_until(check, seconds, what):
             return value
         if time.monotonic() >= deadline:
             raise TimeoutError(f"not within {seconds} s: {what() if callable(what) else what}")
-        time.sleep(0.02)
+        time.sleep(pause)
 
 
 def can_trace():

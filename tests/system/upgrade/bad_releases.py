@@ -2,7 +2,7 @@
 
     python3 -m tests.system.upgrade.bad_releases --build DIR [--times 10] [--clusters 3] [NAME ...]
 
-The clusters work side by side, one for each release. The exit code is 0 if each went back for its reason, and no client saw an error.
+The clusters work side by side. The exit code is 0 if each went back for its reason, and no client saw an error.
 """
 import argparse
 import re
@@ -22,6 +22,9 @@ from .hosts import GOOD, Hosts
 
 OLD, NEW = "0.5.1", "0.5.2"
 MEASURED = "12s"  # the shortest watch with which reads and writes are measured
+PRECISE = "1m"  # a watch that sees a third more, on a machine that has time left
+TRIES_A_CLUSTER = 2
+PATIENCE = 900 * SLOWNESS  # for three nodes that are each watched four times as long
 # What follows happens only when a node runs the release.
 AS_A_NODE = 'for last; do :; done; case "$last" in --check-config | --rehearse) ' + GOOD + ";; esac; "
 
@@ -32,7 +35,7 @@ def forgets_after(seconds: float) -> str:
 
 
 def slower_by(microseconds: int) -> str:
-    """Each turn of its network loop takes so much longer."""
+    """Its network loop works so much longer each time it is woken."""
     return f"LAB_SLOWER_US={microseconds} {GOOD}"
 
 
@@ -45,14 +48,15 @@ class Bad(typing.NamedTuple):
 
 NOT_READY = r"^node \d: it ended, or was not ready in time$"
 SLOWER = r"^node \d is slower: "
+RATIOS = r"reads take ([\d.]+) times as long, writes ([\d.]+)"
 BAD = {
     "hang": Bad(AS_A_NODE + "exec sleep 1000", NOT_READY),
-    "slower": Bad(slower_by(100), SLOWER, MEASURED),
+    "slower": Bad(slower_by(1000), SLOWER, MEASURED),
     "leak": Bad("LAB_LEAK_MIB_S=16 " + GOOD, r"^node \d takes [\d.]+ times as much memory as the others$", MEASURED),
     "configuration": Bad("echo 'line 3: no such option'; exit 2", r"^node \d: line 3: no such option"),
     "crash": Bad(AS_A_NODE + "kill -SEGV $$", NOT_READY),
     "later-crash": Bad(AS_A_NODE + "(sleep 3; kill -KILL $$) & " + GOOD, r"^node \d: .*ended by itself"),
-    "wrong-apply": Bad(forgets_after(1), r"^the nodes' records differ$|^node \d: .*ended"),
+    "wrong-apply": Bad(forgets_after(1), r"^the nodes' records differ$|^node \d: .*ended|^node \d answers a read differently"),
     "rare-command": Bad("LAB_WRONG=patch " + GOOD, r"^node \d: release 0.5.2 fails its rehearsal: it does not come to the"),
     "wrong-read": Bad("LAB_WRONG=read " + GOOD, r"^node \d answers a read differently: revision", "10s"),
 }
@@ -78,7 +82,7 @@ def try_release(hosts: Hosts, watch: str) -> Return:
         def plan_when(is_so: typing.Callable[[dict[str, typing.Any]], bool]) -> dict[str, typing.Any]:
             def plan() -> dict[str, typing.Any]:
                 return client.request("GET", "/v1/upgrade").json()["upgrade"]
-            wait_until(lambda: is_so(plan()), 300 * SLOWNESS, lambda: f"the upgrade's next step: {plan()}")
+            wait_until(lambda: is_so(plan()), PATIENCE, lambda: f"the upgrade's next step: {plan()}", pause=0.25)
             return plan()
 
         plan = plan_when(lambda plan: plan["paused"] or plan["state"] in ("soaking", "returning", "ended"))
@@ -89,26 +93,34 @@ def try_release(hosts: Hosts, watch: str) -> Return:
     return Return(plan.get("why", "it passed"), alone, time.monotonic() - began, time.monotonic() - decided)
 
 
-def try_often(build: str, name: str, times: int) -> tuple[bool, str]:
-    """Whether all went as it should, and a row of the table."""
-    bad, returns = BAD[name], []
+def try_often(build: str, name: str, bad: Bad, times: int) -> tuple[list[Return], int]:
+    """On one cluster. With how many writes were refused, lost or doubled meanwhile."""
+    returns = []
     with scratch.directory("bad-release") as place, Hosts(place, build, {OLD: GOOD, NEW: bad.script}) as hosts:
         hosts.start()
-        hosts.work(pause=0.02)
-        for number in range(1, times + 1):
+        hosts.work(pause=0.05)
+        for _ in range(times):
             returns.append(try_release(hosts, bad.watch))
-            print(f"{name}, {number} of {times}, {returns[-1].seconds:.1f} s: {returns[-1].why}", file=sys.stderr, flush=True)
+            print(f"{name}, {returns[-1].seconds:.1f} s: {returns[-1].why}", file=sys.stderr, flush=True)
         for writer in hosts.writers:
             writer.stop()
         wait_until(hosts.agree, 60 * SLOWNESS, "equal records")
         with closing(Client(hosts.cluster.endpoints)) as client:
             wrong = sum(map(len, verify(hosts.writers, client.list_all("orders"))))
-        wrong += sum(len(writer.unexpected) for writer in hosts.writers)
-    alone = sum(1 for one in returns if one.alone and re.search(bad.why, one.why))
+    return returns, wrong + sum(len(writer.unexpected) for writer in hosts.writers)
+
+
+def row_of(name: str, clusters: list[tuple[list[Return], int]]) -> tuple[bool, str]:
+    """Whether all went as it should, and a row of the table."""
+    returns = [one for some, _ in clusters for one in some]
+    wrong = sum(count for _, count in clusters)
+    alone = sum(1 for one in returns if one.alone and re.search(BAD[name].why, one.why))
+    if ratios := [max(map(float, found.groups())) for one in returns if (found := re.search(RATIOS, one.why))]:
+        name += f" ({min(ratios):.2f} to {max(ratios):.2f} times, median {statistics.median(ratios):.2f})"
     seconds = [one.seconds for one in returns]
-    cells = (name, f"{alone} of {times}", f"{statistics.median(seconds):.0f}", f"{max(seconds):.0f}",
+    cells = (name, f"{alone} of {len(returns)}", f"{statistics.median(seconds):.0f}", f"{max(seconds):.0f}",
              f"{max(one.back_seconds for one in returns):.1f}", str(wrong))
-    return alone == times and wrong == 0, "| " + " | ".join(cells) + " |"
+    return alone == len(returns) and wrong == 0, "| " + " | ".join(cells) + " |"
 
 
 def main() -> int:
@@ -116,12 +128,16 @@ def main() -> int:
     parser.add_argument("--build", default="build/check", help="build directory with the programs")
     parser.add_argument("--times", type=int, default=10)
     parser.add_argument("--clusters", type=int, default=3)
+    parser.add_argument("--slower-us", type=int, default=40, help="what makes a node 30 %% slower here; the table tells what was measured")
     parser.add_argument("names", nargs="*", default=list(BAD), metavar="NAME", help="of these: " + ", ".join(BAD))
     options = parser.parse_args()
     if unknown := set(options.names) - set(BAD):
         parser.error("no such release: " + ", ".join(sorted(unknown)))
+    releases = {**BAD, "slower": Bad(slower_by(options.slower_us), SLOWER, PRECISE)}
+    shares = [min(TRIES_A_CLUSTER, left) for left in range(options.times, 0, -TRIES_A_CLUSTER)]
     with ThreadPoolExecutor(options.clusters) as pool:
-        rows = list(pool.map(lambda name: try_often(options.build, name, options.times), options.names))
+        tries = {name: [pool.submit(try_often, options.build, name, releases[name], times) for times in shares] for name in options.names}
+        rows = [row_of(name, [cluster.result() for cluster in clusters]) for name, clusters in tries.items()]
     print("| release | back by itself | median, s | longest, s | longest from the verdict, s | errors, lost, doubled |")
     print("|---|---|---|---|---|---|", *(row for _, row in rows), sep="\n")
     return 0 if all(good for good, _ in rows) else 1

@@ -20,7 +20,7 @@ from tests.system.lab.client import Client
 from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.lab.writers import verify
 
-from .bad_releases import BAD, MEASURED, NEW, OLD, Bad, forgets_after, slower_by, try_release
+from .bad_releases import BAD, MEASURED, NEW, OLD, Bad, forgets_after, try_release
 from .hosts import GOOD, Hosts
 from .same_build import try_upgrade
 
@@ -177,7 +177,7 @@ class UpgradeTest(unittest.TestCase):
 
     def test_a_release_that_is_slower_goes_back(self):
         """By so much that a busy machine does not hide it."""
-        self.check_returns(BAD["slower"]._replace(script=slower_by(1000)))
+        self.check_returns(BAD["slower"])
 
     def test_a_release_that_is_as_fast_is_not_taken_for_slower(self):
         """On a busy machine it may be held, for people to decide."""

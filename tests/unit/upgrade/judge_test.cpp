@@ -54,7 +54,7 @@ TEST(Judge, TellsASlowerReleaseFromOneThatIsAsGood) {
   constexpr std::uint32_t plants = 200;
   for (std::uint32_t seed = 0; seed < plants; ++seed) {
     Plant plant{seed};
-    slower += plant.upgrade(1.4).verdict == Verdict::slower ? 1 : 0;
+    slower += plant.upgrade(1.3, windows_kept).verdict == Verdict::slower ? 1 : 0;
     const Verdict same = plant.upgrade(1.0).verdict;
     good += same == Verdict::as_good ? 1 : 0;
     wrong += same == Verdict::slower ? 1 : 0;
@@ -62,6 +62,10 @@ TEST(Judge, TellsASlowerReleaseFromOneThatIsAsGood) {
   EXPECT_GE(slower, 190);
   EXPECT_GE(good, 190);
   EXPECT_EQ(wrong, 0);
+}
+
+TEST(Judge, LetsGoOnWhatIsSurelyButHardlySlower) {
+  EXPECT_EQ(Plant{1}.upgrade(1.1, windows_kept, 0.01).verdict, Verdict::as_good);
 }
 
 TEST(Judge, TakesNoBusyMachineForASlowRelease) {
