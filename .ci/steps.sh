@@ -120,6 +120,7 @@ check_all() {
   step "clang with ASan, UBSan and coverage: build" address_sanitizer_build
   step "clang with ASan, UBSan and coverage: tests" address_sanitizer_tests
   step "coverage by unit tests" reaches build/asan 90
+  step "clang with ASan and UBSan: tests with real processes" address_sanitizer_system_tests
   step "fuzz smoke" run_tests build/asan -L fuzz
   step "counterparts" ensure_counterparts
   step "clang with coverage: build" coverage_build
@@ -164,11 +165,13 @@ sanitized() {
 # With real processes, which take minutes each, only those that lead a node and the tool through most of what they do.
 sanitized_system_tests=(system_faults_test records_feed_test flows_business_test system_tool_test)
 
+# The fuzzers do what the smoke tests do, later.
 address_sanitizer_tests() {
-  # The fuzzers do what the smoke tests do, next.
-  counted build/asan sanitized build/asan run_tests build/asan -LE 'fuzz|system|integration' -E smoke_test &&
-    LLVM_PROFILE_FILE=/dev/null sanitized build/asan run_tests build/asan -R "$(one_of "${sanitized_system_tests[@]}")"
+  rm -rf build/asan/profile
+  sanitized build/asan run_tests build/asan -LE 'fuzz|system|integration' -E smoke_test
 }
+
+address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R "$(one_of "${sanitized_system_tests[@]}")"; }
 
 # Without sanitizers, which would make hours of all tests with real processes; and only the programs that these start.
 coverage_build() {
@@ -176,13 +179,9 @@ coverage_build() {
     build_in build/coverage --target runtime/all actors/all tests/harness/all tests/system/all mainstay-sim
 }
 
-coverage_tests() { MAINSTAY_COUNTERPARTS=required counted build/coverage run_tests build/coverage -L 'system|integration'; }
-
-# counted DIR COMMAND...: notes which lines of that build it runs.
-counted() {
-  rm -rf "$1/profile"
-  local -x LLVM_PROFILE_FILE="$top/$1/profile/%4m.profraw"
-  "${@:2}"
+coverage_tests() {
+  rm -rf build/coverage/profile
+  MAINSTAY_COUNTERPARTS=required run_tests build/coverage -L 'system|integration'
 }
 
 # reaches DIR PERCENT: whether so many lines of the node and the tool were counted. The floors only go up.

@@ -7,6 +7,7 @@
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/sys/random.hpp"
 
 namespace mainstay::upgrader {
 
@@ -27,6 +28,12 @@ constexpr Millis no_leader_max{60'000};
 
 Millis between(MonotonicTime from, MonotonicTime to) {
   return std::chrono::duration_cast<Millis>(to - from);
+}
+
+// Probes in a steady rhythm would meet the same other work each time, and after a restart another.
+Millis irregular_tick() {
+  const auto mean = static_cast<std::uint64_t>(tick.count());
+  return Millis{sys::system_random().between(mean / 2, mean * 3 / 2)};
 }
 
 }  // namespace
@@ -55,7 +62,7 @@ void Upgrader::on_exit() {
 
 void Upgrader::on_upgrade_tick() {
   if (leaving_) return;
-  delayed_send(this, tick, UpgradeTick{});
+  delayed_send(this, self_.windows.empty() ? tick : irregular_tick(), UpgradeTick{});
   look_at_readiness();
   const cluster::Standing standing = parts_.backend->standing();
   if (standing.draining) return;
@@ -115,12 +122,14 @@ Result<void> Upgrader::look() {
   parts_.storage->on_trial = choice.trial == self_.release;
   if (plan) obey(*plan, choice);
   if (leaving_) return {};
-  if (plan) measure(*plan);
+  if (plan) take_windows_over(*plan);
   if (plan) rehearse(*plan);
   TRY(tell(plan));
   if (!plan || !plan->is_open()) return {};
   TRY(conduct(*plan));
-  return compare_answers(*plan);
+  auto compared = compare_answers(*plan);
+  measure(*plan);  // last, so that its probes wait for nothing of the above
+  return compared;
 }
 
 // What the plan says for this node. After its end, for a node that has missed it. Plans of other
@@ -192,14 +201,17 @@ void Upgrader::return_alone() {
 }
 
 // Old windows stay until the next upgrade, for people who compare.
+void Upgrader::take_windows_over(const upgrade::Plan& plan) {
+  if (!plan.is_open() || plan.window() == Millis{} || !self_.windows.empty()) return;
+  if (const auto told = row(upgrade::node_key(parts_.node.value)))
+    if (const auto host = upgrade::host_of(*told); host && host->answered == plan.number) {
+      self_.answered = host->answered;  // or the next process takes them for another upgrade's
+      self_.windows = host->windows;
+    }
+}
+
 void Upgrader::measure(const upgrade::Plan& plan) {
-  if (!plan.is_open() || plan.window() == Millis{}) return;
-  if (self_.windows.empty())
-    if (const auto told = row(upgrade::node_key(parts_.node.value)))
-      if (const auto host = upgrade::host_of(*told); host && host->answered == plan.number) {
-        self_.answered = host->answered;  // or the next process takes them for another upgrade's
-        self_.windows = host->windows;
-      }
+  if (plan.window() == Millis{}) return;
   // Nobody is compared any more once all have moved.
   if (plan.state != upgrade::State::checking && plan.state != upgrade::State::moving) return;
   auto window = prober_.probe(plan.window(), self_.release);

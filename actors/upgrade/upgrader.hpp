@@ -56,6 +56,7 @@ class Upgrader final : public caf::event_based_actor {
   void look_at_readiness();
   Result<void> look();
   void obey(const upgrade::Plan& plan, const upgrade::Choice& choice);
+  void take_windows_over(const upgrade::Plan& plan);
   void measure(const upgrade::Plan& plan);
   void rehearse(const upgrade::Plan& plan);
   Result<void> compare_answers(const upgrade::Plan& plan);

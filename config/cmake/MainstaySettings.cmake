@@ -66,7 +66,8 @@ if(MAINSTAY_MUTANTS)
   target_compile_definitions(mainstay_options INTERFACE MAINSTAY_MUTANTS=1)
 endif()
 if(MAINSTAY_COVERAGE)
-  add_compile_options(-fprofile-instr-generate -fcoverage-mapping)
+  # The place is built in, since not every program that a test starts gets its environment.
+  add_compile_options(-fprofile-instr-generate=${CMAKE_BINARY_DIR}/profile/%4m.profraw -fcoverage-mapping)
   add_link_options(-fprofile-instr-generate)
 endif()
 # How much longer than usual tests may take, and how much less those do that could do any amount (tests/harness/effort.hpp): instrumented

@@ -3,16 +3,18 @@
 //   LAB_WRONG=patch  a merge patch changes nothing
 //   LAB_WRONG=read   a read as of a revision shows the one before
 //   LAB_WRONG=actor  the upgrader fails four times
-//   LAB_SLOWER_US    so much longer a network loop works each time it is woken
+//   LAB_SLOWER       the node works on each read and write for so many percent longer than it took
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdlib>
 #include <stdexcept>
 #include <string_view>
-
-#include <sys/epoll.h>
+#include <utility>
 
 #include "runtime/base/json.hpp"
+#include "runtime/metrics/ledger.hpp"
+#include "runtime/metrics/registry.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/upgrade/releases.hpp"
@@ -26,7 +28,11 @@ decltype(record::record_at) real_record_at asm("__real_" RECORD_AT), record_at
     asm("__wrap_" RECORD_AT);
 decltype(upgrade::installed) real_installed asm("__real_" INSTALLED), installed
     asm("__wrap_" INSTALLED);
-decltype(::epoll_wait) real_wait asm("__real_epoll_wait"), wait asm("__wrap_epoll_wait");
+// Member functions, which take their object first.
+using CountAnswer = void(metrics::Ledger&, Millis, bool);
+using Observe = void(metrics::Histogram&, double);
+CountAnswer real_count_answer asm("__real_" ANSWERED), count_answer asm("__wrap_" ANSWERED);
+Observe real_observe asm("__real_" OBSERVE), observe asm("__wrap_" OBSERVE);
 
 namespace {
 
@@ -36,7 +42,9 @@ const char* variable(const char* name) {
 }
 
 const std::string_view wrong = variable("LAB_WRONG");
-const std::chrono::microseconds slower{std::strtol(variable("LAB_SLOWER_US"), nullptr, 10)};
+const double slower = std::strtod(variable("LAB_SLOWER"), nullptr) / 100;
+constexpr double longer_seconds_max = 0.01;  // or it would miss its heartbeats
+thread_local bool answering = false;
 
 }  // namespace
 
@@ -55,12 +63,19 @@ std::vector<std::string> installed(const sys::Path& directory) {
   return real_installed(directory);
 }
 
-int wait(int loop, epoll_event* events, int most, int timeout) {
-  const int ready = real_wait(loop, events, most, timeout);
-  if (ready <= 0 || slower.count() == 0) return ready;
-  const auto until = sys::system_clock().monotonic() + slower;
-  while (sys::system_clock().monotonic() < until) continue;
-  return ready;
+// Before it answers a read or a write, the gateway counts it, and then notes what it took.
+void count_answer(metrics::Ledger& ledger, Millis took, bool served) {
+  answering = slower > 0;
+  real_count_answer(ledger, took, served);
+}
+
+void observe(metrics::Histogram& histogram, double seconds) {
+  if (std::exchange(answering, false)) {
+    const std::chrono::duration<double> longer{std::min(seconds * slower, longer_seconds_max)};
+    const auto until = sys::system_clock().monotonic() + longer;
+    while (sys::system_clock().monotonic() < until) continue;
+  }
+  real_observe(histogram, seconds);
 }
 
 }  // namespace mainstay::planted

@@ -34,9 +34,8 @@ def forgets_after(seconds: float) -> str:
     return f"{AS_A_NODE}LAB_RETENTION_WINDOW_MS={int(1000 * seconds)} {GOOD}"
 
 
-def slower_by(microseconds: int) -> str:
-    """Its network loop works so much longer each time it is woken."""
-    return f"LAB_SLOWER_US={microseconds} {GOOD}"
+def slower_by(percent: int) -> str:
+    return f"LAB_SLOWER={percent} {GOOD}"
 
 
 class Bad(typing.NamedTuple):
@@ -51,7 +50,7 @@ SLOWER = r"^node \d is slower: "
 RATIOS = r"reads take ([\d.]+) times as long, writes ([\d.]+)"
 BAD = {
     "hang": Bad(AS_A_NODE + "exec sleep 1000", NOT_READY),
-    "slower": Bad(slower_by(1000), SLOWER, MEASURED),
+    "slower": Bad(slower_by(200), SLOWER, MEASURED),
     "leak": Bad("LAB_LEAK_MIB_S=16 " + GOOD, r"^node \d takes [\d.]+ times as much memory as the others$", MEASURED),
     "configuration": Bad("echo 'line 3: no such option'; exit 2", r"^node \d: line 3: no such option"),
     "crash": Bad(AS_A_NODE + "kill -SEGV $$", NOT_READY),
@@ -128,12 +127,12 @@ def main() -> int:
     parser.add_argument("--build", default="build/check", help="build directory with the programs")
     parser.add_argument("--times", type=int, default=10)
     parser.add_argument("--clusters", type=int, default=3)
-    parser.add_argument("--slower-us", type=int, default=40, help="what makes a node 30 %% slower here; the table tells what was measured")
+    parser.add_argument("--slower", type=int, default=30, metavar="PERCENT")
     parser.add_argument("names", nargs="*", default=list(BAD), metavar="NAME", help="of these: " + ", ".join(BAD))
     options = parser.parse_args()
     if unknown := set(options.names) - set(BAD):
         parser.error("no such release: " + ", ".join(sorted(unknown)))
-    releases = {**BAD, "slower": Bad(slower_by(options.slower_us), SLOWER, PRECISE)}
+    releases = {**BAD, "slower": Bad(slower_by(options.slower), SLOWER, PRECISE)}
     shares = [min(TRIES_A_CLUSTER, left) for left in range(options.times, 0, -TRIES_A_CLUSTER)]
     with ThreadPoolExecutor(options.clusters) as pool:
         tries = {name: [pool.submit(try_often, options.build, name, releases[name], times) for times in shares] for name in options.names}

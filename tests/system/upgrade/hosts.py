@@ -78,7 +78,7 @@ class Hosts:
         program = folder / "mainstayd"
         script = self.programs[release].format(release=release, daemon=self._daemon)
         # The environment goes on from one release to the next: what one is to do wrongly, the other must not.
-        program.write_text(f"#!/bin/sh\nunset LAB_RETENTION_WINDOW_MS LAB_LEAK_MIB_S LAB_SLOWER_US LAB_WRONG\n{script}\n",
+        program.write_text(f"#!/bin/sh\nunset LAB_RETENTION_WINDOW_MS LAB_LEAK_MIB_S LAB_SLOWER LAB_WRONG\n{script}\n",
                            encoding="utf-8")
         program.chmod(0o755)
 

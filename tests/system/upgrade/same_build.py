@@ -45,7 +45,7 @@ def try_upgrade(hosts: Hosts, release: str, watch: str) -> Outcome:
     figures = [json.loads(line) for line in tool("upgrade", "report", "--json").splitlines()]
     if verdict != "returned":
         tool("upgrade", "back")
-        wait_until(lambda: hosts.status()["upgrade"]["state"] == "ended", 180 * SLOWNESS, "the end of the upgrade")
+        wait_until(lambda: hosts.status()["upgrade"]["state"] == "ended", 180 * SLOWNESS, "the end of the upgrade", pause=0.5)
     return Outcome(verdict, plan.get("why", ""), figures)
 
 
@@ -67,7 +67,7 @@ def run(build: str, times: int, clusters: int, watch: str) -> Counter[str]:
             place = stack.enter_context(scratch.directory("same-build"))
             hosts = stack.enter_context(Hosts(place, build, dict.fromkeys(RELEASES, GOOD)))
             hosts.start()
-            hosts.work(pause=0.02)
+            hosts.work(pause=0.05)
             all_hosts.append(hosts)
         with ThreadPoolExecutor(clusters) as pool:
             list(pool.map(upgrade_on, all_hosts))
