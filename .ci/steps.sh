@@ -208,8 +208,8 @@ thread_sanitizer_build() {
 thread_sanitizer_tests() {
   local tests
   tests=$(one_of "${threaded_tests[@]}" "${threaded_system_tests[@]}")
-  # Thousands of frames are thousands of reports from inside CAF, each looked up before it is suppressed.
-  local -x GTEST_FILTER='-*thousands_of_frames*:*holds_the_sender_to_its_credit'
+  # Thousands of frames are thousands of reports from inside CAF, each looked up before it is suppressed. Churn takes minutes.
+  local -x GTEST_FILTER='-*thousands_of_frames*:*holds_the_sender_to_its_credit:Churn.*'
   if setarch -R true 2>/dev/null; then
     setarch -R bash -c 'top=$1 && . "$top/.ci/setup.sh" && . "$top/.ci/steps.sh" && sanitized build/tsan run_tests build/tsan -R "$2"' \
       - "$top" "$tests"

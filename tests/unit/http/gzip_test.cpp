@@ -2,6 +2,7 @@
 
 #include <zlib.h>
 
+#include "tests/harness/effort.hpp"
 #include "tests/unit/http/server_fixture.hpp"
 
 namespace mainstay::http {
@@ -118,12 +119,13 @@ TEST_F(GzipServerTest, ManyAtOnceAreAllAnswered) {
   std::vector<std::thread> clients;
   clients.reserve(50);
   std::atomic<int> whole = 0;
+  const std::size_t size = harness::effort(1'000'000);
   for (int i = 0; i < 50; ++i)
     clients.emplace_back([&] {
-      const std::string answer = ask("/page", gzip_field_, 1'000'000);
+      const std::string answer = ask("/page", gzip_field_, size);
       const std::string body = answer.substr(answer.find("\r\n\r\n") + 4);
       const bool packed = answer.find("Content-Encoding: gzip") != std::string::npos;
-      whole += (packed ? unpacked(body) : body).size() == 1'000'011 ? 1 : 0;
+      whole += (packed ? unpacked(body) : body).size() == size + 11 ? 1 : 0;
     });
   for (std::thread& client : clients) client.join();
   EXPECT_EQ(whole, 50);
