@@ -17,6 +17,7 @@ from tests.system.lab.client import Client
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.lab.small_disk import MIB, SmallDisk, use_own_mounts
+from tests.system.lab.stalls import Stalls
 
 from .books import COLLECTION, close_books, judge, open_books
 
@@ -39,6 +40,8 @@ class FullTest(unittest.TestCase):
         self.addCleanup(self.node.remove)
         self.addCleanup(self.cluster.stop)
         self.cluster.start()
+        self.stalls = Stalls(self.place)
+        self.addCleanup(self.stalls.stop)
         self.books = open_books(self.cluster)
         self.addCleanup(close_books, self.books)
         self.backups.wait_restorable(time.time())
@@ -48,7 +51,7 @@ class FullTest(unittest.TestCase):
         promised = self.backups.wait_restorable(time.time(), 60)
         wait_until(lambda: not self.backups.status().get("problem"), 30 * SLOWNESS, "the problem is over")
         close_books(self.books)
-        self.assertLess(max(book.longest for book in self.books), WAIT_SECONDS_MAX)
+        self.assertLess(max(book.longest for book in self.books), WAIT_SECONDS_MAX + self.stalls.longest)
         made, _ = self.backups.open_elsewhere(self.place / "elsewhere")
         self.addCleanup(made.stop)
         verdict = judge(self.books, Client(made.endpoints).list_all(COLLECTION))

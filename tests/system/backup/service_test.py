@@ -16,6 +16,7 @@ from tests.system.lab.cases import run_tests
 from tests.system.lab.client import Client
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
+from tests.system.lab.stalls import Stalls
 
 from .books import COLLECTION, Book, close_books, judge, open_books
 
@@ -61,6 +62,8 @@ class BackupServiceTest(unittest.TestCase):
         self.addCleanup(self.show_logs)
         self.backups = Backups(self.place, self.cluster, *settings)
         self.cluster.start()
+        self.stalls = Stalls(self.place)
+        self.addCleanup(self.stalls.stop)
         self.books = open_books(self.cluster)
         self.addCleanup(close_books, self.books)
         self.backups.wait_restorable(time.time())
@@ -82,7 +85,7 @@ class BackupServiceTest(unittest.TestCase):
         return verdict
 
     def assert_nobody_waited(self):
-        self.assertLess(max(book.longest for book in self.books), WAIT_SECONDS_MAX)
+        self.assertLess(max(book.longest for book in self.books), WAIT_SECONDS_MAX + self.stalls.longest)
 
     def open_elsewhere(self, *moment):
         made, told = self.backups.open_elsewhere(self.place / "elsewhere", *moment)

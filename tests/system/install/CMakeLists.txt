@@ -6,5 +6,6 @@ if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND 
                    -DRELEASED=${CMAKE_SOURCE_DIR}/tests/compat/released -DWORK=${CMAKE_CURRENT_BINARY_DIR}/work
                    -DCOMPILER=${CMAKE_CXX_COMPILER} -DPYTHON=${MAINSTAY_DEBIAN_PYTHON}
                    -P ${CMAKE_CURRENT_SOURCE_DIR}/install_test.cmake)
-  set_tests_properties(install_test PROPERTIES TIMEOUT 400 LABELS slow)
+  # It copies and compiles so much that nodes beside it would wait for the disk.
+  set_tests_properties(install_test PROPERTIES TIMEOUT 400 LABELS slow RESOURCE_LOCK machine)
 endif()
