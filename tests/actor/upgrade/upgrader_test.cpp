@@ -1,5 +1,7 @@
 #include "actors/upgrade/upgrader.hpp"
 
+#include <set>
+
 #include <gtest/gtest.h>
 
 #include "runtime/record/rows.hpp"
@@ -110,6 +112,18 @@ TEST_F(UpgraderTest, DoesNotObeyAPlanOfThePast) {
   backend.end_barriers();
   pass(Millis{600});
   EXPECT_EQ(starts, 1);
+}
+
+TEST_F(UpgraderTest, ProbesInNoSteadyRhythm) {
+  plan.compare = true;
+  plan.watch = Millis{12'000};
+  plan.since = sys::millis_of(clock.wall());
+  begin(State::checking, 0);
+  pass(Millis{3'000});
+  std::set<std::int64_t> phases;
+  backend.on_barrier = [&] { phases.insert(clock.passed / Millis{1} % 250); };
+  pass(Millis{8'000});
+  EXPECT_GT(phases.size(), 1U);
 }
 
 TEST_F(UpgraderTest, GoesBackForGood) {
