@@ -114,8 +114,9 @@ def row_of(name: str, clusters: list[tuple[list[Return], int]]) -> tuple[bool, s
     returns = [one for some, _ in clusters for one in some]
     wrong = sum(count for _, count in clusters)
     alone = sum(1 for one in returns if one.alone and re.search(BAD[name].why, one.why))
-    if ratios := [max(map(float, found.groups())) for one in returns if (found := re.search(RATIOS, one.why))]:
-        name += f" ({min(ratios):.2f} to {max(ratios):.2f} times, median {statistics.median(ratios):.2f})"
+    if ratios := [list(map(float, found.groups())) for one in returns if (found := re.search(RATIOS, one.why))]:
+        reads, writes = (f"{statistics.median(some):.2f}, {min(some):.2f} to {max(some):.2f}" for some in zip(*ratios))
+        name += f" (reads {reads}; writes {writes})"
     seconds = [one.seconds for one in returns]
     cells = (name, f"{alone} of {len(returns)}", f"{statistics.median(seconds):.0f}", f"{max(seconds):.0f}",
              f"{max(one.back_seconds for one in returns):.1f}", str(wrong))
@@ -127,7 +128,8 @@ def main() -> int:
     parser.add_argument("--build", default="build/check", help="build directory with the programs")
     parser.add_argument("--times", type=int, default=10)
     parser.add_argument("--clusters", type=int, default=3)
-    parser.add_argument("--slower", type=int, default=30, metavar="PERCENT")
+    parser.add_argument("--slower", type=int, default=13, metavar="PERCENT",
+                        help="more work for each request; it holds up others, too, so that 13 makes about 30 %% more time")
     parser.add_argument("names", nargs="*", default=list(BAD), metavar="NAME", help="of these: " + ", ".join(BAD))
     options = parser.parse_args()
     if unknown := set(options.names) - set(BAD):
