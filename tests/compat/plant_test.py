@@ -7,11 +7,13 @@ import json
 import os
 import pathlib
 import shutil
+import subprocess
+import sys
 import tomllib
 import unittest
 from contextlib import closing
 
-from tests.compat.stored_plant import ORDERS, RELEASED, Held, StoredCluster, held_by, unpack
+from tests.compat.stored_plant import ORDERS, RELEASED, Held, StoredCluster, held_by, unpack, unpack_source
 from tests.system.flows import harness
 from tests.system.flows.harness import OPTIONS, Factory
 from tests.system.lab import scratch
@@ -20,6 +22,14 @@ from tests.system.lab.process import SLOWNESS, wait_until
 
 MORE_ORDERS = 4
 RELEASES = sorted(path.name for path in RELEASED.iterdir())
+# For the release's own client: reads what was stored, and changes it.
+CLIENT_JOB = """
+import sys, mainstay
+with mainstay.Client(sys.argv[1:]) as client:
+    machines = client.collection("machines")
+    machines.put("M/1", {**machines.get("M/1").value, "hall": 9})
+    print(machines.get("M/1").value["name"], machines.get("M/1").version)
+"""
 
 
 class StoredFactory(Factory):
@@ -27,6 +37,7 @@ class StoredFactory(Factory):
 
     def __init__(self, release: str, place: pathlib.Path, build: str) -> None:
         super().__init__(place, build, orders=ORDERS)
+        self.release = release
         shutil.rmtree(self.adapters)
         self.held: Held = unpack(release, place)
         nodes = len(self.cluster.ids)
@@ -92,6 +103,11 @@ class StoredPlantTest(unittest.TestCase):
         factory.plant.options.orders += MORE_ORDERS
         factory.wait_settled()
         wait_until(lambda: factory.plant.store.count("erp", "order") == ORDERS + MORE_ORDERS, 5, "new orders")
+        with scratch.directory("released") as source:
+            unpack_source(factory.release, source)
+            printed = subprocess.check_output([sys.executable, "-B", "-c", CLIENT_JOB, *factory.cluster.endpoints], text=True,
+                                              cwd=f"{source}/clients/python/src", timeout=60 * SLOWNESS)
+        self.assertEqual("AB-1 2\n", printed)
 
     def test_every_node_holds_what_it_held_with_each_version_and_the_plant_goes_on(self) -> None:
         for release in RELEASES:

@@ -9,10 +9,9 @@ import os
 import pathlib
 import subprocess
 import sys
-import tarfile
 import unittest
 
-from tests.compat.stored_plant import RELEASED
+from tests.compat.stored_plant import RELEASED, unpack_source
 from tests.system.flows import harness
 from tests.system.lab import scratch
 from tests.system.lab.process import SLOWNESS
@@ -32,20 +31,15 @@ class ReleasedProgramsTest(unittest.TestCase):
     def test_commands_of_its_documents(self) -> None:
         for release in RELEASED.iterdir():
             with self.subTest(release=release.name), scratch.directory("released") as place:
-                unpack_source(release, place)
+                unpack_source(release.name, place)
                 self.run_module(pathlib.Path.cwd(), "tests.system.docs_commands.docs_commands", "--tree", place,
                                 "--corrected", str(release / "corrected.txt"))
 
     def test_its_python_client(self) -> None:
         for release in RELEASED.iterdir():
             with self.subTest(release=release.name), scratch.directory("released") as place:
-                unpack_source(release, place)
+                unpack_source(release.name, place)
                 self.run_module(place, "tests.system.client.cluster_test")
-
-
-def unpack_source(release: pathlib.Path, place: str) -> None:
-    with tarfile.open(release / "source.tar.xz") as archive:
-        archive.extractall(place)
 
 
 if __name__ == "__main__":

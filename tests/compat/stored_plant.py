@@ -138,6 +138,11 @@ class StoredCluster(Cluster):
             self.run_tool("certs", "node", node, "--directory", certificates, "--cluster", "lab", "--host", "127.0.0.1")
 
 
+def unpack_source(release: str, place: str) -> None:
+    with tarfile.open(RELEASED / release / "source.tar.xz") as archive:
+        archive.extractall(place)
+
+
 def unpack(release: str, place: pathlib.Path) -> Held:
     """Lays the plant of a release into an empty directory; what its nodes held."""
     with tarfile.open(RELEASED / release / "plant.tar.xz") as archive:
