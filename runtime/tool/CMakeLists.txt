@@ -33,6 +33,7 @@ mainstay_library(tool
           mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture
                   mainstay_store mainstay_tls CLI11::CLI11 fmt::fmt PkgConfig::ARCHIVE)
+set_source_files_properties(programs.cpp PROPERTIES COMPILE_DEFINITIONS MAINSTAY_VERSION="${PROJECT_VERSION}")
 set_source_files_properties(torture.cpp PROPERTIES COMPILE_DEFINITIONS MAINSTAY_LIBDIR="${CMAKE_INSTALL_LIBDIR}")
 
 add_executable(mainstay main.cpp)

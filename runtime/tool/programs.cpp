@@ -35,6 +35,12 @@ Result<fs::path> installed_release(const config::Settings& environment, const st
                                    (all.empty() ? "which has none" : "which has" + all));
 }
 
+// Where releases are installed side by side, `mainstayd` starts the newest.
+Result<fs::path> own_release(const config::Settings& environment) {
+  auto installed = installed_release(environment, MAINSTAY_VERSION);
+  return installed ? installed : find_daemon(environment);
+}
+
 }  // namespace
 
 Result<fs::path> this_program() {
@@ -60,7 +66,7 @@ Result<fs::path> find_daemon(const config::Settings& environment, const std::str
 Result<fs::path> find_release(const config::Settings& environment, const std::string& name) {
   std::error_code none;
   const bool is_path = name.find('/') != std::string::npos || fs::is_regular_file(name, none);
-  TRY_ASSIGN(const fs::path program, name == "this" ? find_daemon(environment)
+  TRY_ASSIGN(const fs::path program, name == "this" ? own_release(environment)
                                      : is_path      ? find_daemon(environment, name)
                                                     : installed_release(environment, name));
   TRY_ASSIGN(const sys::Ran said,

@@ -41,6 +41,16 @@ class ExerciseTest(unittest.TestCase):
         self.assertIn(run.returncode, (0, 1), run.stderr)
         return run.returncode, json.loads(run.stdout)
 
+    def test_this_is_the_release_of_the_tool_whatever_else_is_installed(self) -> None:
+        tool = pathlib.Path(OPTIONS.build, "bin/mainstay")
+        with scratch.directory("exercise") as place:
+            own = pathlib.Path(place, subprocess.check_output([tool, "--version"], text=True, timeout=30).split()[-1], "mainstayd")
+            own.parent.mkdir()
+            own.symlink_to("/bin/true")
+            run = subprocess.run([tool, "upgrade", "exercise", "--from", "this", "--to", "99.0.0"], env={"MAINSTAY_RELEASES": place},
+                                 capture_output=True, text=True, timeout=30, check=False)
+        self.assertIn(f"{own} is no mainstayd", run.stderr)
+
     def test_nodes_go_over_back_and_over_again_then_mix(self) -> None:
         code, verdict = self.exercise(GOOD)
         self.assertEqual([check for check in verdict["checks"] if not check["passed"]], [])
