@@ -84,10 +84,11 @@ class StoredPlantTest(unittest.TestCase):
     def check_holds(self, factory: StoredFactory) -> None:
         """Each node what the release had stored, and all of them the same."""
         cluster = factory.cluster
+        applied = max(cluster.view(node)["applied"] for node in cluster.ids)
         for node in cluster.ids:
             self.assertEqual([], differences(factory.held, held_by(cluster, node))[:10], f"node {node}")
-            wait_until(lambda node=node: (view := cluster.view(node)) and view["hashes_agree"] and view["checked_index"] > 0, 30 * SLOWNESS,
-                       f"the state hash of the others on node {node}")
+            wait_until(lambda node=node: (view := cluster.view(node)) and view["hashes_agree"] and view["checked_index"] >= applied,
+                       30 * SLOWNESS, f"the state hash of the others on node {node}")
 
     def finalize_and_downgrade(self, factory: StoredFactory) -> None:
         cluster = factory.cluster
