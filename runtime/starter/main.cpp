@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "runtime/config/command_line.hpp"
+#include "runtime/sys/directory_lock.hpp"
 #include "runtime/sys/program.hpp"
 #include "runtime/upgrade/installation.hpp"
 
@@ -16,6 +17,11 @@ sys::Path releases_of(const sys::Path& starter) {
   const char* given = std::getenv(upgrade::releases_variable);
   if (given != nullptr) return given;
   return starter.parent_path().parent_path() / "lib/mainstay/releases";
+}
+
+bool is_in_use(const sys::Path& directory) {
+  const auto lock = sys::lock_directory(directory);
+  return !lock && lock.error().code == Errc::conflict;
 }
 
 // The release for this start. One on trial must accept the configuration first, since whoever
@@ -30,6 +36,7 @@ std::string choose(const sys::Path& releases, const std::vector<std::string>& in
     const auto good =
         upgrade::check_start(upgrade::program_of(releases, release),
                              upgrade::program_of(releases, choice.settled), arguments);
+    if (good && !*good) return release;  // which says what is wrong: that is no start of it
     if (!good) {
       upgrade::take_back(choice, good.error().message);
       release = upgrade::next_start(choice, installed, boot);
@@ -65,8 +72,10 @@ int main(int argc, char** argv) {
   if (!asked.data_directory.empty()) {
     const sys::Path file = sys::Path{asked.data_directory} / upgrade::choice_file;
     upgrade::Choice kept = upgrade::read_choice(file);
-    release = asked.check || asked.rehearse ? upgrade::next_start(kept, installed, "")
-                                            : choose(releases, installed, file, arguments);
+    const bool starts_no_node =
+        asked.check || asked.rehearse || (!kept.trial.empty() && is_in_use(asked.data_directory));
+    release = starts_no_node ? upgrade::next_start(kept, installed, "")
+                             : choose(releases, installed, file, arguments);
   }
   ::setenv(upgrade::starter_variable, starter.c_str(), 1);
   ::setenv(upgrade::releases_variable, releases.c_str(), 1);

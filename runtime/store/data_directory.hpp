@@ -9,7 +9,6 @@
 namespace mainstay::store {
 
 inline constexpr const char* evidence_name = "evidence";
-inline constexpr const char* lock_name = "lock";
 // There while a restore writes (row_import.hpp): what lies beside it is half made.
 inline constexpr const char* restoring_name = "restoring";
 

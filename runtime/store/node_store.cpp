@@ -7,6 +7,7 @@
 #include "runtime/store/data_directory.hpp"
 #include "runtime/store/rehearsal.hpp"
 #include "runtime/store/watermark.hpp"
+#include "runtime/sys/directory_lock.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/map_fault.hpp"
 
@@ -66,7 +67,7 @@ Result<void> NodeStore::Impl::read_or_make_identity(Random& random) {
 Result<void> NodeStore::Impl::open(Random& random) {
   TRY(sys::make_directory(options.directory));
   if (options.locked) {
-    TRY_ASSIGN(lock, sys::LockFile::acquire(options.directory / lock_name));
+    TRY_ASSIGN(lock, sys::lock_directory(options.directory));
   }
   TRY(read_or_make_identity(random));
   if (file.phase == Phase::starting_over) TRY(set_aside(random));

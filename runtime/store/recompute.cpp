@@ -2,6 +2,7 @@
 
 #include "runtime/store/data_directory.hpp"
 #include "runtime/store/record_store_impl.hpp"
+#include "runtime/sys/directory_lock.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/map_fault.hpp"
 
@@ -45,7 +46,7 @@ Result<void> take_prepared(const path& directory, LogStore& log) {
 Result<bool> recompute_records(const StoreOptions& options, consensus::Index newest) {
   std::optional<sys::LockFile> lock;
   if (options.locked) {
-    TRY_ASSIGN(lock, sys::LockFile::acquire(options.directory / lock_name));
+    TRY_ASSIGN(lock, sys::lock_directory(options.directory));
   }
   TRY(sys::check_noted_fault(options.directory / damage_note_name));
   TRY_ASSIGN(const auto file, read_identity(options.directory, options.node));

@@ -8,6 +8,7 @@
 #include "runtime/store/damage.hpp"
 #include "runtime/store/data_directory.hpp"
 #include "runtime/store/record_store_impl.hpp"
+#include "runtime/sys/directory_lock.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::store {
@@ -75,7 +76,7 @@ struct RowExport::Impl {
 
 Result<void> RowExport::Impl::open(const std::filesystem::path& directory) {
   TRY_ASSIGN(identity, identity_in(directory));
-  TRY_ASSIGN(lock, sys::LockFile::acquire(directory / lock_name));
+  TRY_ASSIGN(lock, sys::lock_directory(directory));
   StoreOptions options;
   options.directory = directory;
   options.background = false;

@@ -16,6 +16,7 @@
 #include "runtime/store/damage.hpp"
 #include "runtime/store/data_directory.hpp"
 #include "runtime/store/record_store_impl.hpp"
+#include "runtime/sys/directory_lock.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/wire/codec.hpp"
 
@@ -107,7 +108,7 @@ Result<void> RowImport::Impl::remove_all() const {
 
 Result<void> RowImport::Impl::begin() {
   TRY(sys::make_directory(options.directory));
-  TRY_ASSIGN(lock, sys::LockFile::acquire(options.directory / lock_name));
+  TRY_ASSIGN(lock, sys::lock_directory(options.directory));
   TRY(check_empty(options.directory));
   writes = true;
   TRY(sys::write_file_durably(options.directory / restoring_name,

@@ -63,12 +63,12 @@ std::string boot_of_host() {
   return sys::read_file("/proc/sys/kernel/random/boot_id", file_bytes_max).value_or("");
 }
 
-Result<void> check_start(const sys::Path& program, const sys::Path& other,
+Result<bool> check_start(const sys::Path& program, const sys::Path& other,
                          const std::vector<std::string>& arguments) {
   const auto accepted = ask_daemon(program, arguments, "--check-config", check_max);
-  if (accepted) return {};
+  if (accepted) return true;
   const auto as_well = ask_daemon(other, arguments, "--check-config", check_max);
-  if (!as_well && as_well.error().code == accepted.error().code) return {};
+  if (!as_well && as_well.error().code == accepted.error().code) return false;
   return Failure{accepted.error()};
 }
 
@@ -110,7 +110,8 @@ Result<void> Installation::check(const std::string& release) const {
   if (!std::filesystem::exists(program, none))
     return fail(Errc::not_found,
                 "release " + release + " is not installed: " + program.string() + " is missing");
-  return check_start(program, program_of(releases_, release_), arguments_);
+  TRY(check_start(program, program_of(releases_, release_), arguments_));
+  return {};
 }
 
 Result<std::string> Installation::rehearse(const std::string& release, Millis most,

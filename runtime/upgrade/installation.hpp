@@ -73,9 +73,9 @@ class Installation {
 Choice read_choice(const sys::Path& file);
 Result<void> write_choice(const sys::Path& file, const Choice& choice);
 
-// Whether the program would start with these arguments, or `other` would not either. Errors:
-// invalid_argument, with its words.
-Result<void> check_start(const sys::Path& program, const sys::Path& other,
+// Whether the program would start with these arguments; false: `other` would not either. Errors:
+// invalid_argument, with its words: only `other` would.
+Result<bool> check_start(const sys::Path& program, const sys::Path& other,
                          const std::vector<std::string>& arguments);
 std::string boot_of_host();
 

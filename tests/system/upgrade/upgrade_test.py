@@ -3,6 +3,7 @@
     python3 -m tests.system.upgrade.upgrade_test --build DIR [-k name]
 """
 import argparse
+import fcntl
 import json
 import os
 import pathlib
@@ -130,6 +131,26 @@ class UpgradeTest(unittest.TestCase):
         started = subprocess.run([hosts.cluster.daemon, "--config", f"{place}/node.toml"], capture_output=True, text=True, timeout=30,
                                  env={**os.environ, "MAINSTAY_RELEASES": str(hosts.releases)}, check=False)
         self.assertEqual((started.returncode, started.stdout), (0, OLD + "\n"))
+
+    def test_what_starts_no_node_does_not_count_against_a_release_on_trial(self):
+        """A configuration that no release accepts, and a second daemon beside the node."""
+        place = pathlib.Path(scratch.make("starter"))
+        self.addCleanup(scratch.remove, place)
+        hosts = Hosts(str(place), OPTIONS.build, dict.fromkeys((OLD, NEW), '! grep -q typo "$2"'))
+        hosts.install(OLD)
+        hosts.install(NEW)
+        (place / "release.json").write_text(json.dumps({"settled": OLD, "trial": NEW, "starts": 0}), encoding="utf-8")
+
+        def starts_after(line):
+            (place / "node.toml").write_text(f'[data]\ndirectory = "{place}"\n{line}\n', encoding="utf-8")
+            subprocess.run([hosts.cluster.daemon, "--config", place / "node.toml"], timeout=30, check=False,
+                           env={**os.environ, "MAINSTAY_RELEASES": str(hosts.releases)})
+            return json.loads((place / "release.json").read_text(encoding="utf-8"))["starts"]
+        self.assertEqual(0, starts_after("typo = 1"))
+        with open(place / "lock", "wb") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertEqual(0, starts_after(""))
+        self.assertEqual(1, starts_after(""))
 
     def test_a_release_that_applies_a_rare_command_wrongly_is_not_begun(self):
         hosts = self.check_returns(BAD["rare-command"])
