@@ -26,14 +26,13 @@ constexpr int rounds_per_turn_max = 12;
 // The middleman lets go of it when the system ends.
 class LoopKeeper final : public network::multiplexer::supervisor {
  public:
-  explicit LoopKeeper(NetworkLoop& loop) : loop_{loop}, work_{loop.context().get_executor()} {}
+  explicit LoopKeeper(NetworkLoop& loop) : loop_{loop} {}
   ~LoopKeeper() override {
     loop_.post([&loop = loop_] { loop.context().stop(); });
   }
 
  private:
   NetworkLoop& loop_;
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
 };
 
 caf::error no_connections() {
@@ -111,7 +110,10 @@ network::multiplexer::supervisor_ptr NetworkLoop::make_supervisor() {
   return std::make_unique<LoopKeeper>(*this);
 }
 
+// Until the keeper's job stops it, not until nothing is left to do: a turn that is due may not be
+// posted yet, and the broker ends in it.
 void NetworkLoop::run() {
+  const auto work = boost::asio::make_work_guard(*context_);
   context_->run();
 }
 

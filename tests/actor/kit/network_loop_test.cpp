@@ -4,6 +4,7 @@
 #include <chrono>
 #include <future>
 #include <string>
+#include <thread>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
@@ -60,6 +61,26 @@ TEST_F(NetworkLoopTest, work_without_an_end_lets_turns_end_and_sockets_be_served
   });
   EXPECT_TRUE(is_done());
   busy_ = false;
+}
+
+// The last job of a system ends BASP's broker, while the clock's thread may be waking the loop.
+TEST_F(NetworkLoopTest, the_last_job_runs_whoever_else_posts_meanwhile) {
+  for (int round = 0; round < 1000; ++round) {
+    NetworkLoop loop{&system_};
+    auto keeper = loop.make_supervisor();
+    std::thread runner{[&] { loop.run(); }};
+    std::atomic<bool> ran = false, posting = false;
+    std::thread other{[&] {
+      posting = true;
+      loop.post([] {});
+    }};
+    while (!posting) std::this_thread::yield();
+    loop.post([&] { ran = true; });
+    keeper.reset();
+    runner.join();
+    other.join();
+    ASSERT_TRUE(ran) << "round " << round;
+  }
 }
 
 TEST_F(NetworkLoopTest, no_port_is_opened_past_the_links) {
