@@ -39,8 +39,7 @@ class RestoreTest : public store::StoreTest {
   void add(std::vector<record::Action> actions, std::string operation = {}) {
     const Index index = log_.size() + 1;
     if (operation.empty()) operation = "op-" + std::to_string(index);
-    log_.push_back(store::batch_entry(index, 1,
-                                      {store::command_of(std::move(operation), std::move(actions))},
+    log_.push_back(store::batch_entry(index, 1, {store::command_of(operation, std::move(actions))},
                                       began + 1000 * index));
     run({log_.back()});
   }
