@@ -13,7 +13,7 @@ class ScratchTest : public ToolTest {
  protected:
   // As a process that was killed leaves it.
   fs::path left_behind(const char* name, std::chrono::minutes ago) const {
-    const fs::path path = fs::path{directory_} / name;
+    fs::path path = fs::path{directory_} / name;
     fs::create_directories(path / "data");
     std::ofstream{path / "in-use"} << "1\n";
     fs::last_write_time(path / "in-use", fs::file_time_type::clock::now() - ago);
