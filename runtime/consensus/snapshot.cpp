@@ -10,11 +10,12 @@ namespace mainstay::consensus {
 // --- leader ---
 
 // The member needs entries that are compacted. Without a snapshot that leads past them the caller
-// must make one: Status says so.
+// must make one: Status says so. After a restart the snapshot may be ahead of `commit`: it holds
+// what was applied, so committed, and without it the member could never help to commit that far
+// again.
 void Core::Impl::offer_snapshot(NodeId id, Progress& member) {
   const SnapshotMeta snapshot = log.snapshot();
-  const bool useful = snapshot.index > member.match() && snapshot.index + 1 >= log.first() &&
-                      snapshot.index <= commit;
+  const bool useful = snapshot.index > member.match() && snapshot.index + 1 >= log.first();
   member.snapshot_wanted = !useful;
   if (!useful) return;
   member.offer(snapshot);
