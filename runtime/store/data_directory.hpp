@@ -5,10 +5,12 @@
 #include "runtime/store/identity.hpp"
 #include "runtime/store/log_store_open.hpp"
 #include "runtime/store/record_store_open.hpp"
+#include "runtime/sys/directory_lock.hpp"
 
 namespace mainstay::store {
 
 inline constexpr const char* evidence_name = "evidence";
+using sys::lock_name;  // programs made for release 0.5.0 find it here
 // There while a restore writes (row_import.hpp): what lies beside it is half made.
 inline constexpr const char* restoring_name = "restoring";
 

@@ -5,9 +5,11 @@
 
 namespace mainstay::sys {
 
+inline constexpr const char* lock_name = "lock";
+
 // Errors: those of LockFile::acquire().
 inline Result<LockFile> lock_directory(const Path& directory) {
-  return LockFile::acquire(directory / "lock");
+  return LockFile::acquire(directory / lock_name);
 }
 
 }  // namespace mainstay::sys
