@@ -80,6 +80,7 @@ void Core::Impl::tick() {
   tick_promotion();
   tick_offers();
   if (++heartbeat_elapsed >= options.heartbeat_ticks) send_heartbeats();
+  tick_reads();
 }
 
 void Core::Impl::step(Message message) {

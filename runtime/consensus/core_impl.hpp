@@ -122,6 +122,7 @@ struct Core::Impl {
   void on_read_index_reply(const Message& message);
   bool can_begin_read_round() const;
   void begin_read_round();
+  void tick_reads();
   void deliver_reads();
   void answer_read(const ReadRequest& request, Index index);
   void refuse_reads();

@@ -61,6 +61,7 @@ class Progress {
   Index commit_sent = 0;          // newest commit index told
   std::uint32_t close_ticks = 0;  // for how long it has been within the promotion lag
   std::uint32_t offer_ticks = 0;  // since the snapshot was last offered
+  bool look_for_loss = false;     // at its next answer to a heartbeat
   bool snapshot_wanted = false;   // needs a snapshot that does not exist yet
 
  private:

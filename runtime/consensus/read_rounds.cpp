@@ -46,6 +46,7 @@ std::vector<ReadRound> ReadRounds::take_confirmed(const VoterSets& voters) {
     const bool quorum =
         has_quorum(voters, [&confirmed](NodeId id) { return confirmed.count(id) != 0; });
     if (!quorum && !MUTANT(read_index_without_quorum)) break;
+    quickest_ = confirmed;
     requests_ -= rounds_.front().requests.size();
     done.push_back(std::move(rounds_.front()));
     rounds_.pop_front();
@@ -61,6 +62,7 @@ std::vector<ReadRequest> ReadRounds::take_all() {
   rounds_.clear();
   queued_.clear();
   requests_ = 0;
+  forget_quickest();
   return all;
 }
 

@@ -31,6 +31,7 @@ class ReadRounds {
   // False when there are too many already.
   bool queue(const ReadRequest& request);
   bool has_queued() const { return !queued_.empty(); }
+  bool under_way() const { return !rounds_.empty(); }
   // Queued reads may begin a round: not too many are under way.
   bool may_begin() const;
   // Moves all queued reads into a new round; returns its number.
@@ -43,12 +44,17 @@ class ReadRounds {
   // All requests, queued or under way, for refusal.
   std::vector<ReadRequest> take_all();
 
+  // The quorum that confirmed the last round: the next one need ask nobody else.
+  const std::set<NodeId>& quickest() const { return quickest_; }
+  void forget_quickest() { quickest_.clear(); }
+
  private:
   const std::size_t requests_max_;
   std::size_t requests_ = 0;
   std::vector<ReadRequest> queued_;
   std::deque<ReadRound> rounds_;
   std::uint64_t newest_ = 0;
+  std::set<NodeId> quickest_;
 };
 
 }  // namespace mainstay::consensus

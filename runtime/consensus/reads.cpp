@@ -54,9 +54,20 @@ bool Core::Impl::can_begin_read_round() const {
 void Core::Impl::begin_read_round() {
   if (!can_begin_read_round()) return;
   rounds.begin(commit, options.id);
+  const auto is_quick = [this](NodeId id) { return rounds.quickest().contains(id); };
+  const bool asks_all = !has_quorum(voter_sets(), is_quick);
   for (const auto& [id, member] : progress)
-    if (id != options.id && is_voter(id)) send_heartbeat(id, member);
+    if (id != options.id && is_voter(id) && (asks_all || is_quick(id))) send_heartbeat(id, member);
   deliver_reads();
+}
+
+// One of the quickest may have fallen silent: a round that lives to see a tick asks the others,
+// too.
+void Core::Impl::tick_reads() {
+  if (!rounds.under_way() || rounds.quickest().empty()) return;
+  for (const auto& [id, member] : progress)
+    if (is_voter(id) && !rounds.quickest().contains(id)) send_heartbeat(id, member);
+  rounds.forget_quickest();
 }
 
 void Core::Impl::deliver_reads() {

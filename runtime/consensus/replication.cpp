@@ -1,5 +1,6 @@
 // Proposals, appends, their answers, and commit (Raft paper, sections 5.3 and 5.4).
 #include <algorithm>
+#include <utility>
 
 #include "runtime/consensus/core_impl.hpp"
 
@@ -93,8 +94,11 @@ bool Core::Impl::send_append(NodeId id, Progress& member, Append kind) {
 
 void Core::Impl::send_heartbeats() {
   heartbeat_elapsed = 0;
-  for (const auto& [id, member] : progress)
+  rounds.forget_quickest();
+  for (auto& [id, member] : progress) {
+    member.look_for_loss = true;
     if (id != options.id) send_heartbeat(id, member);
+  }
 }
 
 void Core::Impl::send_heartbeat(NodeId id, const Progress& member) {
@@ -247,11 +251,12 @@ void Core::Impl::on_heartbeat_reply(const Message& message) {
   member->draining = message.draining;
   member->heartbeat_answered();
   rounds.confirm(message.from, message.context);
+  const bool look_for_loss = std::exchange(member->look_for_loss, false);
   if (member->match() < log.last()) {
     // Sends what the window allows. If all of it is in flight, an empty append finds out whether it
-    // got lost.
+    // got lost: once a heartbeat interval, not with each round of reads.
     const bool all_sent = member->window_full() || member->next() > log.last();
-    if (member->state() == ProgressState::replicate && all_sent)
+    if (member->state() == ProgressState::replicate && all_sent && look_for_loss)
       send_append(message.from, *member, Append::probe);
     dirty = true;
   }

@@ -19,6 +19,3 @@ math(EXPR one_in "7 * ${MAINSTAY_TEST_SLOWNESS}")
 add_test(NAME corruption_test COMMAND mainstay-corruption --one-in ${one_in} --report ${CMAKE_CURRENT_BINARY_DIR}/corruption.md)
 math(EXPR timeout "300 * ${MAINSTAY_TEST_SLOWNESS}")
 set_tests_properties(corruption_test PROPERTIES TIMEOUT ${timeout} LABELS slow)
-
-# The leader restarts with less applied than its snapshot holds, and its majority needs that snapshot.
-add_test(NAME sim_snapshot_ahead_test COMMAND mainstay-sim --seeds 1 --nodes mix --liveness)

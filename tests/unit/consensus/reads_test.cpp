@@ -23,6 +23,56 @@ TEST(ReadsTest, ManyReadsShareOneRound) {
   EXPECT_EQ(cluster.count(MessageType::heartbeat), 2U);
 }
 
+TEST(ReadsTest, ARoundAsksOnlyThoseWhoConfirmedTheLastOne) {
+  Cluster cluster{5};
+  cluster.elect(1);
+  const auto asked_for = [&cluster](std::uint64_t context) {
+    cluster.forget();
+    cluster[1].core->read_index(context);
+    cluster.settle();
+    return cluster.count(MessageType::heartbeat);
+  };
+  EXPECT_EQ(asked_for(1), 4U);
+  EXPECT_EQ(asked_for(2), 2U);
+  EXPECT_EQ(cluster[1].reads.size(), 2U);
+  cluster.run(cluster[1].options.heartbeat_ticks);
+  EXPECT_EQ(asked_for(3), 4U) << "others may be quicker by now";
+}
+
+TEST(ReadsTest, WhereTheQuickestFallsSilentTheNextTickAsksTheOthers) {
+  Cluster cluster{3};
+  cluster.elect(1);
+  cluster.cut(3, 1);
+  cluster[1].core->read_index(1);
+  cluster.settle();
+  cluster.heal();
+  cluster.isolate(2);
+  cluster[1].core->read_index(2);
+  cluster.settle();
+  ASSERT_EQ(cluster[1].reads.size(), 1U);
+  cluster.forget();
+  cluster.run(1);
+  EXPECT_EQ(cluster.count(MessageType::heartbeat), 1U) << "to node 3, and not a regular one";
+  ASSERT_EQ(cluster[1].reads.size(), 2U);
+  EXPECT_NE(cluster[1].reads[1].index, 0U);
+}
+
+TEST(ReadsTest, RoundsDoNotAskAfterEntriesThatAreOnTheirWay) {
+  Cluster cluster{3};
+  cluster.elect(1);
+  cluster[2].disk_waits = cluster[3].disk_waits = true;
+  cluster.put(1, "x");
+  cluster.forget();
+  for (std::uint64_t context = 1; context <= 10; ++context) {
+    cluster[1].core->read_index(context);
+    cluster.settle();
+  }
+  EXPECT_EQ(cluster[1].reads.size(), 10U);
+  EXPECT_EQ(cluster.count(MessageType::append), 0U);
+  cluster.run(cluster[1].options.heartbeat_ticks);
+  EXPECT_EQ(cluster.count(MessageType::append), 2U) << "they may have been lost";
+}
+
 TEST(ReadsTest, AReadTakesNoDiskWrite) {
   Cluster cluster{3};
   cluster.elect(1);

@@ -182,12 +182,13 @@ TEST(ReplicationTest, AFullWindowIsProbedOnceAHeartbeat) {
   options.inflight_appends_max = 1;
   Leading solo{options};
   ASSERT_TRUE(solo.core().propose(value()));
-  solo.take();
-  const auto sent =
-      of(solo.step(solo.from(2, MessageType::heartbeat_reply, 1)), MessageType::append);
+  solo.tick(options.heartbeat_ticks);
+  const Message answer = solo.from(2, MessageType::heartbeat_reply, 1);
+  const auto sent = of(solo.step(answer), MessageType::append);
   ASSERT_EQ(sent.size(), 1U);
   EXPECT_TRUE(sent[0].entries.empty());
   EXPECT_EQ(sent[0].index, 2U);
+  EXPECT_TRUE(of(solo.step(answer), MessageType::append).empty());
 }
 
 TEST(ReplicationTest, UncommittedBytesAreBounded) {

@@ -64,6 +64,23 @@ TEST(SnapshotTest, AMemberThatNeedsCompactedEntriesIsOfferedASnapshot) {
   EXPECT_EQ(after[0].index, 15U);
 }
 
+// It restarted with less applied than the snapshot holds, and cannot commit without that member.
+TEST(SnapshotTest, ASnapshotAheadOfTheCommitIsOfferedToo) {
+  Solo solo{3, [](MemoryLog& disk) {
+              disk.start_membership = voters(3);
+              for (int i = 0; i < 20; ++i) disk.append(1);
+              disk.compact(10);
+              disk.hard_state.term = 1;
+              disk.publish_snapshot(snapshot_at(15, 1));
+            }};
+  solo.become_leader();
+  solo.take();
+  ASSERT_LT(solo.status().commit, 15U);
+  Message refusal = solo.ack(3, 20);
+  refusal.reject = true;
+  EXPECT_EQ(of(solo.step(refusal), MessageType::snapshot).size(), 1U);
+}
+
 TEST(SnapshotTest, WithoutAUsefulSnapshotTheCallerIsAskedToMakeOne) {
   for (const SnapshotMeta& useless : {SnapshotMeta{}, snapshot_at(7, 1)}) {
     CompactedLeader solo{useless};
