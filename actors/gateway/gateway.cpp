@@ -11,6 +11,8 @@ namespace mainstay::gateway {
 
 namespace {
 
+using Gathering = Inbox::Gathering;
+
 double seconds(MonotonicTime from, MonotonicTime to) {
   return std::chrono::duration<double>(to - from).count();
 }
@@ -58,14 +60,14 @@ caf::behavior Gateway::make_behavior() {
   send(this, InboxFilled{});
   return {
       [this](InboxFilled) { on_inbox_filled(); },
-      [this](const replica::BatchAnswered& event) { on_batch_answered(event.reply); },
-      [this](const replica::LeaderChanged& event) { on_leader_changed(event); },
       [this](const replica::ReadPoints& event) { on_read_points(event); },
       [this](const storage::OwnOutcomes& event) { on_own_outcomes(event); },
+      [this](const replica::BatchAnswered& event) { on_batch_answered(event.reply); },
       [this](const peer_link::FrameReceived& received) {
         if (const auto* reply = std::get_if<wire::ProposeReply>(&received.frame.body))
           on_batch_answered(*reply);
       },
+      [this](const replica::LeaderChanged& event) { on_leader_changed(event); },
       [this](GatewayTick) { on_gateway_tick(); },
       [this](WaitTick) { on_wait_tick(); },
       [this](EndFeeds) { revisions_->end_feeds(); },
@@ -76,6 +78,7 @@ caf::behavior Gateway::make_behavior() {
 }
 
 void Gateway::on_exit() {
+  if (gathering_ != Gathering::nothing) take_inbox();  // to be answered like the others
   operations_.reset();
   reads_.reset();
   revisions_.reset();
@@ -97,13 +100,18 @@ void Gateway::look_who_leads() {
 
 void Gateway::on_inbox_filled() {
   look_who_leads();
+  take_inbox();
+  pump();
+}
+
+void Gateway::take_inbox() {
+  gathering_ = Gathering::nothing;
   Inbox::Items items = inbox_->take();
   for (WriteRequest& request : items.writes) take(std::move(request));
   for (ReadRequest& request : items.reads) take(std::move(request));
   // The shared state first: what was applied before a request came is told by no event after it.
   revisions_->applied(storage_->revision);
   for (RevisionRequest& request : items.revisions) take(std::move(request));
-  pump();
 }
 
 void Gateway::take(WriteRequest request) {
@@ -154,11 +162,21 @@ void Gateway::pump() {
   const MonotonicTime now = kit::now_of(*this);
   // What the applier found when it started is told by no event.
   reads_->applied(storage_->applied, now);
+  if (may_gather() < gathering_) take_inbox();
   if (leader_.leader)
     while (auto batch = operations_->next_batch(now, storage_->version)) propose(std::move(*batch));
   while (const auto context = reads_->next_round(now))
     ports_->ask_read_point(replica::AskReadPoint{*context});
+  if (const Gathering what = may_gather(); what != std::exchange(gathering_, what))
+    inbox_->gather(what);
   keep_ticking();
+}
+
+// While a read point is asked for, reads could only wait for the next round, and writes would
+// mostly wait for those before them. They are taken when the answer comes, or with the next tick.
+Gathering Gateway::may_gather() const {
+  if (!reads_->is_asking()) return Gathering::nothing;
+  return operations_->waiting() > 0 ? Gathering::reads_and_writes : Gathering::reads;
 }
 
 void Gateway::propose(requests::OutgoingBatch out) {
@@ -213,6 +231,7 @@ void Gateway::on_read_points(const replica::ReadPoints& event) {
 
 void Gateway::on_gateway_tick() {
   ticking_ = false;
+  if (gathering_ != Gathering::nothing) on_inbox_filled();
   const MonotonicTime now = kit::now_of(*this);
   const std::size_t unknown = operations_->expire(now);
   metrics_.writes_unknown.add(static_cast<double>(unknown));
@@ -231,7 +250,9 @@ void Gateway::on_wait_tick() {
 void Gateway::keep_ticking() {
   if (revisions_->waiting() > 0 && !std::exchange(wait_ticking_, true))
     delayed_send(this, options_.wait_tick, WaitTick{});
-  if (ticking_ || (operations_->waiting() == 0 && reads_->waiting() == 0)) return;
+  const bool idle =
+      operations_->waiting() == 0 && reads_->waiting() == 0 && gathering_ == Gathering::nothing;
+  if (ticking_ || idle) return;
   ticking_ = true;
   delayed_send(this, options_.tick, GatewayTick{});
 }

@@ -59,11 +59,13 @@ class Gateway final : public kit::NetworkActor {
   void on_wait_tick();
 
   void look_who_leads();
+  void take_inbox();
   void take(WriteRequest request);
   void take(ReadRequest request);
   void take(RevisionRequest request);
   void pump();
   void propose(requests::OutgoingBatch batch);
+  Inbox::Gathering may_gather() const;
   void keep_ticking();
   void measure();
 
@@ -79,6 +81,7 @@ class Gateway final : public kit::NetworkActor {
   std::optional<requests::RevisionWaiters> revisions_;
   metrics::Ledger ledger_;
   replica::LeaderChanged leader_;
+  Inbox::Gathering gathering_ = Inbox::Gathering::nothing;  // as the inbox was told
   bool ticking_ = false;
   bool wait_ticking_ = false;
   std::uint64_t rounds_ = 0;

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <utility>
 #include <vector>
 
 #include <caf/actor.hpp>
@@ -101,37 +102,50 @@ class Inbox {
   // `wake` sends InboxFilled to the gateway that runs now.
   explicit Inbox(std::function<void()> wake) : wake_{std::move(wake)} {}
 
+  // What wakes nobody, because the gateway comes for it by itself.
+  enum class Gathering : std::uint8_t { nothing, reads, reads_and_writes };
+
   void push(WriteRequest request) {
-    put([&request](Items& items) { items.writes.push_back(std::move(request)); });
+    std::unique_lock lock{mutex_};
+    items_.writes.push_back(std::move(request));
+    if (gathering_ != Gathering::reads_and_writes) wake(std::move(lock));
   }
   void push(ReadRequest request) {
-    put([&request](Items& items) { items.reads.push_back(std::move(request)); });
+    std::unique_lock lock{mutex_};
+    items_.reads.push_back(std::move(request));
+    if (gathering_ == Gathering::nothing) wake(std::move(lock));
   }
   void push(RevisionRequest request) {
-    put([&request](Items& items) { items.revisions.push_back(std::move(request)); });
+    std::unique_lock lock{mutex_};
+    items_.revisions.push_back(std::move(request));
+    wake(std::move(lock));
   }
   Items take() {
     Items taken;
     const std::lock_guard lock{mutex_};
     std::swap(taken, items_);
+    woken_ = false;
+    gathering_ = Gathering::nothing;
     return taken;
+  }
+  // Until the next take().
+  void gather(Gathering what) {
+    const std::lock_guard lock{mutex_};
+    gathering_ = what;
   }
 
  private:
-  template <class Put>
-  void put(const Put& into) {
-    bool first = false;
-    {
-      const std::lock_guard lock{mutex_};
-      first = items_.empty();
-      into(items_);
-    }
-    if (first) wake_();
+  void wake(std::unique_lock<std::mutex> lock) {
+    if (std::exchange(woken_, true)) return;
+    lock.unlock();
+    wake_();
   }
 
   const std::function<void()> wake_;
   std::mutex mutex_;
   Items items_;
+  bool woken_ = false;
+  Gathering gathering_ = Gathering::nothing;
 };
 
 }  // namespace mainstay::gateway

@@ -61,6 +61,8 @@ class ReadBatcher {
   void expire(MonotonicTime now);
 
   std::size_t waiting() const;
+  // A round waits for its answer: a read that comes now can do nothing before that.
+  bool is_asking() const { return asked_.has_value(); }
   std::uint64_t rounds() const { return rounds_; }
   std::uint64_t repeated() const { return repeated_; }
 

@@ -20,7 +20,10 @@ class GatewayTest : public testing::ActorTest {
     ports->send = [this](NodeId to, Incarnation, wire::Body body) {
       sent.emplace_back(to, std::get<wire::ProposeRequest>(std::move(body)));
     };
-    inbox = std::make_shared<Inbox>([this] { tell(gateway, InboxFilled{}); });
+    inbox = std::make_shared<Inbox>([this] {
+      ++woken;
+      tell(gateway, InboxFilled{});
+    });
     gateway = spawn<Gateway>(GatewayOptions{NodeId{1}, BootId{7}, 10ms}, inbox, admission, view,
                              storage, metrics, ports);
     settle();
@@ -50,9 +53,9 @@ class GatewayTest : public testing::ActorTest {
   }
 
   // A linearizable read.
-  void read() {
+  void read(std::chrono::milliseconds within = 10s) {
     ASSERT_TRUE(admission->enter(0));
-    inbox->push(ReadRequest{now(), now() + 10s, [this](Result<void> result) {
+    inbox->push(ReadRequest{now(), now() + within, [this](Result<void> result) {
                               outcomes.push_back(
                                   result ? "done" : std::string{to_string(result.error().code)});
                             }});
@@ -93,6 +96,7 @@ class GatewayTest : public testing::ActorTest {
   std::shared_ptr<storage::SharedState> storage = std::make_shared<storage::SharedState>();
   metrics::NodeMetrics metrics{"test"};
   std::shared_ptr<Inbox> inbox;
+  int woken = 0;
   caf::actor gateway;
   std::vector<replica::ProposeBatch> proposed;
   std::vector<std::pair<NodeId, wire::ProposeRequest>> sent;
@@ -162,6 +166,62 @@ TEST_F(GatewayTest, ARefusalMakesItLookWhoLeads) {
   run_for(20ms);
   ASSERT_EQ(sent.size(), 2u);
   EXPECT_EQ(sent[1].first, NodeId{3});
+}
+
+TEST_F(GatewayTest, WhileAReadPointIsAskedForRequestsWaitInTheInbox) {
+  lead(2, 3);
+  write("a");
+  read();
+  woken = 0;
+  read();
+  write("b");
+  write("c");
+  EXPECT_EQ(woken, 0);
+  tell(gateway, replica::ReadPoints{{{asked.at(0), 7}}});
+  settle();
+  EXPECT_EQ(asked.size(), 2U);
+  ASSERT_EQ(sent.size(), 2U);
+  EXPECT_EQ(wire::decode_batch(sent[1].second.batch)->commands.size(), 2U);
+  apply(7, 3, 0);
+  EXPECT_EQ(outcomes, std::vector<std::string>{"done"}) << "the second read needs a later point";
+}
+
+TEST_F(GatewayTest, AWriteWithoutAnotherBeforeItWaitsForNoReadPoint) {
+  lead(2, 3);
+  read();
+  write("a");
+  ASSERT_EQ(sent.size(), 1U);
+  apply(5, 3, sent[0].second.id);
+  write("b");
+  EXPECT_EQ(sent.size(), 2U);
+}
+
+TEST_F(GatewayTest, WhatWaitsInTheInboxGoesToANewLeaderAtOnce) {
+  lead(2, 3);
+  write("a");
+  read();
+  write("b");
+  lead(3, 4);
+  ASSERT_EQ(sent.size(), 2U);
+  EXPECT_EQ(wire::decode_batch(sent[1].second.batch)->commands.size(), 2U);
+}
+
+TEST_F(GatewayTest, WhatWaitsInTheInboxIsAnsweredWhenTheGatewayEnds) {
+  lead(2, 3);
+  read();
+  read();
+  caf::anon_send_exit(gateway, caf::exit_reason::user_shutdown);
+  settle();
+  EXPECT_EQ(outcomes, std::vector<std::string>(2, "not_ready"));
+}
+
+TEST_F(GatewayTest, WhatWaitsInTheInboxKeepsItsDeadline) {
+  lead(2, 3);
+  read(5ms);
+  run_for(15ms);
+  read(5ms);
+  run_for(15ms);
+  EXPECT_EQ(outcomes, std::vector<std::string>(2, "deadline_exceeded"));
 }
 
 TEST_F(GatewayTest, ReadsWaitForAReadPointAndForTheApply) {
