@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/kit/errors.hpp"
+#include "actors/kit/mailbox.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/metrics/families.hpp"
 
@@ -48,15 +49,16 @@ caf::behavior Replica::make_behavior() {
   if (options_.own_ticker)
     ticker_.emplace(caf::actor_cast<caf::actor>(this), Millis{limits::tick_ms});
   return {
-      [this](kit::Tick& tick) { on_tick(tick); },
-      [this](RunEffects) { on_run_effects(); },
       [this](peer_link::FrameReceived& received) {
         driver_.receive(received.frame.from, std::move(received.frame.body)), soon();
       },
+      [this](const AskReadPoint& ask) { driver_.ask_read_point(ask.context), soon(); },
+      [this](RunEffects) { on_run_effects(); },
       [this](const storage::PersistDone& event) { driver_.stored(event.sequence), soon(); },
       [this](const storage::AppliedUpTo& event) {
         driver_.applied(event.index, event.checks, event.work_left), soon();
       },
+      [this](kit::Tick& tick) { on_tick(tick); },
       [this](const storage::SnapshotPulled& event) {
         driver_.snapshot_received(event.snapshot, event.ok), soon();
       },
@@ -64,7 +66,6 @@ caf::behavior Replica::make_behavior() {
       [this](ProposeBatch& batch) {
         driver_.propose(NodeId{}, batch.id, std::move(batch.batch)), soon();
       },
-      [this](const AskReadPoint& ask) { driver_.ask_read_point(ask.context), soon(); },
       [this](const Administer& ask) { driver_.administer(NodeId{}, ask.request), soon(); },
       [this](const DumpInputs& ask) { ask.done(driver_.inputs().dump()); },
       [this](SetDraining set) { driver_.set_draining(set.draining), soon(); },
@@ -82,13 +83,13 @@ void Replica::on_exit() {
 
 void Replica::on_tick(kit::Tick& tick) {
   // Until here, not until it was sent: what holds up this thread counts, too.
-  metrics_.tick_lateness.observe(
-      std::chrono::duration<double>(clock_.monotonic() - tick.due).count());
+  const auto lateness = std::chrono::duration_cast<Micros>(clock_.monotonic() - tick.due);
+  metrics_.tick_lateness.observe(std::chrono::duration<double>(lateness).count());
   if (tick.periods > 1) metrics_.tick_late.add(tick.periods - 1);
   const bool low = storage_->disk_low;
   if (low != std::exchange(disk_low_, low)) driver_.disk_low(low);
   driver_.set_version(storage_->version);
-  driver_.tick(tick.periods);
+  driver_.tick(tick.periods, lateness);
   ticks_since_publish_ += tick.periods;
   tick.in_flight.reset();
   soon();
@@ -97,6 +98,7 @@ void Replica::on_tick(kit::Tick& tick) {
 // The message to itself goes to the end of the mailbox: what came meanwhile is taken in first, so
 // that one round of effects serves all of it.
 void Replica::soon() {
+  if (kit::nothing_else_waits(*this)) return on_run_effects();
   if (!std::exchange(scheduled_, true)) caf::event_based_actor::send(this, RunEffects{});
 }
 

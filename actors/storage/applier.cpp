@@ -6,6 +6,7 @@
 
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
+#include "actors/kit/mailbox.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/sys/clock.hpp"
 
@@ -72,9 +73,12 @@ void Applier::on_exit() {
 }
 
 void Applier::on_apply_entries(ApplyEntries& request) {
-  if (queued_.empty()) send(this, ApplyQueued{});
+  const bool is_first = queued_.empty();
   queued_.insert(queued_.end(), std::make_move_iterator(request.entries.begin()),
                  std::make_move_iterator(request.entries.end()));
+  if (!is_first) return;
+  if (kit::nothing_else_waits(*this)) return on_apply_queued();
+  send(this, ApplyQueued{});
 }
 
 void Applier::on_apply_queued() {

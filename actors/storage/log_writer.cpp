@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/kit/errors.hpp"
+#include "actors/kit/mailbox.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/sys/clock.hpp"
@@ -41,8 +42,10 @@ void LogWriter::on_exit() {
 // The message to itself goes to the end of the mailbox: when it comes back, everything that was
 // queued before it is in `queued_`.
 void LogWriter::on_write_persist(WritePersist& request) {
-  if (queued_.empty()) send(this, WriteQueued{});
   queued_.push_back(std::move(request.persist));
+  if (queued_.size() > 1) return;
+  if (kit::nothing_else_waits(*this)) return on_write_queued();
+  send(this, WriteQueued{});
 }
 
 void LogWriter::on_write_queued() {

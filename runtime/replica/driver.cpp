@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <limits>
 #include <utility>
 
 #include "runtime/base/log.hpp"
@@ -27,6 +28,9 @@ constexpr std::uint32_t catch_up_ticks_max = limits::election_ms_min / limits::t
 
 // For so long a cluster counts as new.
 constexpr std::uint32_t founding_ticks_max = 30'000 / limits::tick_ms;
+
+// Who gathers behind it waits for the next tick.
+constexpr consensus::Index never_committed = std::numeric_limits<consensus::Index>::max();
 
 std::size_t bytes_of(const Message& message) {
   std::size_t bytes = 256;
@@ -55,7 +59,8 @@ Driver::Driver(const DriverOptions& options, const consensus::InitialState& init
       founding_ticks_{
           log.last_index() == 0 && !initial.membership.members.empty() ? founding_ticks_max : 0} {}
 
-void Driver::tick(std::uint32_t periods) {
+void Driver::tick(std::uint32_t periods, Micros lateness) {
+  pace_.tick(lateness);
   gathers_behind_ = 0;
   founding_ticks_ -= std::min(founding_ticks_, periods);
   for (std::uint32_t i = 0; i < std::min(periods, catch_up_ticks_max); ++i) core_.tick();
@@ -74,7 +79,10 @@ void Driver::tick(std::uint32_t periods) {
 }
 
 void Driver::step(std::vector<Message> messages) {
-  for (Message& message : messages) core_.step(std::move(message));
+  for (Message& message : messages) {
+    if (message.type == consensus::MessageType::read_index) pace_.count_read_round();
+    core_.step(std::move(message));
+  }
 }
 
 void Driver::receive(NodeId from, wire::Body body) {
@@ -103,7 +111,7 @@ void Driver::propose(NodeId from, std::uint64_t id, Bytes batch) {
   } else if (core_->role() != CoreRole::leader) {
     refusal.refused = Errc::not_leader;
   } else if (proposals_.push({from, id, std::move(batch), decoded->commands.size()})) {
-    return;
+    return pace_.count_writes(decoded->commands.size());
   } else {
     refusal.refused = Errc::busy;
   }
@@ -111,6 +119,7 @@ void Driver::propose(NodeId from, std::uint64_t id, Bytes batch) {
 }
 
 void Driver::ask_read_point(std::uint64_t context) {
+  pace_.count_read_round();
   core_.read_index(context);
 }
 
@@ -382,7 +391,7 @@ void Driver::propose_waiting(std::uint64_t wall_millis) {
       proposals_.put_back(std::move(entry));
       return;
     }
-    gathers_behind_ = *index;
+    gathers_behind_ = pace_.one_a_tick() ? never_committed : *index;
     for (const Proposal& proposal : entry)
       answer(proposal.from, {proposal.id, true, Errc::internal, core_->term(), *index});
     if (core_->has_ready()) take_ready();

@@ -15,6 +15,7 @@
 #include "runtime/consensus/core.hpp"
 #include "runtime/consensus/recorded_core.hpp"
 #include "runtime/record/agreement.hpp"
+#include "runtime/replica/entry_pace.hpp"
 #include "runtime/replica/proposal_queue.hpp"
 #include "runtime/replica/view.hpp"
 #include "runtime/store/record_store.hpp"
@@ -65,7 +66,8 @@ class Driver {
          const consensus::LogReader& log, Random& random, Effects& effects);
 
   // --- inputs ---
-  void tick(std::uint32_t periods);
+  // `lateness`: how long it waited to be handled.
+  void tick(std::uint32_t periods, Micros lateness = {});
   // From a peer: consensus, proposals, state hashes, administration.
   void receive(NodeId from, wire::Body body);
   void step(std::vector<consensus::Message> messages);
@@ -150,6 +152,7 @@ class Driver {
   consensus::RecordedCore core_;
   ProposalQueue proposals_;
   consensus::Index gathers_behind_ = 0;  // the entry that they wait for; 0: none
+  EntryPace pace_;
   std::deque<InFlight> in_flight_;
   std::vector<consensus::Entry> held_;  // committed, not to be applied yet
   consensus::Index installing_ = 0;     // the snapshot that is being installed; 0: none

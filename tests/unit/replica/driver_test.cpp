@@ -73,6 +73,32 @@ TEST(DriverTest, BatchesGatherUntilTheEntryBeforeIsCommittedOrATickHasPassed) {
   EXPECT_EQ(leader.batches_in(leader.applied.back()), std::vector<std::uint64_t>{4});
 }
 
+TEST(DriverTest, WhereReadsLackTheProcessorBatchesGatherForATick) {
+  Room room{3};
+  TestNode& leader = room.elect();
+  TestNode& follower = room.at(NodeId{leader.driver->core().status().id.value % 3 + 1});
+  std::uint64_t context = 0, id = 0;
+  const auto waiting_after_ticks = [&](Micros lateness) {
+    for (int tick = 0; tick < 20; ++tick) {
+      for (TestNode* reader : {&leader, &follower, &leader, &follower}) {
+        reader->driver->ask_read_point(++context);
+        room.run();
+      }
+      leader.driver->tick(1, lateness);
+      room.run();
+    }
+    for (int batch = 0; batch < 3; ++batch) {
+      leader.propose(++id);
+      room.run();
+    }
+    return leader.driver->proposals_waiting();
+  };
+  EXPECT_EQ(waiting_after_ticks(Micros{100}), 0U);
+  EXPECT_EQ(waiting_after_ticks(Micros{1000}), 2U);
+  room.tick();
+  EXPECT_EQ(leader.batches_in(leader.applied.back()), (std::vector<std::uint64_t>{5, 6}));
+}
+
 TEST(DriverTest, MuchDoesNotWaitForTheEntryBefore) {
   DriverOptions options;
   options.gathered_bytes_max = 1;
