@@ -19,9 +19,9 @@ http::Response answer_of(const Call& call, const record::StateReader& view,
 
 void when_shown(const CallPtr& call, ReadNeed need, std::function<void()> work) {
   call->backend().read_barrier(need, call->deadline,
-                               [call, work = std::move(work)](const Result<void>& ready) {
+                               [call, work = std::move(work)](const Result<void>& ready) mutable {
                                  if (ready)
-                                   call->responder.post(work);
+                                   call->responder.post(std::move(work));
                                  else
                                    call->refuse(ready.error());
                                });

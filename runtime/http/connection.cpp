@@ -24,7 +24,10 @@ constexpr std::size_t compressions_max = 16;
 
 void append_header(std::string& head, std::string_view name, std::string_view value) {
   head.append(name).append(": ");
-  for (const char c : value) head += static_cast<unsigned char>(c) < 0x20 || c == 0x7f ? ' ' : c;
+  head.append(value);
+  std::replace_if(
+      head.end() - std::ssize(value), head.end(),
+      [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }, ' ');
   head += "\r\n";
 }
 
@@ -121,7 +124,9 @@ void Connection::start() {
   transport_.socket().set_option(asio::ip::tcp::no_delay{true}, ignored);
   from_ = address_of(transport_.socket());
   thread_->connections().insert(shared_from_this());
-  if (thread_->is_closed()) {  // taken in while it closed
+  error_code blocks;
+  transport_.socket().non_blocking(true, blocks);
+  if (blocks || thread_->is_closed()) {  // or taken in while it closed
     close();
     return;
   }
@@ -132,12 +137,6 @@ void Connection::start() {
 }
 
 void Connection::shake_hands() {
-  error_code error;
-  transport_.socket().native_non_blocking(true, error);
-  if (error) {
-    close();
-    return;
-  }
   transport_.secure(shared_.tls->current()->accept(transport_.socket().native_handle()));
   state_ = State::handshaking;
   deadline_in(shared_.options.request_timeout);
@@ -342,11 +341,17 @@ void Connection::send(Response response) {
 // Sends head_, body_ and `tail` (text that stays) within the time a client has to take them.
 void Connection::write(std::string_view tail, void (Connection::*then)(error_code)) {
   deadline_in(shared_.options.request_timeout);
-  transport_.write({asio::buffer(head_), asio::buffer(body_.view().data(), body_.size()),
-                    asio::buffer(tail.data(), tail.size())},
-                   [self = shared_from_this(), then](error_code error) {
-                     if (self->state_ != State::closed) (*self.*then)(error);
-                   });
+  const Transport::Parts parts{asio::buffer(head_), asio::buffer(body_.view().data(), body_.size()),
+                               asio::buffer(tail.data(), tail.size())};
+  auto go_on = [self = shared_from_this(), then](error_code error) {
+    if (self->state_ != State::closed) (*self.*then)(error);
+  };
+  // A next piece, or a next request that is here already, waits for a turn of the loop: else one
+  // connection could keep the thread, and fill its stack.
+  if (state_ == State::streaming || buffer_.size() > 0)
+    transport_.write(parts, std::move(go_on));
+  else if (transport_.write_at_once(parts, go_on))
+    go_on({});
 }
 
 void Connection::write_head(const Response& response, Framing framing) {

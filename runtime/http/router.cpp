@@ -33,6 +33,7 @@ bool is_capture(std::string_view segment) {
 // Decodes captures and query into the request.
 Result<void> decode(Request& request, const std::vector<std::string>& pattern,
                     const std::vector<std::string_view>& segments) {
+  request.captures.reserve(2);
   for (std::size_t i = 0; i < pattern.size(); ++i) {
     if (!pattern[i].empty()) continue;
     TRY_ASSIGN(std::string capture, percent_decode(segments[i]));
@@ -75,18 +76,21 @@ const Router::Resource* Router::find(const std::vector<std::string_view>& segmen
 }
 
 void Router::operator()(Request request, const Responder& responder) const {
-  ProblemDetails details;
   const std::string_view path = request.path();
   if (path.empty() || path.front() != '/') {
     responder.answer(problem(Error{Errc::invalid_argument, "the request target must be a path"}));
     return;
   }
-  details.instance = path;
+  const auto refusal = [path](const Error& error) {
+    ProblemDetails details;
+    details.instance = path;
+    return problem(error, details);
+  };
   const std::vector<std::string_view> segments = split(path);
   const Resource* resource = find(segments);
   if (resource == nullptr) {
-    responder.answer(problem(
-        Error{Errc::not_found, "no resource has this path; /v1/openapi.json lists them"}, details));
+    responder.answer(
+        refusal(Error{Errc::not_found, "no resource has this path; /v1/openapi.json lists them"}));
     return;
   }
   const Method wanted = request.method == Method::head ? Method::get : request.method;
@@ -98,13 +102,13 @@ void Router::operator()(Request request, const Responder& responder) const {
       allow += (allow.empty() ? "" : ", ") + std::string{to_string(method)};
       if (method == Method::get) allow += ", HEAD";
     }
-    Response response = problem(Error{Errc::method_not_allowed, "allowed here: " + allow}, details);
+    Response response = refusal(Error{Errc::method_not_allowed, "allowed here: " + allow});
     response.headers.emplace_back("Allow", allow);
     responder.answer(std::move(response));
     return;
   }
   if (auto decoded = decode(request, resource->segments, segments); !decoded) {
-    responder.answer(problem(decoded.error(), details));
+    responder.answer(refusal(decoded.error()));
     return;
   }
   at->second(request, responder);

@@ -22,6 +22,7 @@ Result<std::string> decode_form(std::string_view text) {
 }  // namespace
 
 Result<std::string> percent_decode(std::string_view text) {
+  if (text.find('%') == std::string_view::npos) return std::string{text};
   std::string decoded;
   decoded.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {

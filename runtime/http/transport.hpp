@@ -3,6 +3,7 @@
 // sockets go straight to Asio.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <string>
@@ -74,7 +75,29 @@ class Transport {
       return;
     }
     gather(parts);
-    write_on(std::move(handler));
+    write_on(write_left(), std::move(handler));
+  }
+
+  // The same, but true instead of a call of the handler where all of it has left at once: that
+  // spares a turn of the loop. REQUIRES: the socket does not block.
+  template <class Handler>
+  bool write_at_once(Parts parts, Handler handler) {
+    if (channel_) {
+      gather(parts);
+      const tls::Progress progress = write_left();
+      if (progress != tls::Progress::done) write_on(progress, std::move(handler));
+      return progress == tls::Progress::done;
+    }
+    Error ignored;  // comes again with the rest
+    std::size_t sent = socket_.write_some(parts, ignored);
+    if (sent == boost::asio::buffer_size(parts)) return true;
+    for (boost::asio::const_buffer& part : parts) {
+      const std::size_t of_this = std::min(sent, part.size());
+      part += of_this;
+      sent -= of_this;
+    }
+    write(parts, std::move(handler));
+    return false;
   }
 
   // What was sent arrives, then the end.
@@ -133,8 +156,8 @@ class Transport {
     left_ = {boost::asio::buffer(gathered_)};
   }
 
-  template <class Handler>
-  void write_on(Handler handler) {
+  // As far as the channel takes it.
+  tls::Progress write_left() {
     while (at_ < left_.size()) {
       boost::asio::const_buffer& part = left_.at(at_);
       if (part.size() == 0) {
@@ -142,18 +165,21 @@ class Transport {
         continue;
       }
       const auto moved = channel_->write(static_cast<const char*>(part.data()), part.size());
-      if (moved.progress == tls::Progress::failed) {
-        post(std::move(handler), broken());
-        return;
-      }
-      if (moved.progress != tls::Progress::done) {
-        wait(moved.progress, std::move(handler),
-             [this](Handler again) { write_on(std::move(again)); });
-        return;
-      }
+      if (moved.progress != tls::Progress::done) return moved.progress;
       part += moved.count;
     }
-    post(std::move(handler), Error{});
+    return tls::Progress::done;
+  }
+
+  template <class Handler>
+  void write_on(tls::Progress so_far, Handler handler) {
+    if (so_far == tls::Progress::done)
+      post(std::move(handler), Error{});
+    else if (so_far == tls::Progress::failed)
+      post(std::move(handler), broken());
+    else
+      wait(so_far, std::move(handler),
+           [this](Handler again) { write_on(write_left(), std::move(again)); });
   }
 
   Socket socket_;

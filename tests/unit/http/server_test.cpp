@@ -182,6 +182,19 @@ TEST_F(ServerTest, SlowClientsAreCutOff) {
   EXPECT_THAT(waiting.hear("still here"), HasSubstr("still here"));
 }
 
+TEST_F(ServerTest, AnAnswerOfWhichTheSocketTakesAPartArrivesWhole) {
+  start();
+  Socket socket{server_->endpoint()};
+  socket.say("GET /later HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+  ASSERT_TRUE(eventually([&] { return held() == 1; }));
+  std::string body;
+  for (int i = 0; body.size() < 16U << 20; ++i) body += std::to_string(i) + ',';
+  take_held().answer(json_response(200, body));
+  ASSERT_TRUE(socket.hear_end());
+  const std::string heard = socket.hear("\r\n\r\n");
+  EXPECT_TRUE(heard.substr(heard.find("\r\n\r\n") + 4) == body);
+}
+
 TEST_F(ServerTest, AClientThatTakesNoAnswerIsCutOff) {
   start();
   Socket socket{server_->endpoint()};
