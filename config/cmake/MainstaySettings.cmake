@@ -44,6 +44,9 @@ endif()
 add_library(mainstay_options INTERFACE)
 target_compile_options(mainstay_options INTERFACE -Wall -Wextra -Werror -Wnon-virtual-dtor -Wold-style-cast -Woverloaded-virtual
                                                   -fno-omit-frame-pointer)
+# Position-independent code without its detours: functions of one source may be inlined into each other, and those of shared libraries are
+# called without a stub.
+target_compile_options(mainstay_options INTERFACE -fno-semantic-interposition -fno-plt)
 if(NOT CMAKE_UNITY_BUILD)
   target_compile_options(mainstay_options INTERFACE -Wshadow)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")

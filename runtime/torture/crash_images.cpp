@@ -79,6 +79,8 @@ void Nemesis::crash_images(Struck& struck) {
 // What a leader says that this node has stored was promised to it; and a node that leads or follows
 // a term has stored that term.
 std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis lasts) {
+  const Control* const control = lab_.control(node);
+  ASSERT_MSG(control != nullptr, "a crash image needs the hook");
   std::vector<Promise> promises;
   const auto until = sys::system_clock().monotonic() + lasts;
   while (sys::system_clock().monotonic() < until && !interrupted_) {
@@ -93,7 +95,7 @@ std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis
       }
       if (other == node) promise.index = 0;  // its own log may be behind what the others stored
       if (promise.index > 0 || other == node) promise.term = number_at(*seen, "term");
-      promise.position = lab_.control(node)->recorded;  // behind all that came before the answer
+      promise.position = control->recorded;  // behind all that came before the answer
       if (promise.term > 0) promises.push_back(promise);
     }
     idle(Millis{40});
