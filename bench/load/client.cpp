@@ -68,6 +68,7 @@ void Client::reconnect(bool elsewhere) {
 
 void Client::next() {
   if (interval_.count() == 0) return begin(now());
+  if (due_ <= now()) return begin(due_);
   timer_.expires_at(due_);
   timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error) begin(due_);

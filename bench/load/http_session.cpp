@@ -6,11 +6,8 @@
 
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/http/message.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/read.hpp>
-#include <boost/beast/http/string_body.hpp>
 
+#include "bench/load/answer_parser.hpp"
 #include "bench/load/dialect.hpp"
 #include "bench/load/tcp_session.hpp"
 #include "runtime/client/session.hpp"
@@ -20,7 +17,8 @@ namespace mainstay::bench {
 namespace {
 
 namespace asio = boost::asio;
-namespace http = boost::beast::http;
+
+constexpr std::size_t read_bytes = 16 << 10;
 
 // Mainstay is not asked through runtime/client here: that has a thread and a pool of connections of
 // its own, which Mainstay alone would pay for. What is measured is one loop for every server, with
@@ -52,29 +50,44 @@ class HttpSession final : public TcpSession {
   bool closed_by_server() override { return asked_to_close_ || TcpSession::closed_by_server(); }
 
  private:
-  void opened() override { report_connected(Outcome::done); }
+  void opened() override {
+    boost::system::error_code error;
+    socket_.non_blocking(true, error);
+    report_connected(error ? Outcome::broken : Outcome::done);
+  }
 
   void send(std::string request) {
     request_ = std::move(request);
+    parser_.emplace();
+    boost::system::error_code ignored;  // comes again with the rest
+    const std::size_t sent = socket_.write_some(asio::buffer(request_), ignored);
+    if (sent == request_.size()) return receive();
     asio::async_write(
-        socket_, asio::buffer(request_),
+        socket_, asio::buffer(request_) + sent,
         [this, self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
           error ? report_answered(Outcome::broken) : receive();
         });
   }
 
   void receive() {
-    parser_.emplace();
-    parser_->body_limit(std::uint64_t{16} << 20);
-    http::async_read(
-        socket_, buffer_, *parser_,
-        [this, self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
-          if (error) return report_answered(Outcome::broken);
-          asked_to_close_ = !parser_->keep_alive();
-          const unsigned status = parser_->get().result_int();
-          const bool good = writing_ ? status / 100 == 2 : dialect_->read_done(status);
-          report_answered(good ? Outcome::done : Outcome::refused);
-        });
+    socket_.async_read_some(buffer_.prepare(read_bytes),
+                            [this, self = shared_from_this()](
+                                const boost::system::error_code& error, std::size_t size) {
+                              buffer_.commit(size);
+                              error ? report_answered(Outcome::broken) : parse();
+                            });
+  }
+
+  void parse() {
+    boost::system::error_code error;
+    buffer_.consume(parser_->put(buffer_.data(), error));
+    if (error && error != boost::beast::http::error::need_more)
+      return report_answered(Outcome::broken);
+    if (!parser_->is_done()) return receive();
+    asked_to_close_ = !parser_->keep_alive();
+    const unsigned status = parser_->status();
+    const bool good = writing_ ? status / 100 == 2 : dialect_->read_done(status);
+    report_answered(good ? Outcome::done : Outcome::refused);
   }
 
   std::unique_ptr<Dialect> dialect_;
@@ -82,7 +95,7 @@ class HttpSession final : public TcpSession {
   bool writing_ = false;
   bool asked_to_close_ = false;
   boost::beast::flat_buffer buffer_;
-  std::optional<http::response_parser<http::string_body>> parser_;
+  std::optional<AnswerParser> parser_;
 };
 
 class HttpProtocol final : public Protocol {
@@ -103,7 +116,7 @@ class HttpProtocol final : public Protocol {
     client::Session session{{.endpoints = {*place}, .token = token_},
                             sys::system_clock(),
                             [](Millis time) { std::this_thread::sleep_for(time); }};
-    const auto made = session.ask({.method = mainstay::http::Method::put,
+    const auto made = session.ask({.method = http::Method::put,
                                    .target = "/v1/collections/bench",
                                    .headers = {{"Content-Type", "application/json"}},
                                    .body = Bytes{"{}"}},
