@@ -4,6 +4,7 @@
 """
 import io
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -13,7 +14,7 @@ import xml.etree.ElementTree
 from types import SimpleNamespace
 from unittest import mock
 
-from bench.measure import load, plot, slowest, statistics, table
+from bench.measure import cores, load, plot, slowest, statistics, table
 from bench.measure.progress import Plan, Step
 from bench.measure.saving import AWAY, SAVED, UNSAVED, cost
 from bench.measure.soak import Series
@@ -308,6 +309,20 @@ class PlanTest(unittest.TestCase):
     def test_a_failure_within_a_group_does_not_end_it(self):
         done, _, _ = self.run_plan("a/reads", ["a", "a/reads", "a/reads/64", "a/writes", "a"])
         self.assertEqual(["a", "a/writes", "a"], done)
+
+
+class CoresTest(unittest.TestCase):
+    def test_nodes_get_equal_shares_and_the_generator_the_rest(self) -> None:
+        self.assertEqual([{0, 1}, {2, 3}, {4, 5}, {8, 9}], cores.shares([0, 1, 2, 3, 4, 5, 8, 9], 3))
+        self.assertEqual([{0}, {1}, {2}, {3}], cores.shares([0, 1, 2, 3], 3))
+        self.assertEqual([], cores.shares([0, 1, 2], 3))
+
+    def test_a_node_and_what_is_started_beside_it_share_a_core_only_where_there_is_no_other(self) -> None:
+        every = os.sched_getaffinity(0)
+        with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as node, cores.apart([node.pid]) as own:
+            self.assertEqual(len(every) - 1, own)
+            self.assertEqual(len(every) > 1, os.sched_getaffinity(node.pid).isdisjoint(os.sched_getaffinity(0)))
+        self.assertEqual(every, os.sched_getaffinity(0))
 
 
 class PortsTest(unittest.TestCase):
