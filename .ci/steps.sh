@@ -272,8 +272,8 @@ liveness_seeds=1000    # faults end, then a healed majority must elect and commi
 mutant_seeds_max=10000 # within which every planted bug must be caught
 
 more_seeds() {
-  build/check/tests/sim/mainstay-sim --seeds $sim_seeds --nodes mix --jobs "$(jobs)" --quiet &&
-    build/check/tests/sim/mainstay-sim --seeds $liveness_seeds --nodes mix --liveness --jobs "$(jobs)" --quiet
+  build/check/tests/sim/mainstay-sim --seeds $sim_seeds --nodes mix --jobs "$(jobs)" &&
+    build/check/tests/sim/mainstay-sim --seeds $liveness_seeds --nodes mix --liveness --jobs "$(jobs)"
 }
 
 mutation_gate() {

@@ -233,6 +233,9 @@ Result<Index> LogStore::Impl::compact(Index to) {
   TRY(commit(txn));
   position.start = start.index;
   position.start_chain = start.chain;
+  // Once this is gone the node says that release 0.5.0 may follow: no crash must bring it back.
+  const Index version_changed = cache.version_changed();
+  if (version_changed > cache.start().index && version_changed <= to) TRY(checkpoint());
   const std::lock_guard guard{mutex};
   cache.compact(std::move(start));
   return to + 1;

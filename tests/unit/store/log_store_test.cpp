@@ -207,6 +207,24 @@ TEST_F(LogStoreTest, CompactionKeepsTermChainAndMembership) {
   EXPECT_TRUE(log().verify());
 }
 
+TEST_F(LogStoreTest, NoKillBringsAForgottenChangeOfTheVersionBack) {
+  Entry change = noop(2, 1);
+  change.kind = consensus::EntryKind::version;
+  ASSERT_TRUE(write(appends({noop(1, 1), change, noop(3, 1)})));
+  // The records must hold what the log forgets.
+  ASSERT_TRUE(records().apply(std::vector<Entry>{noop(1, 1), noop(2, 1)}));
+  ASSERT_TRUE(records().sync());
+  ASSERT_TRUE(log().compact(2));
+  const auto killed = options_.directory.parent_path() / "killed";
+  std::filesystem::copy(options_.directory, killed, std::filesystem::copy_options::recursive);
+  close();
+  std::filesystem::remove_all(options_.directory);
+  std::filesystem::rename(killed, options_.directory);
+  reopen();
+  EXPECT_EQ(log().first_index(), 3U);
+  EXPECT_EQ(log().last_index(), 3U);
+}
+
 TEST_F(LogStoreTest, WhatIsForgottenJustBeforeItIsReadIsNotMissed) {
   ASSERT_TRUE(write(
       appends({noop(1, 1), membership_entry(2, 1, members({1, 2})), noop(3, 1), noop(4, 1)})));
