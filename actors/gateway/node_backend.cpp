@@ -76,7 +76,24 @@ void NodeBackend::submit(record::Command command, MonotonicTime deadline,
        [this](const auto& operation) { return is_known(operation); }});
   if (!forecast) return done(Failure{forecast.error()});
   if (forecast->refused) return done(*forecast->refused);
-  const std::size_t weight = requests::bytes_of(command) + forecast->steps * bytes_per_step;
+  enqueue(std::move(command), forecast->steps, deadline, std::move(done));
+}
+
+// What is to be refused, submit() refuses.
+bool NodeBackend::submit_briefly(record::Command& command, MonotonicTime deadline,
+                                 std::function<void(Result<record::Outcome>)>& done) {
+  const record::Applied applied{
+      [this](const auto& collection, const auto& key) { return glance(collection, key); }, nullptr};
+  if (!may_serve() || parts_.clock->monotonic() >= deadline || !costs_.is_free(command, applied))
+    return false;
+  enqueue(std::move(command), 0, deadline, std::move(done));
+  return true;
+}
+
+// `steps`: of its forecast.
+void NodeBackend::enqueue(record::Command command, std::size_t steps, MonotonicTime deadline,
+                          std::function<void(Result<record::Outcome>)> done) {
+  const std::size_t weight = requests::bytes_of(command) + steps * bytes_per_step;
   if (!parts_.admission->enter(weight)) {
     parts_.metrics->requests_busy.add();
     return done(fail(Errc::busy, "too many requests wait on this node"));
@@ -133,6 +150,11 @@ Result<std::shared_ptr<const record::StateReader>> NodeBackend::view() {
 Result<record::Lookup> NodeBackend::look_up(const std::string& collection, const std::string& key) {
   TRY(may_serve());
   return parts_.store->records().look_up(collection, key);
+}
+
+Result<record::Lookup> NodeBackend::glance(const std::string& collection, const std::string& key) {
+  TRY(may_serve());
+  return parts_.store->records().glance(collection, key);
 }
 
 record::Revision NodeBackend::revision() {

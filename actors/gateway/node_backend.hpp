@@ -57,12 +57,15 @@ class NodeBackend final : public api::Backend {
 
   void submit(record::Command command, MonotonicTime deadline,
               std::function<void(Result<record::Outcome>)> done) override;
+  bool submit_briefly(record::Command& command, MonotonicTime deadline,
+                      std::function<void(Result<record::Outcome>)>& done) override;
   void read_barrier(cluster::ReadNeed need, MonotonicTime deadline,
                     std::function<void(Result<void>)> done) override;
   void wait_revision(record::Revision after, MonotonicTime deadline,
                      std::function<void(Result<record::Revision>)> done) override;
   Result<std::shared_ptr<const record::StateReader>> view() override;
   Result<record::Lookup> look_up(const std::string& collection, const std::string& key) override;
+  Result<record::Lookup> glance(const std::string& collection, const std::string& key) override;
   record::Revision revision() override;
   cluster::Standing standing() override;
   void administer(api::AdminCommand command, MonotonicTime deadline,
@@ -76,6 +79,8 @@ class NodeBackend final : public api::Backend {
 
  private:
   Result<void> may_serve() const;
+  void enqueue(record::Command command, std::size_t steps, MonotonicTime deadline,
+               std::function<void(Result<record::Outcome>)> done);
   bool is_known(const std::string& operation);
 
   const BackendParts parts_;

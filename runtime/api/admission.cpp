@@ -74,9 +74,13 @@ void hand_over(const Admission& admission, Request request, const Responder& res
   if (allowed && admission.access.collection)
     allowed = principal.need_collection(request.captures.at(0));
   if (!allowed) {
-    log_info("api", "refused {} {} from {}: {}", http::to_string(request.method), request.path(),
-             request.from, allowed.error().message);
-    deny(admission, request, responder, std::move(principal), allowed.error());
+    // Writing to the log may wait.
+    responder.post([admission, request = std::move(request), responder,
+                    principal = std::move(principal), error = allowed.error()] {
+      log_info("api", "refused {} {} from {}: {}", http::to_string(request.method), request.path(),
+               request.from, error.message);
+      deny(admission, request, responder, principal, error);
+    });
     return;
   }
   admission.handler(
@@ -88,11 +92,16 @@ AuthOptions auth_options(const Context& context) {
   return {context.options.bootstrap_token_hash, sys::millis_of(context.clock.wall())};
 }
 
+enum class Patience : std::uint8_t { none, usual };
+
 // With each request, so that what it needs must not wait for a commit.
-Result<Principal> principal_of(const Context& context, const std::string& token) {
+Result<Principal> principal_of(const Context& context, const std::string& token,
+                               Patience patience) {
   const auto look_up = [&](const std::string& id) -> Result<std::optional<record::Record>> {
-    TRY_ASSIGN(record::Lookup found,
-               context.backend.look_up(record::system_collection::tokens, id));
+    const std::string tokens = record::system_collection::tokens;
+    TRY_ASSIGN(record::Lookup found, patience == Patience::none
+                                         ? context.backend.glance(tokens, id)
+                                         : context.backend.look_up(tokens, id));
     return std::move(found.record);
   };
   return authenticate(look_up, token, auth_options(context));
@@ -117,7 +126,7 @@ void look_again(const Admission& admission, Request request, const Responder& re
   const auto asked = std::make_shared<Asked>(
       Asked{admission, std::move(request), responder, std::move(token), deadline});
   const auto look = [asked](const Result<void>& ready) {
-    auto found = ready ? principal_of(*asked->admission.context, asked->token)
+    auto found = ready ? principal_of(*asked->admission.context, asked->token, Patience::usual)
                        : Result<Principal>{Failure{ready.error()}};
     if (found)
       hand_over(asked->admission, std::move(asked->request), asked->responder, std::move(*found),
@@ -135,7 +144,8 @@ void look_again(const Admission& admission, Request request, const Responder& re
                                 });
 }
 
-void admit(const Admission& admission, Request request, const Responder& responder) {
+void admit(const Admission& admission, Request request, const Responder& responder,
+           Patience patience) {
   const Context& context = *admission.context;
   if (admission.role == Role::open) {
     hand_over(admission, std::move(request), responder, anybody(),
@@ -149,7 +159,11 @@ void admit(const Admission& admission, Request request, const Responder& respond
     return hand_over(admission, std::move(request), responder, anybody(), deadline);
   auto token = bearer_of(request);
   if (!token) return deny(admission, request, responder, nobody(), token.error());
-  auto principal = principal_of(context, *token);
+  auto principal = principal_of(context, *token, patience);
+  if (!principal && principal.error().code == Errc::busy && patience == Patience::none)
+    return responder.post([admission, request = std::move(request), responder]() mutable {
+      admit(admission, std::move(request), responder, Patience::usual);
+    });
   if (!principal && principal.error().code == Errc::not_ready && asks_a_new_node(admission))
     principal = Principal{"(unknown)", Role::reader, {}};
   if (principal)
@@ -185,7 +199,7 @@ void Routes::add(http::Method method, std::string_view pattern, Handler handler)
   router_.add(method, pattern,
               [admission = Admission{context_, *access, opened ? Role::open : access->role,
                                      handler}](Request& request, const Responder& responder) {
-                admit(admission, std::move(request), responder);
+                admit(admission, std::move(request), responder, Patience::none);
               });
 }
 

@@ -26,6 +26,10 @@ struct ApiOptions {
 void add_routes(http::Router& router, Backend& backend, const sys::Clock& clock,
                 const ApiOptions& options = {});
 
+// Whether the request is for one record. Its handler then does little, and waits for nothing but a
+// page of the disk: the rest it posts (http::BorrowedLoop).
+bool is_brief(const http::Request& head);
+
 // The OpenAPI document, JSON.
 std::string_view openapi_document();
 

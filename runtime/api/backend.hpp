@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "runtime/base/ids.hpp"
@@ -51,6 +52,18 @@ struct VersionPlan {
 
 class Backend : public cluster::Cluster {
  public:
+  // For a thread that must not wait (is_brief() in api.hpp). As look_up(), but busy where that
+  // would wait or take long.
+  virtual Result<record::Lookup> glance(const std::string& collection, const std::string& key) {
+    return look_up(collection, key);
+  }
+  // As submit(), which takes `command` and `done`, unless that could wait or take long: then false.
+  virtual bool submit_briefly(record::Command& command, MonotonicTime deadline,
+                              std::function<void(Result<record::Outcome>)>& done) {
+    submit(std::move(command), deadline, std::move(done));
+    return true;
+  }
+
   virtual void administer(AdminCommand command, MonotonicTime deadline,
                           std::function<void(Result<std::string>)> done) = 0;
 

@@ -117,9 +117,7 @@ Result<Response> record_response(const record::StateReader& view, const ReadRequ
 }
 
 // Whether it is there: a view would have to wait for a commit.
-bool answer_newest(const Call& call, const ReadRequest& read) {
-  if (read.revision) return false;
-  const auto found = call.backend().look_up(read.collection, read.key);
+bool answer_newest(const Call& call, const ReadRequest& read, const Result<record::Lookup>& found) {
   if (!found || !found->record || found->record->tombstone) return false;
   Response response = value_response(*found->record, read, call.instance());
   response.headers.emplace_back(session_header, session_of(found->revision));
@@ -127,16 +125,31 @@ bool answer_newest(const Call& call, const ReadRequest& read) {
   return true;
 }
 
+void answer_patiently(const Call& call, const ReadRequest& read) {
+  if (!read.revision &&
+      answer_newest(call, read, call.backend().look_up(read.collection, read.key)))
+    return;
+  read_view(call, [&](const record::StateReader& view) {
+    return record_response(view, read, call.instance());
+  });
+}
+
+void answer_briefly(const CallPtr& call, const ReadRequest& read) {
+  if (!read.revision &&
+      answer_newest(*call, read, call->backend().glance(read.collection, read.key)))
+    return;
+  call->responder.post([call, read] { answer_patiently(*call, read); });
+}
+
 void read_record(const CallPtr& call) {
   auto request = read_request_of(call->request);
   if (!request) return call->refuse(request.error());
   const ReadNeed need = request->need;
-  when_shown(call, need, [call, request = std::move(*request)] {
-    if (answer_newest(*call, request)) return;
-    read_view(*call, [&](const record::StateReader& view) {
-      return record_response(view, request, call->instance());
-    });
-  });
+  call->backend().read_barrier(
+      need, call->deadline, [call, read = std::move(*request)](const Result<void>& ready) mutable {
+        if (!ready) return call->refuse(ready.error());
+        call->responder.resume([call, read = std::move(read)] { answer_briefly(call, read); });
+      });
 }
 
 struct RecordList {
@@ -187,6 +200,15 @@ void list_records(const CallPtr& call) {
 }
 
 }  // namespace
+
+bool is_brief(const http::Request& head) {
+  constexpr std::string_view collections = "/v1/collections/", records = "/records/";
+  std::string_view path = head.path();
+  if (!path.starts_with(collections)) return false;
+  path.remove_prefix(collections.size());
+  path.remove_prefix(std::min(path.find('/'), path.size()));
+  return path.starts_with(records) && path.find('/', records.size()) == std::string_view::npos;
+}
 
 void add_record_routes(Routes& routes) {
   routes.add(Method::get, list_path, list_records);

@@ -63,7 +63,7 @@ bool refused_for_space(const Result<record::Outcome>& outcome) {
 void look_for_repetitions(const CallPtr& call, bool any_refused_so,
                           std::function<void(const record::StateReader*)> then) {
   if (!any_refused_so) {
-    call->responder.post([then = std::move(then)] { then(nullptr); });
+    call->responder.resume([then = std::move(then)] { then(nullptr); });
     return;
   }
   call->backend().read_barrier(
@@ -107,18 +107,22 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
   };
   const auto kept = std::make_shared<const Submission>(
       Submission{std::move(write), std::move(render), std::move(afterwards)});
-  call->backend().submit(
-      std::move(command), call->deadline, [call, kept](Result<record::Outcome> outcome) {
-        const auto told = std::make_shared<Result<record::Outcome>>(std::move(outcome));
-        // Whoever tells the outcome has other things to do than to write answers.
-        look_for_repetitions(
-            call, refused_for_space(*told), [call, kept, told](const record::StateReader* view) {
-              *told = as_the_first_time(view, kept->write.command, std::move(*told));
-              kept->afterwards(*told, kept->write.command.operation, [call, kept, told] {
-                call->answer(response_of(*call, kept->write, *told, kept->render));
-              });
-            });
-      });
+  std::function<void(Result<record::Outcome>)> done = [call,
+                                                       kept](Result<record::Outcome> outcome) {
+    const auto told = std::make_shared<Result<record::Outcome>>(std::move(outcome));
+    // Whoever tells the outcome has other things to do than to write answers.
+    look_for_repetitions(
+        call, refused_for_space(*told), [call, kept, told](const record::StateReader* view) {
+          *told = as_the_first_time(view, kept->write.command, std::move(*told));
+          kept->afterwards(*told, kept->write.command.operation, [call, kept, told] {
+            call->answer(response_of(*call, kept->write, *told, kept->render));
+          });
+        });
+  };
+  if (call->backend().submit_briefly(command, call->deadline, done)) return;
+  call->responder.post([call, command = std::move(command), done = std::move(done)]() mutable {
+    call->backend().submit(std::move(command), call->deadline, std::move(done));
+  });
 }
 
 }  // namespace mainstay::api

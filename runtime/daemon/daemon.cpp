@@ -13,6 +13,7 @@
 #include <sys/resource.h>
 
 #include "actors/kit/actor_system.hpp"
+#include "actors/kit/network_loop.hpp"
 #include "actors/node/node.hpp"
 #include "runtime/api/api.hpp"
 #include "runtime/base/log.hpp"
@@ -28,6 +29,7 @@
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/disk_priority.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/processors.hpp"
 #include "runtime/sys/program.hpp"
 #include "runtime/sys/random.hpp"
 #include "runtime/upgrade/installation.hpp"
@@ -125,8 +127,15 @@ std::size_t connections_max(const config::Config& config) {
   return most;
 }
 
+// With more processors, threads of their own serve more (docs/decisions/0004-http-server.md).
+bool serves_on_network_thread(const config::Config& config) {
+  if (config.http_network_thread == "auto") return sys::usable_processors() <= 2;
+  return config.http_network_thread == "always";
+}
+
 // Errors: invalid_argument: an address is none.
-Result<http::ServerOptions> server_options(const config::Config& config, api::Backend& backend) {
+Result<http::ServerOptions> server_options(const config::Config& config, api::Backend& backend,
+                                           kit::NetworkLoop& network) {
   http::ServerOptions options;
   TRY_ASSIGN(options.listen, config::parse_endpoint(config.api_listen));
   if (!config.api_agent_listen.empty()) {
@@ -137,6 +146,7 @@ Result<http::ServerOptions> server_options(const config::Config& config, api::Ba
   options.tls_certificate = config.api_tls_certificate;
   options.tls_key = config.api_tls_key;
   options.threads = config.http_threads;
+  if (serves_on_network_thread(config)) options.borrowed = {&network.context(), api::is_brief};
   options.connections_max = connections_max(config);
   options.idle_timeout = config.http_idle_timeout;
   options.request_timeout = config.http_request_timeout;
@@ -252,9 +262,9 @@ void tell_clean_end(upgrade::Installation& installation) {
 
 // `watchdog` starts when the node is drained and outlives the actors.
 int serve(const config::Config& config, const sys::Clock& clock, node::Node& node,
-          metrics::NodeMetrics& metrics, ServerMeter& server_meter,
+          kit::NetworkLoop& network, metrics::NodeMetrics& metrics, ServerMeter& server_meter,
           upgrade::Installation* installation, std::jthread& watchdog) {
-  const auto options = server_options(config, node.backend());
+  const auto options = server_options(config, node.backend(), network);
   if (!options) {
     log_error("mainstayd", "{}", to_string(options.error()));
     return EXIT_FAILURE;
@@ -345,8 +355,8 @@ int run(const config::Config& config, const Surroundings& around) {
     if (const auto started = node.start(); !started)
       log_error("mainstayd", "{}", to_string(started.error()));
     else
-      exit_code =
-          serve(config, *around.clock, node, metrics, server_meter, installation.get(), watchdog);
+      exit_code = serve(config, *around.clock, node, kit::NetworkLoop::of(system), metrics,
+                        server_meter, installation.get(), watchdog);
     node.stop(actors_stop_max);
   }
   log_info("mainstayd", "stopped");

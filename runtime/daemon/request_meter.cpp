@@ -81,6 +81,7 @@ class RequestMeter::Metered final : public http::Exchange {
     responder_.stream(std::move(head), std::move(source));
   }
   void post(std::function<void()> work) override { responder_.post(std::move(work)); }
+  void resume(std::function<void()> work) override { responder_.resume(std::move(work)); }
 
  private:
   void count(int status) {

@@ -24,6 +24,7 @@ void ServerMeter::measure(metrics::NodeMetrics& metrics) {
   add(metrics.http_requests_bad, before_.requests_bad, now.requests_bad);
   add(metrics.http_timeouts, before_.timeouts, now.timeouts);
   add(metrics.http_handshakes_failed, before_.handshakes_failed, now.handshakes_failed);
+  add(metrics.http_requests_borrowed, before_.requests_borrowed, now.requests_borrowed);
   before_ = now;
 }
 

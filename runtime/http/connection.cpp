@@ -111,8 +111,11 @@ const std::string& IoThread::date(WallTime now) {
   return date_;
 }
 
-Connection::Connection(std::shared_ptr<IoThread> thread, asio::ip::tcp::socket socket, bool refuse)
-    : thread_{std::move(thread)},
+Connection::Connection(std::shared_ptr<IoThread> thread, asio::ip::tcp::socket socket, bool refuse,
+                       std::shared_ptr<IoThread> borrowed)
+    : home_{std::move(thread)},
+      borrowed_{std::move(borrowed)},
+      thread_{home_.get()},
       shared_{thread_->shared()},
       transport_{std::move(socket)},
       refuse_{refuse} {
@@ -165,6 +168,7 @@ void Connection::close() {
   transport_.close();
   reader_.reset();
   drop_source();
+  if (is_away()) shared_.share.leave_seat();
   shared_.closed_one();
   thread_->connections().erase(shared_from_this());
 }
@@ -188,6 +192,7 @@ void Connection::wait_for_request() {
 void Connection::begin_request() {
   reader_.emplace(RequestLimits{shared_.options.header_bytes_max, shared_.options.body_bytes_max});
   continue_sent_ = false;
+  thread_chosen_ = false;
   head_request_ = false;
   keep_alive_ = false;  // until a whole request said so
   state_ = State::idle;
@@ -228,7 +233,7 @@ void Connection::on_read(error_code error, std::size_t size) {
 
 // Parses what is in the buffer; reads on if the request is not whole yet.
 void Connection::consume() {
-  while (buffer_.size() > 0) {
+  while (buffer_.size() > 0 && !reader_->is_done()) {
     if (state_ == State::idle) {
       state_ = State::receiving;
       deadline_in(shared_.options.request_timeout);
@@ -240,13 +245,14 @@ void Connection::consume() {
       refuse_request(reader_->bad()->error, reader_->bad()->status);
       return;
     }
-    if (reader_->is_done()) {
-      dispatch_request();
-      return;
-    }
     if (used == 0) break;
   }
-  if (!continue_sent_ && reader_->expects_continue())
+  if (reader_->is_header_done() && !std::exchange(thread_chosen_, true))
+    if (IoThread& chosen = choose_thread(); &chosen != thread_)
+      return move_to(chosen, [this] { consume(); });
+  if (reader_->is_done())
+    dispatch_request();
+  else if (!continue_sent_ && reader_->expects_continue())
     send_continue();
   else
     read();
@@ -279,6 +285,14 @@ void Connection::dispatch_request() {
   state_ = State::handling;
   deadline_ = MonotonicTime::max();  // the handler keeps the request's own deadline
   ++shared_.requests;
+  if (!is_away()) return call_handler(std::move(request));
+  ++shared_.requests_borrowed;
+  const MonotonicTime began = shared_.clock.monotonic();
+  call_handler(std::move(request));
+  shared_.share.spend(began, shared_.clock.monotonic());
+}
+
+void Connection::call_handler(Request request) {
   try {
     shared_.handler(std::move(request), Responder{shared_from_this()});
   } catch (const std::exception& error) {
@@ -303,7 +317,7 @@ void Connection::answer(Response response) {
     if (takes_gzip_ && response.body.size() >= compress_bytes_min && compress(response)) return;
   }
   thread_->dispatch([self = shared_from_this(), response = std::move(response)]() mutable {
-    self->send(std::move(response));
+    self->deliver(std::move(response));
   });
 }
 
@@ -326,7 +340,7 @@ bool Connection::compress(Response& response) {
 }
 
 void Connection::post(std::function<void()> work) {
-  thread_->post(std::move(work));
+  home_->post(std::move(work));
 }
 
 void Connection::send(Response response) {

@@ -1,5 +1,6 @@
-// One client connection of the server; internal to runtime/http. Lives on one IoThread; only
-// answer(), stream() and post() may be called elsewhere.
+// One client connection of the server; internal to runtime/http. It is on one IoThread at a time:
+// its home, or the borrowed loop. Only answer(), stream(), post() and resume() may be called
+// elsewhere.
 //
 //   (handshaking ->) idle -> receiving -> handling -> sending -> idle …
 //   when it must end after an answer: sending -> lingering -> closed
@@ -21,6 +22,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 
+#include "runtime/http/loop_share.hpp"
 #include "runtime/http/request_reader.hpp"
 #include "runtime/http/server.hpp"
 #include "runtime/http/transport.hpp"
@@ -50,7 +52,9 @@ struct Shared {
   std::atomic<bool> draining = false;
   std::atomic<bool> stopping = false;
   std::atomic<std::uint64_t> open = 0, accepted = 0, refused = 0, requests = 0, bad = 0,
-                             timeouts = 0, streams = 0, handshakes_failed = 0;
+                             timeouts = 0, streams = 0, handshakes_failed = 0,
+                             requests_borrowed = 0;
+  LoopShare share;  // of the borrowed loop
 
   void closed_one() {
     --open;
@@ -77,7 +81,11 @@ struct Shared {
 // out.
 class IoThread : public std::enable_shared_from_this<IoThread> {
  public:
-  explicit IoThread(std::shared_ptr<Shared> shared) : shared_{std::move(shared)} {}
+  explicit IoThread(std::shared_ptr<Shared> shared)
+      : shared_{std::move(shared)}, own_{std::in_place, 1}, context_{*own_} {}
+  // Of a loop that somebody else runs.
+  IoThread(std::shared_ptr<Shared> shared, boost::asio::io_context& borrowed)
+      : shared_{std::move(shared)}, context_{borrowed} {}
 
   void run();  // the thread's main; returns after close()
   // Runs `work` on the thread, at once if called from it. Dropped after close(). Any thread.
@@ -112,7 +120,8 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
 
  private:
   std::shared_ptr<Shared> shared_;
-  boost::asio::io_context context_{1};
+  std::optional<boost::asio::io_context> own_;
+  boost::asio::io_context& context_;
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{
       context_.get_executor()};
   boost::asio::steady_timer sweep_timer_{context_};
@@ -126,7 +135,8 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
 class Connection final : public Exchange, public std::enable_shared_from_this<Connection> {
  public:
   // `refuse`: over the limit of connections; its first request is answered with busy.
-  Connection(std::shared_ptr<IoThread> thread, boost::asio::ip::tcp::socket socket, bool refuse);
+  Connection(std::shared_ptr<IoThread> thread, boost::asio::ip::tcp::socket socket, bool refuse,
+             std::shared_ptr<IoThread> borrowed = nullptr);
 
   void start();
   void close();
@@ -140,6 +150,7 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   void answer(Response response) override;
   void stream(Response head, std::shared_ptr<BodySource> source) override;
   void post(std::function<void()> work) override;
+  void resume(std::function<void()> work) override;
 
  private:
   enum class State {
@@ -161,8 +172,13 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   void read();
   void on_read(boost::system::error_code error, std::size_t size);
   void consume();
+  bool is_away() const { return thread_ != home_.get(); }
+  IoThread& choose_thread();
+  void move_to(IoThread& other, std::function<void()> then);
+  void deliver(Response response);
   void send_continue();
   void dispatch_request();
+  void call_handler(Request request);
   void refuse_request(const Error& error, int status = 0);
   bool compress(Response& response);
   void send(Response response);
@@ -181,8 +197,10 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   void linger();
   void deadline_in(Millis time);
 
-  std::shared_ptr<IoThread> thread_;
-  Shared& shared_;  // kept alive by the thread
+  const std::shared_ptr<IoThread> home_;
+  const std::shared_ptr<IoThread> borrowed_;  // null: there is none
+  IoThread* thread_;  // one of the two; changes only while no answer is owed
+  Shared& shared_;    // kept alive by the threads
   Transport transport_;
   std::string from_;  // the client's address
   boost::beast::flat_buffer buffer_;
@@ -193,6 +211,7 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   std::shared_ptr<BodySource> source_;  // while streaming
   std::uint64_t pulls_ = 0;             // pieces asked for so far
   std::size_t lingered_bytes_ = 0;
+  unsigned brief_in_a_row_ = 0;
   State state_ = State::idle;
   bool refuse_;
   bool keep_alive_ = false;
@@ -200,8 +219,9 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   bool head_request_ = false;
   bool takes_gzip_ = false;
   bool continue_sent_ = false;
-  bool reading_ = false;  // one read at a time
-  bool pulling_ = false;  // the source owes a piece
+  bool thread_chosen_ = false;  // for this request
+  bool reading_ = false;        // one read at a time
+  bool pulling_ = false;        // the source owes a piece
 };
 
 }  // namespace mainstay::http

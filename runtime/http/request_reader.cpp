@@ -138,6 +138,11 @@ std::optional<BadRequest> RequestReader::wrong_header() const {
   return std::nullopt;
 }
 
+std::optional<std::uint64_t> RequestReader::body_bytes() const {
+  if (parser_.chunked()) return std::nullopt;
+  return parser_.content_length().value_or(0);
+}
+
 std::pair<Request, RequestTraits> RequestReader::take() {
   Message message = parser_.release();
   if (!message.body().empty()) request_.body = Bytes{std::move(message.body())};

@@ -43,6 +43,9 @@ class RequestReader {
   bool is_done() const { return !bad_ && parser_.is_done(); }
   bool is_header_done() const { return parser_.is_header_done(); }
   bool expects_continue() const { return traits_.expects_continue; }
+  // REQUIRES of both: is_header_done().
+  const Request& head() const { return request_; }
+  std::optional<std::uint64_t> body_bytes() const;  // nothing: it comes in chunks
 
   // REQUIRES: is_done(); once.
   std::pair<Request, RequestTraits> take();

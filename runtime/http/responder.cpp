@@ -39,4 +39,9 @@ void Responder::post(std::function<void()> work) const {
   state_->exchange->post(std::move(work));
 }
 
+void Responder::resume(std::function<void()> work) const {
+  ASSERT_MSG(!state_->answered, "the connection may be on another thread by now");
+  state_->exchange->resume(std::move(work));
+}
+
 }  // namespace mainstay::http

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <utility>
 
 #include "runtime/http/message.hpp"
 
@@ -35,6 +36,8 @@ class Exchange {
   // Runs `work` on the HTTP thread of this connection, or drops it if the server is gone. Any
   // thread.
   virtual void post(std::function<void()> work) = 0;
+  // The same, but where the handler ran. REQUIRES: not answered yet.
+  virtual void resume(std::function<void()> work) { post(std::move(work)); }
 };
 
 // Copies share the one answer. Thread-safe. When the last copy goes without an answer, the client
@@ -50,6 +53,9 @@ class Responder {
   // Runs `work` on the HTTP thread that serves this request: the place to read a view of the
   // records.
   void post(std::function<void()> work) const;
+  // Runs `work` where the handler ran, which for a brief request may be a loop that must not wait
+  // (server.hpp). REQUIRES: not answered yet.
+  void resume(std::function<void()> work) const;
 
  private:
   struct State;

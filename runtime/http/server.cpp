@@ -1,5 +1,6 @@
 #include "runtime/http/server.hpp"
 
+#include <future>
 #include <thread>
 
 #include "runtime/base/log.hpp"
@@ -53,6 +54,8 @@ class Server::Core {
     for (std::size_t i = 0; i < std::max<std::size_t>(1, options.threads); ++i)
       threads_.push_back(std::make_shared<IoThread>(shared_));
     shared_->compressor = compressor_;
+    if (options.borrowed.context != nullptr)
+      borrowed_ = std::make_shared<IoThread>(shared_, *options.borrowed.context);
   }
   ~Core() { stop(Millis{0}); }
   Core(const Core&) = delete;
@@ -75,10 +78,12 @@ class Server::Core {
   void on_accept(error_code error, tcp::socket socket, const std::shared_ptr<IoThread>& thread);
   void take(tcp::socket socket, const std::shared_ptr<IoThread>& thread);
   void stop_accepting();
+  void close_borrowed();
 
   std::shared_ptr<Shared> shared_;
   std::vector<std::shared_ptr<IoThread>> threads_;
   std::shared_ptr<IoThread> compressor_ = std::make_shared<IoThread>(shared_);
+  std::shared_ptr<IoThread> borrowed_;  // null: none
   std::vector<std::thread> running_;
   std::optional<tcp::acceptor> acceptor_;  // on the first thread
   std::optional<asio::steady_timer> accept_timer_, certificate_timer_;
@@ -107,6 +112,7 @@ void Server::Core::start() {
   if (shared_->tls) watch_certificates();
   for (const auto& thread : threads_) running_.emplace_back([thread] { thread->run(); });
   running_.emplace_back([thread = compressor_] { thread->run(); });
+  if (borrowed_) borrowed_->post([thread = borrowed_] { thread->sweep(); });
 }
 
 void Server::Core::watch_certificates() {
@@ -155,7 +161,8 @@ void Server::Core::take(tcp::socket socket, const std::shared_ptr<IoThread>& thr
   if (open >= max) ++shared_->refused;
   if (open < max + refusing_connections_max) {
     if (open < max) ++shared_->accepted;
-    auto connection = std::make_shared<Connection>(thread, std::move(socket), open >= max);
+    auto connection =
+        std::make_shared<Connection>(thread, std::move(socket), open >= max, borrowed_);
     thread->dispatch([connection] { connection->start(); });
   }
 }
@@ -190,14 +197,29 @@ void Server::Core::stop(Millis grace) {
     // After what was accepted just before.
     threads_.front()->post([this] {
       for (const auto& thread : threads_) thread->post([thread] { thread->begin_stop(); });
+      if (borrowed_) borrowed_->post([thread = borrowed_] { thread->begin_stop(); });
       shared_->accepted_last();
     });
   });
   // Waited out in real time: it is a bound for the operator, and nothing is decided by it.
   shared_->wait_until_closed(grace);
+  close_borrowed();
   for (const auto& thread : threads_) thread->post([thread] { thread->close(); });
   compressor_->post([thread = compressor_] { thread->close(); });
   for (std::thread& thread : running_) thread.join();
+}
+
+// No handler runs there afterwards.
+void Server::Core::close_borrowed() {
+  if (!borrowed_) return;
+  const auto closed = std::make_shared<std::promise<void>>();
+  const std::future<void> is_closed = closed->get_future();
+  borrowed_->post([thread = borrowed_, closed] {
+    thread->close();
+    // After what was posted just before.
+    asio::post(thread->context(), [closed] { closed->set_value(); });
+  });
+  is_closed.wait();
 }
 
 Server::Server(std::unique_ptr<Core> core) : core_{std::move(core)} {}
@@ -236,6 +258,7 @@ ServerCounts Server::counts() const {
   counts.timeouts = shared.timeouts;
   counts.streams_open = shared.streams;
   counts.handshakes_failed = shared.handshakes_failed;
+  counts.requests_borrowed = shared.requests_borrowed;
   return counts;
 }
 

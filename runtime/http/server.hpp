@@ -1,7 +1,7 @@
-// The HTTP/1.1 server. It owns its threads; each connection lives on one of them, so that nothing
-// in it is locked. Requests of one connection are handled one after the other, in order, pipelined
-// or not. Everything is bounded: connections, header and body sizes, the time a client may take to
-// send a request or to take an answer.
+// The HTTP/1.1 server. It owns its threads; each connection is on one thread at a time, so that
+// nothing in it is locked. Requests of one connection are handled one after the other, in order,
+// pipelined or not. Everything is bounded: connections, header and body sizes, the time a client
+// may take to send a request or to take an answer.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,21 @@
 #include "runtime/http/responder.hpp"
 #include "runtime/sys/clock.hpp"
 
+namespace boost::asio {
+class io_context;
+}
+
 namespace mainstay::http {
+
+// Somebody else's event loop, on which brief requests are served as far as it has time
+// (loop_share.hpp): where that is the loop that their answers wait for, no thread is woken for
+// them. Their handler must not wait, except in what it gives to Responder::post(), nor stream.
+struct BorrowedLoop {
+  // Null: none. It runs until the server has stopped, and outlives every responder.
+  boost::asio::io_context* context = nullptr;
+  // Of a request without its body, which is small. Any thread.
+  std::function<bool(const Request& head)> is_brief = nullptr;
+};
 
 struct ServerOptions {
   config::Endpoint listen;  // port 0: a free one
@@ -38,6 +52,7 @@ struct ServerOptions {
   AgentCheck agent_check = nullptr;
   config::Endpoint agent_listen = {};
   Millis certificate_interval{2'000};  // how often those files are looked at
+  BorrowedLoop borrowed = {};
 };
 
 struct ServerCounts {
@@ -49,12 +64,13 @@ struct ServerCounts {
   std::uint64_t timeouts = 0;             // clients cut off for being slow
   std::uint64_t streams_open = 0;         // answers whose body is made while it is sent
   std::uint64_t handshakes_failed = 0;    // of TLS
+  std::uint64_t requests_borrowed = 0;    // handed to the handler on the borrowed loop
 };
 
 class Server {
  public:
-  // Runs on an HTTP thread and must not block for long. It answers from any thread, through the
-  // responder.
+  // Runs on an HTTP thread, or on the borrowed loop, and must not block for long. It answers from
+  // any thread, through the responder.
   using Handler = std::function<void(Request request, const Responder& responder)>;
 
   // Errors: invalid_argument (the host has no address; certificate and key do not belong together),

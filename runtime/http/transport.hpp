@@ -11,6 +11,7 @@
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/error.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
@@ -98,6 +99,19 @@ class Transport {
     }
     write(parts, std::move(handler));
     return false;
+  }
+
+  // Handlers run there from now on. False: the socket is of no more use. REQUIRES: none is owed,
+  // and the socket does not block.
+  bool move_to(boost::asio::io_context& context) {
+    Error error;
+    const auto protocol = socket_.local_endpoint(error).protocol();
+    Socket moved{context};
+    if (!error) moved.assign(protocol, socket_.native_handle(), error);
+    if (!error) socket_.release(error);
+    socket_ = std::move(moved);
+    if (!error) socket_.non_blocking(true, error);
+    return !error;
   }
 
   // What was sent arrives, then the end.

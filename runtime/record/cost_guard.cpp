@@ -1,5 +1,7 @@
 #include "runtime/record/cost_guard.hpp"
 
+#include <algorithm>
+
 #include "runtime/base/limits.hpp"
 #include "runtime/record/schema_cost.hpp"
 
@@ -46,17 +48,19 @@ Outcome refused_at(std::size_t position, Error error) {
 
 }  // namespace
 
+CostGuard::InForcePtr CostGuard::remembered(const std::string& collection, Revision revision) {
+  const std::lock_guard guard{mutex_};
+  const auto at = in_force_.find(collection);
+  return at != in_force_.end() && at->second->revision == revision ? at->second : nullptr;
+}
+
 Result<CostGuard::InForcePtr> CostGuard::in_force(const std::string& collection,
                                                   const Applied& applied) {
   if (system_declaration(collection) != nullptr) return InForcePtr{};
   TRY_ASSIGN(const Lookup found, applied.look_up(system_collection::collections, collection));
   if (!stands(found.record)) return InForcePtr{};
   const Revision revision = found.record->revision;
-  {
-    const std::lock_guard guard{mutex_};
-    const auto at = in_force_.find(collection);
-    if (at != in_force_.end() && at->second->revision == revision) return at->second;
-  }
+  if (InForcePtr known = remembered(collection, revision)) return known;
   TRY_ASSIGN(Declaration declaration, parse_declaration(found.record->value.view()));
   const auto read = std::make_shared<InForce>();
   read->revision = revision;
@@ -102,6 +106,16 @@ Result<std::size_t> CostGuard::steps_of_declaration(const Action& action, const 
       before->declaration.schema->source() == declaration.schema->source())
     return 0;
   return fail(checked.error().code, "schema: " + checked.error().message);
+}
+
+bool CostGuard::is_free(const Command& command, const Applied& applied) {
+  return std::all_of(command.actions.begin(), command.actions.end(), [&](const Action& action) {
+    if (!has_value(action)) return action.kind != ActionKind::declare;
+    const auto found = applied.look_up(system_collection::collections, action.collection);
+    if (!found || !found->record) return false;
+    const InForcePtr rules = remembered(action.collection, found->record->revision);
+    return rules != nullptr && rules->declaration.schema == nullptr;
+  });
 }
 
 Result<Forecast> CostGuard::forecast(const Command& command, const Applied& applied) {

@@ -34,6 +34,9 @@ class CostGuard {
   // Takes as long as the checks themselves. A command that was carried out before, perhaps by an
   // older release, costs nothing: it gets the answer that it got. Errors: those of `look_up`.
   Result<Forecast> forecast(const Command& command, const Applied& applied);
+  // Whether an earlier forecast has shown that no schema has a say in it. Takes no time to speak
+  // of.
+  bool is_free(const Command& command, const Applied& applied);
 
  private:
   struct InForce {
@@ -43,6 +46,7 @@ class CostGuard {
   };
   using InForcePtr = std::shared_ptr<InForce>;
 
+  InForcePtr remembered(const std::string& collection, Revision revision);  // null: it is not
   // Null: no declaration, or one of Mainstay's own collections.
   Result<InForcePtr> in_force(const std::string& collection, const Applied& applied);
   // The steps that an action takes, `most` at most. Errors: too_large, invalid_argument: it is not

@@ -16,6 +16,9 @@ using lmdb::Txn;
 
 namespace {
 
+// Each page of a row may have to come from the disk by itself.
+constexpr std::size_t glance_bytes_max = 16 * limits::kib;
+
 class ScrubViews final : public Scrub::Views {
  public:
   explicit ScrubViews(RecordStore::Impl& owner) : owner_{owner} {}
@@ -92,18 +95,28 @@ std::optional<Bytes> RecordStore::Impl::find_gathered(std::string_view key,
   return gathered.find(key);
 }
 
-Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection,
-                                                  std::string_view key) {
+Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, std::string_view key,
+                                                  Look look) {
+  const bool glances = look == Look::glance;
+  const auto too_large = [glances](std::string_view row) {
+    return glances && row.size() > glance_bytes_max;
+  };
+  const auto busy = [] { return fail(Errc::busy, "the record is too large for a glance"); };
   record::Lookup found;
   const TableKey place = row_key(collection, key);
   if (const auto row = find_gathered(place.view(), found.revision)) {
     if (row->empty()) return found;
+    if (too_large(row->view())) return busy();
     TRY_ASSIGN(found.record, wire::decode_record(row->view(), place.view()));
     return found;
   }
-  TRY_ASSIGN(MDB_txn* const txn, begin_read(Moment::committed));
+  TRY_ASSIGN(MDB_txn* const txn,
+             begin_read(Moment::committed, glances ? std::optional{Millis{0}} : std::nullopt));
   const View view{*this, txn, options.fatal, false};
-  found.record = view.state().find_record(collection, key);
+  if (const auto row = view.rows().find(Table::records, place.view())) {
+    if (too_large(*row)) return busy();
+    found.record = view.rows().need(wire::decode_record(*row, place.view()));
+  }
   found.revision = std::max(found.revision, view.state().counters().revision);
   return found;
 }
@@ -156,6 +169,11 @@ Result<std::unique_ptr<ReadView>> RecordStore::read() const {
 Result<record::Lookup> RecordStore::look_up(std::string_view collection,
                                             std::string_view key) const {
   return impl_->look_up(collection, key);
+}
+
+Result<record::Lookup> RecordStore::glance(std::string_view collection,
+                                           std::string_view key) const {
+  return impl_->look_up(collection, key, Impl::Look::glance);
 }
 
 Micros RecordStore::take_longest_view() {

@@ -77,6 +77,8 @@ class RecordStore {
   // One record, as applied() says; any thread. Unlike read() it does not wait for make_visible(),
   // but it does while a snapshot is installed. Errors: busy.
   Result<record::Lookup> look_up(std::string_view collection, std::string_view key) const;
+  // The same, but busy at once while a snapshot is installed, and for a record above 16 KiB.
+  Result<record::Lookup> glance(std::string_view collection, std::string_view key) const;
 
   // Writes a compacting copy of what is applied when it begins to <snapshots>/<id>.snap with its
   // checksum, synced, while the records go on. The membership as of the snapshot's index is for the

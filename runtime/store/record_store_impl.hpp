@@ -108,7 +108,9 @@ struct RecordStore::Impl {
   // `patience`: how long an installation and the applier may hold it up; default: view_wait_ms.
   Result<MDB_txn*> begin_read(Moment moment = Moment::applied, std::optional<Millis> patience = {});
   std::optional<Bytes> find_gathered(std::string_view key, record::Revision& revision);
-  Result<record::Lookup> look_up(std::string_view collection, std::string_view key);
+  enum class Look : std::uint8_t { full, glance };
+  Result<record::Lookup> look_up(std::string_view collection, std::string_view key,
+                                 Look look = Look::full);
   void await_visible(std::unique_lock<std::mutex>& guard);
   void end_read(MDB_txn* txn);
   void drop_idle();
@@ -140,6 +142,7 @@ class View final : public ReadView {
   View& operator=(const View&) = delete;
 
   const record::StateReader& state() const override { return reader_; }
+  const TableReader& rows() const { return reader_; }
 
  private:
   RecordStore::Impl& owner_;

@@ -103,10 +103,10 @@ class TableRows : public Interface {
     return *std::move(result);
   }
 
- protected:
   // The value of the row with this key. Where there is none, its neighbours are whole.
   std::optional<std::string_view> find(Table table, std::string_view key) const;
 
+ protected:
   const lmdb::Txn& txn_;
   const RecordTables& tables_;
   const FatalHandler& fatal_;

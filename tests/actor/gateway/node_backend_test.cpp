@@ -107,6 +107,38 @@ class NodeBackendTest : public ::testing::Test {
   std::optional<NodeBackend> backend;
 };
 
+TEST_F(NodeBackendTest, AWriteIsBriefOnceItIsKnownThatNoSchemaChecksIt) {
+  const auto briefly = [this](const std::string& collection) {
+    record::Command command = command_of(record::ActionKind::put, collection);
+    std::function<void(Result<record::Outcome>)> done = [](const auto&) { ADD_FAILURE(); };
+    const bool taken = backend->submit_briefly(command, deadline, done);
+    EXPECT_EQ(inbox->take().writes.size(), taken ? 1U : 0U);
+    EXPECT_TRUE(taken || (done && command.actions.size() == 1)) << "both are left for submit()";
+    return taken;
+  };
+  const auto slowly = [this](const std::string& collection) {
+    EXPECT_EQ(submit(command_of(record::ActionKind::put, collection)), "waits");
+    inbox->take();
+  };
+  const std::string checked = R"({"schema":{"type":"object"}})";
+  declare("free", "{}");
+  declare("checked", checked);
+  EXPECT_FALSE(briefly("free")) << "its declaration has not been read yet";
+  slowly("free");
+  slowly("checked");
+  EXPECT_TRUE(briefly("free"));
+  EXPECT_FALSE(briefly("checked"));
+  storage->suspect = true;
+  EXPECT_FALSE(briefly("free")) << "submit() refuses it";
+  storage->suspect = false;
+  record::Command again =
+      record::single({record::ActionKind::declare, record::system_collection::collections, "free",
+                      Bytes{checked}});
+  again.operation = "again";
+  apply(std::move(again));
+  EXPECT_FALSE(briefly("free"));
+}
+
 TEST_F(NodeBackendTest, ASessionReadWaitsOnlyForWhatIsNotAppliedHere) {
   storage->revision = 5;
   EXPECT_EQ(barrier({api::ReadLevel::session, 0}), "done");

@@ -9,7 +9,7 @@ import unittest
 
 from tests.system.records import harness
 
-MODULES = ("feed", "increments", "fence", "ledger", "history", "access")
+MODULES = ("feed", "increments", "fence", "ledger", "history", "access", "threads")
 
 
 def main():

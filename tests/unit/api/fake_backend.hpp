@@ -33,6 +33,16 @@ class FakeBackend final : public Backend {
   Result<VersionPlan> plan_version(std::uint32_t) override { return version_plan; }
   void submit(record::Command command, MonotonicTime deadline,
               std::function<void(Result<record::Outcome>)> done) override {
+    if (on_wait) on_wait();
+    carry_out(std::move(command), deadline, done);
+  }
+  bool submit_briefly(record::Command& command, MonotonicTime deadline,
+                      std::function<void(Result<record::Outcome>)>& done) override {
+    if (!takes_time) carry_out(std::move(command), deadline, done);
+    return !takes_time;
+  }
+  void carry_out(record::Command command, MonotonicTime deadline,
+                 const std::function<void(Result<record::Outcome>)>& done) {
     last_deadline = deadline;
     commands.push_back(command);
     if (on_submit) on_submit();
@@ -63,12 +73,21 @@ class FakeBackend final : public Backend {
   }
 
   Result<std::shared_ptr<const record::StateReader>> view() override {
+    if (on_wait) on_wait();
     ++views;
     if (view_refusal) return Failure{*view_refusal};
     return std::shared_ptr<const record::StateReader>{state};
   }
 
   Result<record::Lookup> look_up(const std::string& collection, const std::string& key) override {
+    if (on_wait) on_wait();
+    return find(collection, key);
+  }
+  Result<record::Lookup> glance(const std::string& collection, const std::string& key) override {
+    if (takes_time) return fail(Errc::busy, "planted");
+    return find(collection, key);
+  }
+  Result<record::Lookup> find(const std::string& collection, const std::string& key) {
     if (view_refusal) return Failure{*view_refusal};
     return record::Lookup{state->find_record(collection, key), state->counters().revision};
   }
@@ -159,7 +178,9 @@ class FakeBackend final : public Backend {
   bool is_full = false;               // every write is refused for want of disk space
   bool sends_twice = false;           // the outcome of the second copy is the one that comes
   std::optional<Error> view_refusal;  // of view
+  bool takes_time = false;            // nothing can be done without waiting
   std::function<void()> on_submit, on_barrier;
+  std::function<void()> on_wait;  // by the calls that may wait on a node
   bool hold_barriers = false;
   std::vector<std::function<void(Result<void>)>> held_barriers;
   std::vector<record::Command> commands;

@@ -145,6 +145,21 @@ TEST_F(RecordStoreTest, OneRecordIsFoundWhileItGathers) {
   }
 }
 
+TEST_F(RecordStoreTest, AGlanceLeavesALargeRecordToALookUp) {
+  const std::string large = '"' + std::string(16 * limits::kib, 'x') + '"';
+  run({batch_entry(1, 1, {put("op1", "A", "1")})});
+  ASSERT_TRUE(records().apply(std::vector<Entry>{batch_entry(2, 1, {put("op2", "B", large)})},
+                              Visibility::when_read));
+  for (const bool committed : {false, true}) {
+    ASSERT_TRUE(!committed || records().make_visible());
+    EXPECT_EQ(records().glance(orders, "A")->record->value.view(), "1");
+    const auto glanced = records().glance(orders, "B");
+    ASSERT_FALSE(glanced);
+    EXPECT_EQ(glanced.error().code, Errc::busy);
+    EXPECT_EQ(records().look_up(orders, "B")->record->value.view(), large);
+  }
+}
+
 // Whoever changes B changes A, too: who has seen B so sees A at least as new, whether a commit ends
 // in between or not.
 TEST_F(RecordStoreTest, LookupsNeverGoBack) {

@@ -300,6 +300,18 @@ TEST_F(SnapshotTest, InstallationWaitsForOpenViews) {
   expect_new_state();
 }
 
+TEST_F(SnapshotTest, AGlanceDoesNotWaitForAnInstallation) {
+  stage();
+  switch_log();
+  auto view = records().read().value();
+  std::jthread reader{[this, &view](const std::stop_token& over) {
+    while (records().glance("orders", "A-1") && !over.stop_requested()) std::this_thread::yield();
+    view.reset();
+  }};
+  EXPECT_TRUE(records().install(made_)) << "the view goes when a glance is refused";
+  EXPECT_TRUE(records().glance("orders", "A-1"));
+}
+
 TEST_F(SnapshotTest, InstallationGivesUpOnAViewThatStays) {
   options_.view_wait_ms = 1;
   reopen();

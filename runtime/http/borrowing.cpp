@@ -1,0 +1,64 @@
+// The part of Connection that moves between its HTTP thread and the borrowed loop.
+#include <utility>
+
+#include "runtime/http/connection.hpp"
+
+namespace mainstay::http {
+
+namespace {
+
+constexpr std::uint64_t brief_body_bytes_max = 16 * limits::kib;
+// A move costs about what one request saves.
+constexpr unsigned brief_in_a_row_min = 4;
+
+}  // namespace
+
+// Where the request is served whose header has just been read.
+IoThread& Connection::choose_thread() {
+  // What is left of a stream may still speak to this connection, on the thread that it knew.
+  if (!borrowed_ || pulls_ > 0 || shared_.stopping) return *home_;
+  const auto body_bytes = reader_->body_bytes();
+  const bool is_brief = body_bytes && *body_bytes <= brief_body_bytes_max &&
+                        shared_.options.borrowed.is_brief(reader_->head());
+  brief_in_a_row_ = is_brief ? std::min(brief_in_a_row_ + 1, brief_in_a_row_min) : 0;
+  if (brief_in_a_row_ < brief_in_a_row_min || !shared_.share.is_open(shared_.clock.monotonic()))
+    return *home_;
+  return is_away() || shared_.share.take_seat() ? *borrowed_ : *home_;
+}
+
+// Goes on with `then` there. REQUIRES: nothing is being read or written.
+void Connection::move_to(IoThread& other, std::function<void()> then) {
+  const auto self = shared_from_this();
+  thread_->connections().erase(self);
+  if (is_away()) shared_.share.leave_seat();
+  thread_ = &other;
+  const bool moved = transport_.move_to(other.context());
+  other.post([self, moved, then = std::move(then)] {
+    self->thread_->connections().insert(self);
+    if (moved && !self->thread_->is_closed())
+      then();
+    else
+      self->close();
+  });
+}
+
+// A large answer is sent from home.
+void Connection::deliver(Response response) {
+  if (!is_away() || state_ != State::handling || response.body.size() <= brief_body_bytes_max)
+    return send(std::move(response));
+  brief_in_a_row_ = 0;
+  move_to(*home_, [this, response = std::move(response)]() mutable { send(std::move(response)); });
+}
+
+void Connection::resume(std::function<void()> work) {
+  if (!is_away()) return post(std::move(work));
+  borrowed_->post([self = shared_from_this(), work = std::move(work)]() mutable {
+    Shared& shared = self->shared_;
+    const MonotonicTime now = shared.clock.monotonic();
+    if (!shared.share.is_open(now)) return self->post(std::move(work));
+    work();
+    shared.share.spend(now, shared.clock.monotonic());
+  });
+}
+
+}  // namespace mainstay::http
