@@ -22,7 +22,7 @@ struct ApiOptions {
 };
 
 // Adds every route. `backend` and `clock` must outlive the router. Handlers run on HTTP threads,
-// read views there, and do not block.
+// read views there, and do not block; those of brief requests may begin on another thread.
 void add_routes(http::Router& router, Backend& backend, const sys::Clock& clock,
                 const ApiOptions& options = {});
 

@@ -8,7 +8,7 @@ namespace mainstay::http {
 namespace {
 
 constexpr std::uint64_t brief_body_bytes_max = 16 * limits::kib;
-// A move costs about what one request saves.
+// A move costs system calls and a wake-up: who mixes other requests in stays at home.
 constexpr unsigned brief_in_a_row_min = 4;
 
 }  // namespace
