@@ -17,7 +17,7 @@ TOOL_SECONDS = 60
 
 
 class Saving(threading.Thread):
-    """Takes `turns` within `seconds`. `log`: when each began."""
+    """Takes `turns`, each for its share of `seconds` or as long as its backup takes. `log`: when each began."""
 
     def __init__(self, backups: Backups, turns: list[tuple[float, str]], seconds: float, began: float) -> None:
         super().__init__(daemon=True)
@@ -28,12 +28,11 @@ class Saving(threading.Thread):
         self.start()
 
     def run(self) -> None:
-        end = time.monotonic()
         try:
             for share, turn in self.turns:
+                end = time.monotonic() + share * self.seconds
                 self.log.append((time.monotonic() - self.began, turn))
                 self._begin(turn)
-                end += share * self.seconds
                 if self._enough.wait(max(0.0, end - time.monotonic())):
                     return
         except (OSError, RuntimeError, subprocess.SubprocessError) as error:  # told by end()
@@ -51,6 +50,11 @@ class Saving(threading.Thread):
             tool("backup", "run", "--full", "--wait", check=False, seconds=TOOL_SECONDS)
         elif turn == AWAY:
             self.backups.take_away()
+
+    def ends_by(self, moment: float) -> bool:
+        """Waits for the end of the last turn, until `moment` at most."""
+        self.join(max(0.0, moment - time.monotonic()))
+        return not self.is_alive()
 
     def end(self) -> None:
         self._enough.set()
