@@ -249,12 +249,12 @@ void Gateway::on_wait_tick() {
 // An idle gateway has no timer, one that only feeds look at a slower one.
 void Gateway::keep_ticking() {
   if (revisions_->waiting() > 0 && !std::exchange(wait_ticking_, true))
-    delayed_send(this, options_.wait_tick, WaitTick{});
+    remind(options_.wait_tick, caf::make_message(WaitTick{}));
   const bool idle =
       operations_->waiting() == 0 && reads_->waiting() == 0 && gathering_ == Gathering::nothing;
   if (ticking_ || idle) return;
   ticking_ = true;
-  delayed_send(this, options_.tick, GatewayTick{});
+  remind(options_.tick, caf::make_message(GatewayTick{}));
 }
 
 void Gateway::measure() {

@@ -1,10 +1,16 @@
 #include "actors/kit/network_actor.hpp"
 
+#include <memory>
 #include <utility>
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/io/middleman.hpp>
 #include <caf/io/network/multiplexer.hpp>
+#include <caf/send.hpp>
+
+#include "actors/kit/network_loop.hpp"
 
 namespace mainstay::kit {
 
@@ -25,6 +31,15 @@ void NetworkActor::launch(caf::execution_unit* spawner, bool lazy, bool hide) {
 // The network thread hands everything that is not its own kind to the scheduler.
 caf::resumable::subtype_t NetworkActor::subtype() const {
   return network_ != nullptr ? io_actor : caf::event_based_actor::subtype();
+}
+
+void NetworkActor::remind(Millis after, caf::message message) {
+  if (network_ == nullptr) return delayed_send(this, after, std::move(message));
+  const auto timer =
+      std::make_shared<boost::asio::steady_timer>(NetworkLoop::of(system()).context(), after);
+  timer->async_wait([timer, self = address(), message = std::move(message)](const auto&) {
+    if (const auto actor = caf::actor_cast<caf::actor>(self)) caf::anon_send(actor, message);
+  });
 }
 
 }  // namespace mainstay::kit

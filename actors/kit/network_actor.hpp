@@ -11,6 +11,8 @@
 
 #include <caf/event_based_actor.hpp>
 
+#include "runtime/base/time.hpp"
+
 namespace mainstay::kit {
 
 class NetworkActor : public caf::event_based_actor {
@@ -21,6 +23,10 @@ class NetworkActor : public caf::event_based_actor {
   void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* from) override;
   void launch(caf::execution_unit* spawner, bool lazy, bool hide) override;
   subtype_t subtype() const override;
+
+ protected:
+  // As delayed_send() to itself, but the network thread keeps the time: no other one is woken.
+  void remind(Millis after, caf::message message);
 
  private:
   caf::execution_unit* const network_;  // null: there is none

@@ -16,6 +16,7 @@
 #include "actors/storage/storage_api.hpp"
 #include "runtime/metrics/node_metrics.hpp"
 #include "runtime/replica/driver.hpp"
+#include "runtime/replica/processor_shortage.hpp"
 #include "runtime/replica/wall_bound.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/crash_dump.hpp"
@@ -88,6 +89,7 @@ class Replica final : public kit::NetworkActor, private Effects {
   Driver driver_;
   std::optional<sys::CrashDump> crash_dump_;
   WallBound wall_;
+  ProcessorShortage shortage_{300};  // for some seconds
   std::optional<kit::Ticker> ticker_;
   bool scheduled_ = false;
   bool disk_low_ = false;  // as the driver knows it

@@ -16,6 +16,8 @@ namespace {
 
 // Soon after a start: the process may have ended because it met damage.
 constexpr Millis first_after{60'000};
+// While the processor is short.
+constexpr Millis put_off_by{10'000}, put_off_max{3'600'000};
 
 }  // namespace
 
@@ -46,8 +48,16 @@ void Scrubber::clear() {
     log_warn("scrubber", "{}", to_string(forgotten.error()));
 }
 
+// It would take from clients what they lack; a node that met damage has no time to lose.
 void Scrubber::on_scrub_tick() {
+  const Millis may_wait = std::min(every_, put_off_max) - put_off_;
+  if (shared_->processor_short && may_wait > Millis{0} && !store_.met_damage()) {
+    const Millis wait = std::min(put_off_by, may_wait);
+    put_off_ += wait;
+    return delayed_send(this, wait, ScrubTick{});
+  }
   const bool ended = scrub();
+  if (ended) put_off_ = Millis{0};
   delayed_send(this, ended ? every_ : std::min(every_, first_after), ScrubTick{});
 }
 

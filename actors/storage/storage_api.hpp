@@ -126,6 +126,7 @@ struct SharedState {
   std::atomic<bool> disk_low{false};                // snapshots
   std::atomic<std::uint64_t> needed_from{0};        // replica: a member is being fed from here
   std::atomic<bool> snapshot_wanted{false};         // replica: a member cannot be fed without one
+  std::atomic<bool> processor_short{false};         // replica: for some seconds
   // replica, and the node before that starts: this node met damage and neither serves nor applies
   // (replica::DriverOptions::suspect)
   std::atomic<bool> suspect{false};

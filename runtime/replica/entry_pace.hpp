@@ -3,10 +3,10 @@
 // nodes goes to the reads (docs/decisions/0015-fewer-messages.md). Pure.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 
 #include "runtime/base/time.hpp"
+#include "runtime/replica/processor_shortage.hpp"
 
 namespace mainstay::replica {
 
@@ -17,8 +17,7 @@ class EntryPace {
 
   // `lateness`: how long this tick waited to be handled.
   void tick(Micros lateness) {
-    lateness_ += (std::min(lateness, counted_max) - lateness_) / ticks_averaged;
-    one_a_tick_ = lateness_ >= short_from && read_rounds_ >= read_rounds_min &&
+    one_a_tick_ = shortage_.tick(lateness) && read_rounds_ >= read_rounds_min &&
                   writes_ <= writes_a_round_max * read_rounds_;
     read_rounds_ = writes_ = 0;
   }
@@ -27,17 +26,13 @@ class EntryPace {
   bool one_a_tick() const { return one_a_tick_; }
 
  private:
-  // A thread that finds a free processor is woken in a fraction of this.
-  static constexpr Micros short_from{500};
-  // Single stalls say nothing about the processor.
-  static constexpr Micros counted_max{2000};
   static constexpr int ticks_averaged = 8;
   // In a tick: more than services and health checks ask for.
   static constexpr std::size_t read_rounds_min = 4;
   // The leader does not learn how many reads a round holds; where the processor is short, several.
   static constexpr std::size_t writes_a_round_max = 2;
 
-  Micros lateness_{0};                        // a moving average
+  ProcessorShortage shortage_{ticks_averaged};
   std::size_t read_rounds_ = 0, writes_ = 0;  // since the last tick
   bool one_a_tick_ = false;
 };

@@ -63,6 +63,12 @@ BIO* make_socket_bio(int socket) {
   return bio;
 }
 
+// OpenSSL looks at this thread's error queue to tell "try again" from a failure: what another
+// connection left there would break this one. To look costs a fraction of clearing.
+void forget_errors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 int capped(std::size_t size) {
   return static_cast<int>(std::min<std::size_t>(size, 1u << 30));
 }
@@ -86,9 +92,7 @@ Channel::~Channel() {
 }
 
 Progress Channel::handshake() {
-  // OpenSSL looks at this thread's error queue to tell "try again" from a failure: what another
-  // connection left there would break this one.
-  ERR_clear_error();
+  forget_errors();
   const int result = SSL_do_handshake(ssl_);
   if (result == 1) {
     // One recv() then takes whole records, and several, instead of a header and a body each.
@@ -114,13 +118,13 @@ bool Channel::heard_plain_http() const {
 }
 
 Channel::Transfer Channel::read(char* buffer, std::size_t size) {
-  ERR_clear_error();
+  forget_errors();
   return moved(SSL_read(ssl_, buffer, capped(size)), size);
 }
 
 Channel::Transfer Channel::write(const char* data, std::size_t size) {
   if (size == 0) return {Progress::done, 0};
-  ERR_clear_error();
+  forget_errors();
   return moved(SSL_write(ssl_, data, capped(size)), size);
 }
 
@@ -130,7 +134,7 @@ Channel::Transfer Channel::moved(int result, std::size_t size) {
     return {Progress::done, static_cast<std::size_t>(result)};
   }
   const int error = SSL_get_error(ssl_, result);
-  ERR_clear_error();
+  forget_errors();
   switch (error) {
     case SSL_ERROR_WANT_READ:
       return {Progress::want_read, 0};
@@ -149,9 +153,9 @@ bool Channel::has_pending() const {
 
 void Channel::say_end() {
   if (SSL_is_init_finished(ssl_) == 0) return;
-  ERR_clear_error();
+  forget_errors();
   SSL_shutdown(ssl_);
-  ERR_clear_error();
+  forget_errors();
 }
 
 }  // namespace mainstay::tls

@@ -55,10 +55,10 @@ class ActorTest : public ::testing::Test {
   void settle() { scheduler_.run(); }
 
   // Advances time in steps small enough for timers that start timers.
-  void run_for(std::chrono::milliseconds time) {
+  void run_for(std::chrono::milliseconds time, std::chrono::milliseconds step = 1ms) {
     settle();
-    for (; time > 0ms; time -= 1ms) {
-      scheduler_.advance_time(1ms);
+    for (; time > 0ms; time -= step) {
+      scheduler_.advance_time(step);
       settle();
     }
   }

@@ -1,6 +1,8 @@
 #include "actors/kit/network_actor.hpp"
 
 #include <chrono>
+#include <future>
+#include <memory>
 #include <thread>
 
 #include <caf/all.hpp>
@@ -9,6 +11,7 @@
 
 #include "actors/kit/actor_system.hpp"
 #include "actors/kit/type_ids.hpp"
+#include "runtime/sys/clock.hpp"
 
 namespace mainstay::kit {
 
@@ -16,6 +19,10 @@ namespace mainstay::kit {
 struct WhereAreYou {};
 struct AskYourNeighbour {
   caf::actor neighbour;
+};
+struct Later {
+  Millis after;
+  std::shared_ptr<std::promise<MonotonicTime>> came;
 };
 struct Here {
   std::thread::id thread;
@@ -25,6 +32,7 @@ struct Here {
 
 MAINSTAY_OWN_MESSAGE(mainstay::kit::WhereAreYou)
 MAINSTAY_OWN_MESSAGE(mainstay::kit::AskYourNeighbour)
+MAINSTAY_OWN_MESSAGE(mainstay::kit::Later)
 MAINSTAY_OWN_MESSAGE(mainstay::kit::Here)
 
 namespace mainstay::kit {
@@ -39,6 +47,10 @@ class Resident final : public NetworkActor {
     return {
         [](const WhereAreYou&) { return Here{std::this_thread::get_id()}; },
         [this](const AskYourNeighbour& ask) { return delegate(ask.neighbour, WhereAreYou{}); },
+        [this](const Later& later) {
+          if (later.after == Millis{0}) return later.came->set_value(sys::monotonic_now());
+          remind(later.after, caf::make_message(Later{Millis{0}, later.came}));
+        },
     };
   }
 };
@@ -91,6 +103,33 @@ TEST(NetworkActor, runs_on_the_scheduler_where_there_is_no_network) {
   EXPECT_NE(thread, std::thread::id{});
   EXPECT_NE(thread, std::this_thread::get_id());
   caf::anon_send_exit(alone, caf::exit_reason::kill);
+}
+
+TEST(NetworkActor, is_reminded_when_the_time_has_come_with_and_without_a_network) {
+  for (const bool networking : {true, false}) {
+    ActorSystemConfig config{options(networking)};
+    caf::actor_system system{config};
+    const caf::actor one = system.spawn<Resident>();
+    const Later later{Millis{20}, std::make_shared<std::promise<MonotonicTime>>()};
+    auto came = later.came->get_future();
+    const MonotonicTime asked = sys::monotonic_now();
+    caf::anon_send(one, later);
+    const bool reminded = came.wait_for(patience) == std::future_status::ready;
+    EXPECT_TRUE(reminded && came.get() - asked >= later.after) << networking;
+    caf::anon_send_exit(one, caf::exit_reason::kill);
+  }
+}
+
+TEST(NetworkActor, a_reminder_holds_up_neither_its_end_nor_that_of_the_system) {
+  const Later later{std::chrono::hours{1}, std::make_shared<std::promise<MonotonicTime>>()};
+  {
+    ActorSystemConfig config{options(true)};
+    caf::actor_system system{config};
+    const caf::actor one = system.spawn<Resident>();
+    caf::anon_send(one, later);
+    ask(system, one, WhereAreYou{});
+  }
+  EXPECT_EQ(later.came.use_count(), 1);
 }
 
 // CAF waits for its actors before it stops the network: none may be left behind there.

@@ -103,6 +103,21 @@ TEST_F(ReplicaTest, LeadsAndPublishesIt) {
   EXPECT_EQ(metrics.leader.value(), 1);
 }
 
+TEST_F(ReplicaTest, SaysThatTheProcessorIsShortWhenTicksAreLateForSeconds) {
+  const auto is_short_after = [this](int ticks, Micros lateness) {
+    kit::Tick tick;
+    tick.due = clock.now - lateness;
+    for (int i = 0; i < ticks; ++i) tell(replica, tick);
+    settle();
+    return storage->processor_short.load();
+  };
+  EXPECT_FALSE(is_short_after(1000, Micros{200}));
+  EXPECT_FALSE(is_short_after(50, Micros{1000}));
+  EXPECT_TRUE(is_short_after(500, Micros{1000}));
+  EXPECT_TRUE(is_short_after(50, Micros{200}));
+  EXPECT_FALSE(is_short_after(500, Micros{200}));
+}
+
 TEST_F(ReplicaTest, WhatComesAtOnceGoesIntoOnePersist) {
   const int before = persists;
   for (std::uint64_t id = 1; id <= 10; ++id) tell(replica, ProposeBatch{id, batch_of(1)});
