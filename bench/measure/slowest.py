@@ -1,5 +1,6 @@
 """Which seconds of a run were the slowest, and what the nodes did in them that they did not do in the others."""
 import dataclasses
+import os
 import pathlib
 import re
 import time
@@ -44,10 +45,8 @@ NODE = [
     Doing("entries that no checkpoint has", "", _not_durable, 1000),
     Doing("ticks that came late", "", _grew("mainstay_ticks_late_total"), 5),
 ]
-MACHINE = [
-    Doing("written to the disk", "MiB", _grew("written", 1 / 2**20), 20),
-    Doing("taken by the hypervisor", "ms", _grew("stolen", 1000), 100),
-]
+STOLEN = Doing("taken by the hypervisor", "ms", _grew("stolen", 1000), 100)
+MACHINE = [Doing("written to the disk", "MiB", _grew("written", 1 / 2**20), 20), STOLEN]
 _METRIC = re.compile(r"^(mainstay_\w+) (\S+)$", re.MULTILINE)
 
 
@@ -72,6 +71,11 @@ class Watch:
 
     def note(self, event: str) -> None:
         self._events.append(event)
+
+    def stolen(self) -> float:
+        """The share of all processors' time that the hypervisor took."""
+        taken: float = sum(second["doings"][STOLEN.what] for second in self.seconds)
+        return taken / (1000 * max(1, len(self.seconds)) * (os.cpu_count() or 1))
 
     def _look(self) -> dict[Any, Look]:
         looks = {"machine": {"written": disk_written(self.place) or 0, "stolen": busy_seconds()[1]}}
