@@ -25,7 +25,8 @@ class NetworkActor : public caf::event_based_actor {
   subtype_t subtype() const override;
 
  protected:
-  // As delayed_send() to itself, but the network thread keeps the time: no other one is woken.
+  // As delayed_send() to itself. On the network thread that thread keeps the time, so that no other
+  // one is woken, and the reminder does not keep the actor alive.
   void remind(Millis after, caf::message message);
 
  private:

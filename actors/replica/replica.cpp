@@ -86,7 +86,8 @@ void Replica::on_tick(kit::Tick& tick) {
   const auto lateness = std::chrono::duration_cast<Micros>(clock_.monotonic() - tick.due);
   metrics_.tick_lateness.observe(std::chrono::duration<double>(lateness).count());
   if (tick.periods > 1) metrics_.tick_late.add(tick.periods - 1);
-  storage_->processor_short = shortage_.tick(lateness);
+  shortage_.tick(lateness);
+  storage_->processor_short = shortage_.is_short();
   const bool low = storage_->disk_low;
   if (low != std::exchange(disk_low_, low)) driver_.disk_low(low);
   driver_.set_version(storage_->version);

@@ -89,7 +89,7 @@ class Replica final : public kit::NetworkActor, private Effects {
   Driver driver_;
   std::optional<sys::CrashDump> crash_dump_;
   WallBound wall_;
-  ProcessorShortage shortage_{300};  // for some seconds
+  ProcessorShortage shortage_{300};  // ticks: three seconds
   std::optional<kit::Ticker> ticker_;
   bool scheduled_ = false;
   bool disk_low_ = false;  // as the driver knows it

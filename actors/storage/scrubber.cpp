@@ -48,7 +48,7 @@ void Scrubber::clear() {
     log_warn("scrubber", "{}", to_string(forgotten.error()));
 }
 
-// It would take from clients what they lack; a node that met damage has no time to lose.
+// A scrub leaves a processor that is short to the clients, unless this node met damage.
 void Scrubber::on_scrub_tick() {
   const Millis may_wait = std::min(every_, put_off_max) - put_off_;
   if (shared_->processor_short && may_wait > Millis{0} && !store_.met_damage()) {

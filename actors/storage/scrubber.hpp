@@ -36,7 +36,7 @@ class Scrubber final : public caf::event_based_actor {
   metrics::NodeMetrics& metrics_;
   const std::shared_ptr<SharedState> shared_;
   const std::shared_ptr<const Listeners> listeners_;
-  Millis put_off_{0};  // the scrub that is due
+  Millis put_off_{0};  // how long the scrub that is due has waited
 };
 
 }  // namespace mainstay::storage

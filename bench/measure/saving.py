@@ -1,5 +1,4 @@
 """Backups beside a long run: by turns the cluster is saved, and is not; at the end the repository may be away."""
-import subprocess
 import threading
 import time
 
@@ -35,7 +34,7 @@ class Saving(threading.Thread):
                 self._begin(turn)
                 if self._enough.wait(max(0.0, end - time.monotonic())):
                     return
-        except (OSError, RuntimeError, subprocess.SubprocessError) as error:  # told by end()
+        except Exception as error:  # told by end()
             self.trouble = error
         finally:
             if self.log[-1][1] == AWAY:

@@ -1,6 +1,5 @@
 """Which seconds of a run were the slowest, and what the nodes did in them that they did not do in the others."""
 import dataclasses
-import os
 import pathlib
 import re
 import time
@@ -72,11 +71,6 @@ class Watch:
     def note(self, event: str) -> None:
         self._events.append(event)
 
-    def stolen(self) -> float:
-        """The share of all processors' time that the hypervisor took."""
-        taken: float = sum(second["doings"][STOLEN.what] for second in self.seconds)
-        return taken / (1000 * max(1, len(self.seconds)) * (os.cpu_count() or 1))
-
     def _look(self) -> dict[Any, Look]:
         looks = {"machine": {"written": disk_written(self.place) or 0, "stolen": busy_seconds()[1]}}
         if self.cluster.name == "mainstay":
@@ -99,6 +93,12 @@ def doings(before: dict[Any, Look], now: dict[Any, Look]) -> dict[str, float]:
         for doing in MACHINE if who == "machine" else NODE:
             found[doing.what] = max(found.get(doing.what, 0), round(doing.of(before[who], now[who]), 1))
     return found
+
+
+def stolen(seconds: list[Second], processors: int) -> float:
+    """The share of all processors' time that the hypervisor took."""
+    taken: float = sum(second["doings"][STOLEN.what] for second in seconds)
+    return taken / (1000 * max(1, len(seconds)) * processors)
 
 
 def slowest(seconds: list[Second], count: int = 3) -> list[tuple[Second, list[str]]]:

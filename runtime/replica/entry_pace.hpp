@@ -17,7 +17,8 @@ class EntryPace {
 
   // `lateness`: how long this tick waited to be handled.
   void tick(Micros lateness) {
-    one_a_tick_ = shortage_.tick(lateness) && read_rounds_ >= read_rounds_min &&
+    shortage_.tick(lateness);
+    one_a_tick_ = shortage_.is_short() && read_rounds_ >= read_rounds_min &&
                   writes_ <= writes_a_round_max * read_rounds_;
     read_rounds_ = writes_ = 0;
   }

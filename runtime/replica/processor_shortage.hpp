@@ -11,11 +11,9 @@ class ProcessorShortage {
  public:
   explicit ProcessorShortage(int ticks_averaged) : ticks_averaged_{ticks_averaged} {}
 
-  // `lateness`: how long this tick waited. True: it is short.
-  bool tick(Micros lateness) {
-    sum_ += std::min(lateness, counted_max) - sum_ / ticks_averaged_;
-    return sum_ >= short_from * ticks_averaged_;
-  }
+  // `lateness`: how long this tick waited.
+  void tick(Micros lateness) { sum_ += std::min(lateness, counted_max) - sum_ / ticks_averaged_; }
+  bool is_short() const { return sum_ >= short_from * ticks_averaged_; }
 
  private:
   // A thread that finds a free processor is woken in a fraction of this.

@@ -121,7 +121,8 @@ TEST(NetworkActor, is_reminded_when_the_time_has_come_with_and_without_a_network
 }
 
 TEST(NetworkActor, a_reminder_holds_up_neither_its_end_nor_that_of_the_system) {
-  const Later later{std::chrono::hours{1}, std::make_shared<std::promise<MonotonicTime>>()};
+  const Later later{patience, std::make_shared<std::promise<MonotonicTime>>()};
+  const MonotonicTime asked = sys::monotonic_now();
   {
     ActorSystemConfig config{options(true)};
     caf::actor_system system{config};
@@ -129,6 +130,7 @@ TEST(NetworkActor, a_reminder_holds_up_neither_its_end_nor_that_of_the_system) {
     caf::anon_send(one, later);
     ask(system, one, WhereAreYou{});
   }
+  EXPECT_LT(sys::monotonic_now() - asked, patience);
   EXPECT_EQ(later.came.use_count(), 1);
 }
 

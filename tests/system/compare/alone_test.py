@@ -35,7 +35,6 @@ class AloneTest(unittest.TestCase):
         for run in runs:
             self.assertEqual(run["due"], run["figures"]["ops"], run)
             self.assertEqual(4, len(run["seconds"]))
-            self.assertTrue(0 <= run["stolen"] < 1, run["stolen"])
             self.assertGreaterEqual(run["figures"]["p9999_ms"], run["figures"]["p999_ms"])
         killed = [event for second in runs[1]["seconds"] for event in second["events"]]
         self.assertRegex(killed[0], "node [123] killed")

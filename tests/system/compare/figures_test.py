@@ -126,6 +126,10 @@ class SlowestTest(unittest.TestCase):
         seconds = [self.second(at, 100 * at + (400 if at > 5 else 0)) for at in range(10)]
         self.assertEqual(6, slowest.slowest(seconds, 1)[0][0]["interval"])
 
+    def test_what_the_hypervisor_took_is_a_share_of_all_processors(self):
+        seconds = [{"doings": {"taken by the hypervisor": ms}} for ms in (0, 800)]
+        self.assertAlmostEqual(0.1, slowest.stolen(seconds, processors=4))
+
     def test_doings_are_those_of_the_busiest_node(self):
         def look(flush, snapshots):
             return {"mainstay_leader_changes_total": 1, "mainstay_snapshots_made_total": snapshots, "mainstay_apply_seconds_sum": 1,
