@@ -1,20 +1,30 @@
 """What a report says of the circumstances: the machine, versions, date, commit; and writing a report's files."""
 import json
+import os
 import pathlib
 import re
 import subprocess
 import sys
 import time
+from typing import Any
 
 from bench.peers.peer import ROOT
 
 from . import machine, table
+
+_BEGAN, _STOLEN = time.monotonic(), machine.busy_seconds()[1]
 
 
 def circumstances(**more):
     """Facts of this run, to be kept with its figures."""
     return {"date": time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()), "commit": _commit(), **machine.description(),
             "command": " ".join([str(pathlib.Path(sys.argv[0]).resolve().relative_to(ROOT)), *sys.argv[1:]]), **more}
+
+
+def concluded(facts: dict[str, Any], **more: Any) -> dict[str, Any]:
+    """With what only the end of this run knows: the share of all processors' time that the hypervisor took from it."""
+    share = (machine.busy_seconds()[1] - _STOLEN) / ((time.monotonic() - _BEGAN) * (os.cpu_count() or 1))
+    return {**facts, "taken_by_the_hypervisor": f"{100 * share:.1f} %", **more}
 
 
 def _commit():

@@ -27,6 +27,7 @@ class AloneTest(unittest.TestCase):
                 self.assertIn(f"report-{plot}.svg", page)
                 self.assertTrue((report.parent / f"report-{plot}.svg").read_text(encoding="utf-8").startswith("<svg"))
             figures = json.loads(report.with_suffix(".json").read_text(encoding="utf-8"))
+        self.assertIn("taken by the hypervisor |", page)
         return [json.loads(line) for line in run.stdout.splitlines()], figures
 
     def test_everything_that_is_due_is_answered_also_when_the_leader_is_killed(self):

@@ -14,7 +14,7 @@ import xml.etree.ElementTree
 from types import SimpleNamespace
 from unittest import mock
 
-from bench.measure import cores, load, plot, slowest, statistics, table
+from bench.measure import cores, evidence, load, plot, slowest, statistics, table
 from bench.measure.progress import Plan, Step
 from bench.measure.saving import AWAY, SAVED, UNSAVED, cost
 from bench.measure.soak import Series
@@ -141,6 +141,15 @@ class SlowestTest(unittest.TestCase):
         self.assertEqual((200, 1, 7), tuple(found[what] for what in ("slowest flush of the log", "snapshots made",
                                                                       "entries that no checkpoint has")))
         self.assertEqual((3, 500), (found["written to the disk"], found["taken by the hypervisor"]))
+
+
+class EvidenceTest(unittest.TestCase):
+    def test_a_report_says_what_the_hypervisor_took_from_the_whole_run(self):
+        with (mock.patch.multiple(evidence, _BEGAN=100.0, _STOLEN=7.0), mock.patch("time.monotonic", return_value=150.0),
+              mock.patch("os.cpu_count", return_value=4), mock.patch.object(evidence.machine, "busy_seconds", return_value=(0, 12.0))):
+            facts = evidence.concluded({"seed": 1}, failures=[])
+        self.assertIn("| taken by the hypervisor | 2.5 % |", evidence.facts_table(facts))
+        self.assertEqual((1, []), (facts["seed"], facts["failures"]))
 
 
 class LoadTest(unittest.TestCase):
