@@ -5,8 +5,7 @@ mainstay_test(daemon_test
   SOURCES adapters_test.cpp check_files_test.cpp load_report_test.cpp request_meter_test.cpp server_meter_test.cpp
           services_test.cpp
   DEPENDS mainstay_api mainstay_daemon mainstay_daemon_adapters mainstay_integration mainstay_tls)
-# A library that loads and has nothing to say.
-add_library(no_adapter MODULE ${CMAKE_SOURCE_DIR}/config/cmake/pch.cpp)
+add_library(no_adapter MODULE no_adapter.cpp)
 target_compile_definitions(daemon_test PRIVATE LINE_PRINTER="$<TARGET_FILE:line_printer>" NO_ADAPTER="$<TARGET_FILE:no_adapter>"
                                                MAINSTAY_RELEASE="${PROJECT_VERSION}")
 add_dependencies(daemon_test line_printer no_adapter)

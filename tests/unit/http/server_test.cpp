@@ -160,6 +160,9 @@ TEST_F(ServerTest, AnswersComeFromAnyThreadAndWorkIsPostedToTheHttpThread) {
 }
 
 TEST_F(ServerTest, SlowClientsAreCutOff) {
+  // So far apart that no number of steps by the one adds up to the other.
+  options_.request_timeout = Millis{1};
+  options_.idle_timeout = std::chrono::years{1};
   start();
   Socket silent{server_->endpoint()};
   Socket slow{server_->endpoint()};
