@@ -60,10 +60,14 @@ class AloneTest(unittest.TestCase):
 
     def test_restarts_are_distributions(self):
         (found,), figures = self.run_quick("restarts", ["distributions"])
-        self.assertEqual({"drain_to_exit", "start_to_ready", "leader_change", "client_gap"}, set(found))
+        self.assertEqual({"drain_to_exit", "start_to_ready", "leader_change", "client_gap", "stall"}, set(found))
         for of in found.values():
             self.assertEqual(2, of["runs"])
             self.assertGreater(of["min"], 0)
+        worst = figures["largest_gaps"][0]
+        self.assertAlmostEqual(found["client_gap"]["max"], worst["client_gap"], delta=0.1)
+        runs = zip(found["client_gap"]["all"], found["stall"]["all"])
+        self.assertTrue(any(abs(gap - worst["client_gap"]) < 0.1 and abs(stall - worst["stall"]) < 0.1 for gap, stall in runs))
         self.assertEqual([], figures["facts"]["failures"])
 
     def test_a_soak_meets_faults_and_judges_every_series(self):
