@@ -64,10 +64,9 @@ class AloneTest(unittest.TestCase):
         for of in found.values():
             self.assertEqual(2, of["runs"])
             self.assertGreater(of["min"], 0)
-        worst = figures["largest_gaps"][0]
-        self.assertAlmostEqual(found["client_gap"]["max"], worst["client_gap"], delta=0.1)
-        runs = zip(found["client_gap"]["all"], found["stall"]["all"])
-        self.assertTrue(any(abs(gap - worst["client_gap"]) < 0.1 and abs(stall - worst["stall"]) < 0.1 for gap, stall in runs))
+        shown = ("client_gap", "leader_change", "stall")
+        self.assertEqual(sorted(zip(*(found[name]["all"] for name in shown)), reverse=True),
+                         [tuple(run[name] for name in shown) for run in figures["largest_gaps"]])
         self.assertEqual([], figures["facts"]["failures"])
 
     def test_a_soak_meets_faults_and_judges_every_series(self):
