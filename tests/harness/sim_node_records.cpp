@@ -199,9 +199,11 @@ void SimNode::forget_log() {
   if (to == 0) return;
   world_.trace.mark("compact", id_.value, to);
   world_.trace.say(id_.value, "forgets the log up to {}", to);
+  // A received snapshot moves the log's start before the records switch to it: no compaction did.
+  const Index before = store_->log().first_index();
   Result<Index> first = store_->log().compact(to);
   if (!first) throw NodeStopped{first.error()};
-  if (!disk_.cut_happened())
+  if (!disk_.cut_happened() && *first != before)
     world_.invariants.on_compacted(key(), *first, store_->records().durable_applied());
 }
 
