@@ -435,10 +435,6 @@ void Model::declare(const Action& action, Work& work) {
       work.results.push_back({live({declarations, action.key}, work)->version, false, false});
       return;
     }
-    for (const auto& index : known->second.indexes) {
-      const auto same = wanted.indexes.find(index.first);
-      if (same == wanted.indexes.end() || *same != index) wanted.dropped_at = index_of_entry();
-    }
   }
   work.collections[action.key] = std::move(wanted);
   write({ActionKind::put, declarations, action.key, action.value}, std::string{action.value.view()},
@@ -446,10 +442,8 @@ void Model::declare(const Action& action, Work& work) {
 }
 
 void Model::undeclare(const Action& action, Work& work) {
-  const Collection& known = collection(action.key, work);
+  collection(action.key, work);  // refuses one that is not there
   if (live_in(action.key) != 0) throw Refusal{Errc::conflict};
-  // The few rows that there are go at the end of the entry that drops their index.
-  if (known.dropped_at == index_of_entry()) throw Refusal{Errc::conflict};
   work.collections[action.key] = std::nullopt;
   write({ActionKind::remove, declarations, action.key, {}}, "", true, work);
 }

@@ -62,7 +62,6 @@ class Model {
     std::uint64_t records_max = 0;
     std::uint64_t value_bytes_max = 0;
     std::uint64_t history_ms = 0;
-    consensus::Index dropped_at = 0;  // the entry that last dropped an index
   };
   struct Commit {
     std::uint64_t millis = 0;
@@ -145,7 +144,6 @@ class Model {
   std::optional<Version> row(const Key& key, const Work& work) const;
   std::optional<Version> live(const Key& key, const Work& work) const;
   std::int64_t balance(const Key& key, const Work& work) const;
-  consensus::Index index_of_entry() const { return index(); }
   std::uint64_t live_in(const std::string& collection) const;
 
   record::ApplyOptions options_;

@@ -41,6 +41,7 @@ void SimNode::guarded(const std::function<void()>& what) {
     met_damage_ = met_damage_ || stopped.error.code == Errc::corrupt;
     // After a failed sync the page cache may live on: crash() decides.
     crash(disk_.cut_happened() ? !kill_in_write_ : !disk_.failure_happened());
+    if (is_outdated && on_outdated_) on_outdated_(*this);
     return;
   }
   if (state_ != State::down && disk_.cut_happened()) crash(!kill_in_write_);

@@ -133,6 +133,10 @@ class SimNode final : private replica::Effects {
   void watch_quarantine(std::function<void(SimNode&)> on_quarantined) {
     on_quarantined_ = std::move(on_quarantined);
   }
+  // Told when it has stopped at a version that its release does not know.
+  void watch_outdated(std::function<void(SimNode&)> on_outdated) {
+    on_outdated_ = std::move(on_outdated);
+  }
   // What it had is set aside by its next start, which makes another member of it; it must be down.
   void start_over();
 
@@ -239,7 +243,7 @@ class SimNode final : private replica::Effects {
   consensus::Index altered_at_ = 0, mended_at_ = consensus::Index{0} - 1;
 
   std::function<void(SimNode&, consensus::CoreRole)> on_role_;
-  std::function<void(SimNode&)> on_quarantined_, on_receiving_;
+  std::function<void(SimNode&)> on_quarantined_, on_receiving_, on_outdated_;
 
   // One life of the process.
   consensus::CoreRole role_ = consensus::CoreRole::follower;

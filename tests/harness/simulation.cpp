@@ -158,6 +158,10 @@ SimNode& Simulation::add_node(NodeId id, const Membership* initial) {
   node = std::make_unique<SimNode>(world_, id, root_ + "/n" + to_string(id), settings);
   if (plan_.on(Fault::version)) node->set_release(Release::next);
   node->watch_quarantine([this](SimNode& which) { on_quarantined(which); });
+  // A node that lags may meet the later version after the faults, when no nemesis starts it again.
+  node->watch_outdated([this](SimNode& which) {
+    if (!chaos_) restart_later(which, 100 * sim_ms);
+  });
   node->watch_receiving([this](SimNode& which) { on_receiving(which); });
   node->watch_role([this](SimNode& which, CoreRole role) { on_role(which, role); });
   if (initial != nullptr) {

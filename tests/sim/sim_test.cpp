@@ -46,6 +46,20 @@ TEST(Simulator, LivenessAtEverySize) {
   }
 }
 
+// What one seed in thousands meets. Other random draws in the harness ask for other seeds here.
+TEST(Simulator, RareCases) {
+  const std::pair<std::uint64_t, const char*> cases[] = {
+      {6'270, "a compaction between the receipt of a snapshot and its installation"},
+      {11'517, "one entry drops an index and then its collection"},
+      {13'067, "a node of the first release meets a later version after the faults"}};
+  for (const auto& [seed, what] : cases) {
+    RunOptions options;
+    options.first = seed;
+    options.seeds = 1;
+    EXPECT_EQ(run_seeds(options).failures, 0u) << what;
+  }
+}
+
 TEST(Simulator, SameSeedSameTrace) {
   RunOptions options;
   options.first = 2'000'000;
