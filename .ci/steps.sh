@@ -176,7 +176,7 @@ address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R 
 # Without sanitizers, which would make hours of all tests with real processes; and only the programs that these start.
 coverage_build() {
   configure build/coverage -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_COVERAGE=ON -DMAINSTAY_BENCH=OFF &&
-    build_in build/coverage --target runtime/all actors/all tests/harness/all tests/system/all mainstay-sim
+    build_in build/coverage --target {runtime,runtime/daemon,runtime/tool,actors,tests/harness,tests/system}/all mainstay-sim
 }
 
 coverage_tests() {
