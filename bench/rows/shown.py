@@ -45,7 +45,8 @@ def report(path, facts, rows):
               "results; absolute figures of one machine are context.", facts_table(facts))
     _not_measured(page, facts)
     _headlines(page, rows)
-    _rates(page, rows, "writes", "Writes", f"{facts.get('value_bytes', 256)}-byte values, {facts.get('keys')} random keys, closed loop.")
+    _rates(page, rows, "writes", "Writes", f"{facts.get('value_bytes', 256)}-byte values, {facts.get('keys')} random keys, closed loop. "
+           "NATS is of another class: it does not flush before it acknowledges.")
     _rates(page, rows, "reads", "Linearizable reads", "The same keys, beside peers that have such reads; Galera waits for what was "
            "committed before (wsrep_sync_wait).")
     _mixed(page, rows)
