@@ -133,7 +133,7 @@ class SimNode final : private replica::Effects {
   void watch_quarantine(std::function<void(SimNode&)> on_quarantined) {
     on_quarantined_ = std::move(on_quarantined);
   }
-  // Told when it has stopped at a version that its release does not know.
+  // Told when it has stopped at a version that its release does not know: only schedule from here.
   void watch_outdated(std::function<void(SimNode&)> on_outdated) {
     on_outdated_ = std::move(on_outdated);
   }

@@ -160,6 +160,8 @@ SimNode& Simulation::add_node(NodeId id, const Membership* initial) {
   node->watch_quarantine([this](SimNode& which) { on_quarantined(which); });
   // A node that lags may meet the later version after the faults, when no nemesis starts it again.
   node->watch_outdated([this](SimNode& which) {
+    require(version_changed_ != 0, "a node stops only for a reason",
+            "n{} meets a later version that nobody asked for", which.id().value);
     if (!chaos_) restart_later(which, 100 * sim_ms);
   });
   node->watch_receiving([this](SimNode& which) { on_receiving(which); });
