@@ -42,6 +42,10 @@ class LevelsTest(unittest.TestCase):
             self.cluster.start_node(node)
         self.cluster.wait_ready()
 
+    def all_served_after(self, moment: float) -> bool:
+        spans = [(self.cluster.node_directory(node) / "data/served.json").read_bytes() for node in self.cluster.ids]
+        return all(time_of(json.loads(span)["until"]) > moment for span in spans)
+
     def account_until(self, moment: float) -> dict[str, Any]:
         """Of the month of that moment, as soon as it reaches there."""
         month = time.strftime("%Y-%m", time.gmtime(moment))
@@ -55,10 +59,14 @@ class LevelsTest(unittest.TestCase):
     def test_only_the_time_without_any_node_counts(self) -> None:
         wait_until(lambda: self.notes() >= 3, 30 * SLOWNESS, "the first notes")
         self.restart(self.cluster.leader())
+        # Only their next answer tells that the others were served while the leader was away.
+        restarted = time.time()
+        wait_until(lambda: self.all_served_after(restarted), 30 * SLOWNESS, "an answer on every node")
         killed = time.time()
         self.restart(*self.cluster.ids)
         back = time.time()
-        outage, = self.account_until(back)["outages"]
+        outage, *others = self.account_until(back)["outages"]
+        self.assertFalse(others, f"beside {outage}")
         self.assertAlmostEqual(killed, time_of(outage["from"]), delta=EXACT_SECONDS)
         self.assertAlmostEqual(back - killed, outage["seconds"], delta=EXACT_SECONDS)
         print(f"    down for {back - killed:.1f} s, told as {outage['seconds']} s", flush=True)
