@@ -212,12 +212,14 @@ RecordStore& NodeStore::records() {
   return *impl_->records;
 }
 
-// Release 0.5.0, which knows version 1 alone, cannot read entries that change it.
+// Until a change has left the log, entries and the snapshot may be of any version that this release
+// knows. Release 0.5.0, which knows version 1 alone, cannot even read the change.
 record::ClusterVersion NodeStore::needed_version() const {
   const record::ClusterVersion rows = impl_->records->newest_row_version();
+  const record::ClusterVersion known = record::newest_version(impl_->options.apply.forms);
   const bool log_tells_more =
       impl_->log->version_changed() >= impl_->log->first_index() && !MUTANT(log_not_trimmed);
-  return std::max<record::ClusterVersion>(rows, log_tells_more ? 2 : 1);
+  return log_tells_more ? std::max<record::ClusterVersion>(known, 2) : rows;
 }
 
 consensus::InitialState NodeStore::initial_state() const {

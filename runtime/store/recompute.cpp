@@ -13,6 +13,13 @@ namespace {
 using consensus::SnapshotMeta;
 using std::filesystem::path;
 
+Result<void> check_version(const RecordStoreOptions& options) {
+  CopiedRecords copied;
+  TRY(copied.open(options.data_directory / records_name, options.map_bytes));
+  TRY(get_version(*copied.txn, copied.tables.meta, record::newest_version(options.apply.forms)));
+  return {};
+}
+
 // The records of the node's own snapshot, or none, as a record store below `anew`. A checkpoint is
 // the last that is made of one: with it the store is complete.
 Result<void> prepare_records(const RecordStoreOptions& options, const SnapshotMeta& snapshot,
@@ -30,6 +37,10 @@ Result<void> prepare_records(const RecordStoreOptions& options, const SnapshotMe
   std::error_code error;
   std::filesystem::create_hard_link(made, anew / records_name / "data.mdb", error);
   if (error) return Failure{sys::system_error("link", made, error.value())};
+  if (auto known = check_version(there); !known) {
+    TRY(sys::remove_durably(anew));
+    return known;
+  }
   return take_as_records(there);
 }
 

@@ -10,6 +10,7 @@
 
 #include "actors/storage/copier.hpp"
 #include "actors/storage/log_writer.hpp"
+#include "runtime/wire/codec.hpp"
 #include "tests/actor/storage/storage_fixture.hpp"
 
 namespace mainstay::storage {
@@ -184,6 +185,29 @@ TEST_F(ApplierTest, AReleaseOnTrialMakesNoSnapshotUnlessTheDiskIsLow) {
   shared->disk_low = true;
   run_for(500ms);
   EXPECT_EQ(store->log().snapshot().index, 500u);
+}
+
+TEST_F(ApplierTest, OnTheWayToAnEarlierVersionTheSnapshotWaitsUntilAllIsConverted) {
+  using consensus::EntryKind;
+  const auto follow = [this](consensus::Index index, EntryKind kind, std::string payload) {
+    consensus::Entry entry = put_entry(index, NodeId{1}, BootId{7});
+    entry.kind = kind;
+    entry.payload = Bytes{std::move(payload)};
+    tell(writer, persist_of(index, {entry}));
+    tell(applier, ApplyEntries{{entry}});
+    run_for(500ms);
+  };
+  start(100);
+  log_and_apply(1, 5);
+  follow(6, EntryKind::version, wire::encode(record::VersionChange{1, 2}));
+  follow(7, EntryKind::version, wire::encode(record::VersionChange{2, 1}));
+  log_and_apply(8, 200);
+  run_for(500ms);
+  ASSERT_EQ(store->records().newest_row_version(), 2U);
+  EXPECT_EQ(store->log().snapshot().index, 0U);
+  follow(201, EntryKind::check, "");
+  EXPECT_EQ(store->log().snapshot().index, 201U);
+  EXPECT_EQ(store->needed_version(), 1U);
 }
 
 TEST_F(ApplierTest, BeforeAnUpgradeANodeWithoutASnapshotMakesOne) {

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/store/recompute.hpp"
+#include "runtime/store/record_store_open.hpp"
 #include "runtime/store/row_import.hpp"
 #include "runtime/wire/codec.hpp"
 #include "tests/next/form.hpp"
@@ -156,6 +158,41 @@ TEST_F(RecordVersionTest, UpAndDownAgainIsAsIfNothingHadBeen) {
   options_.apply.forms = {};
   reopen();
   EXPECT_EQ(value_of("k0"), "last");
+}
+
+TEST_F(RecordVersionTest, ALaterVersionIsNeededUntilTheWayDownHasLeftTheLog) {
+  static constexpr std::array forms{record::same_form, next::forms[0]};
+  options_.apply.forms = forms;
+  reopen();
+  run({change(1, 3)});
+  write_many(3);
+  run({change(3, 2)});
+  convert();
+  ASSERT_EQ(records().newest_row_version(), 2U);
+  EXPECT_EQ(node_->needed_version(), 3U);
+  ASSERT_TRUE(records().sync());
+  ASSERT_TRUE(log().set_snapshot(records().make_snapshot(members({1, 2, 3})).value()));
+  ASSERT_TRUE(log().compact(records().applied()));
+  EXPECT_EQ(node_->needed_version(), 2U);
+}
+
+TEST_F(RecordVersionTest, RecordsAreNotComputedAnewFromASnapshotOfALaterVersion) {
+  run({change(1, 2)});
+  write_many(2);
+  ASSERT_TRUE(log().set_snapshot(records().make_snapshot(members({1, 2, 3})).value()));
+  run({change(2, 1)});
+  convert();
+  const Index trusted = records().applied();
+  write_many(1);
+  const auto before = rows();
+  close();
+  options_.apply.forms = {};
+  const auto done = recompute_records(options_, trusted);
+  ASSERT_FALSE(done);
+  EXPECT_EQ(done.error().code, Errc::wrong_version);
+  EXPECT_FALSE(std::filesystem::exists(options_.directory / anew_records_name));
+  open();
+  EXPECT_EQ(rows(), before);
 }
 
 TEST_F(RecordVersionTest, HalfWayItCanTurnRound) {
