@@ -269,7 +269,7 @@ void SimNode::scrub() {
 
 void SimNode::start_over() {
   world_.invariants.disk_lost(key());
-  met_damage_ = trouble_expected_ = false;
+  met_damage_ = trouble_expected_ = to_start_over_ = false;
   altered_at_ = 0;
 }
 
@@ -339,7 +339,9 @@ void SimNode::quarantined(const std::string& evidence) {
   world_.trace.mark("quarantine", id_.value, index);
   world_.trace.say(id_.value, "{}: stops serving and voting", evidence);
   demand(store_->mark_for_start_over(evidence), "mark for starting over");
-  if (!disk_.cut_happened() && on_quarantined_) on_quarantined_(*this);
+  if (disk_.cut_happened() || !on_quarantined_) return;
+  to_start_over_ = true;
+  on_quarantined_(*this);
 }
 
 // --- the log writer ---

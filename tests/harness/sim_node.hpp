@@ -127,7 +127,7 @@ class SimNode final : private replica::Effects {
   // It holds, or soon will, what the log does not say, or nobody knows whether it does.
   bool differs() const { return alter_next_ || is_altered(applied_) || (driver_ && !is_trusted()); }
   // Though nothing is seen of it any more, a hash that was reported before can put it out yet.
-  bool may_be_put_out() const { return differs() || was_altered(); }
+  bool may_be_put_out() const { return differs() || was_altered() || to_start_over_; }
   bool was_altered() const { return altered_at_ != 0; }
   // Called in the middle of the node's work when it has put itself out: only schedule from here.
   void watch_quarantine(std::function<void(SimNode&)> on_quarantined) {
@@ -265,6 +265,7 @@ class SimNode final : private replica::Effects {
   std::optional<replica::ChunkWindow> window_;
   bool disk_busy_ = false, apply_busy_ = false, asks_soon_ = false;
   bool quarantined_ = false;
+  bool to_start_over_ = false;  // it was quarantined, in this life or an earlier one
   bool alter_next_ = false;
   std::vector<std::function<void()>> backlog_;
 };

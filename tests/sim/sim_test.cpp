@@ -51,7 +51,8 @@ TEST(Simulator, RareCases) {
   const std::pair<std::uint64_t, const char*> cases[] = {
       {6'270, "a compaction between the receipt of a snapshot and its installation"},
       {11'517, "one entry drops an index and then its collection"},
-      {13'067, "a node of the first release meets a later version after the faults"}};
+      {13'067, "a node of the first release meets a later version after the faults"},
+      {64'196, "a quarantined node starts again before it is replaced"}};
   for (const auto& [seed, what] : cases) {
     RunOptions options;
     options.first = seed;
