@@ -2776,7 +2776,7 @@ components:
         applied: {type: integer}
         revision: {type: integer}
         cluster_version: {type: integer, description: Decides what may be written.}
-        cluster_version_stored: {type: integer, description: "The newest version of which anything is left in this node's data: releases that know it can start there."}
+        cluster_version_stored: {type: integer, description: "The newest version of which anything may be left in this node's records or log: releases that know it can start there."}
         checked_index: {type: integer, description: Newest index at which the state hashes of a majority were compared.}
         hashes_agree: {type: boolean}
         quarantined: {type: boolean}

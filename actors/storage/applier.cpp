@@ -177,8 +177,8 @@ void Applier::begin_copy() {
   if (shared_->suspect) return;  // others would take over the damage
   // The release before computes the records anew from the last snapshot
   // (runtime/store/recompute.hpp), and cannot read one of rows that are half converted for it.
-  const bool better_later = shared_->on_trial || records_.newest_row_version() > records_.version();
-  if (better_later && !shared_->snapshot_wanted && !shared_->disk_low &&
+  const bool postponed = shared_->on_trial || records_.newest_row_version() > records_.version();
+  if (postponed && !shared_->snapshot_wanted && !shared_->disk_low &&
       shared_->log_used < options_.compaction.pinned_bytes_max)
     return;
   if (kit::now_of(*this) < next_copy_) return;

@@ -38,7 +38,10 @@ class LogKeeper {
     for (const consensus::Entry& entry : entries) {
       ++since_.entries;
       since_.bytes += entry.bytes();
-      if (entry.kind == consensus::EntryKind::version) version_changed_ = entry.index;
+      if (entry.kind == consensus::EntryKind::version) {
+        version_changed_ = entry.index;
+        older_from_ = 0;
+      }
       if (!entry.membership) continue;
       if (!copied_) memberships_.clear();
       memberships_.emplace_back(entry.index, *entry.membership);

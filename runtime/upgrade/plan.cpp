@@ -233,7 +233,8 @@ std::optional<record::ClusterVersion> version_needed_by(const std::string& relea
   const record::ClusterVersion known = version_known_by(release);
   const bool all_can_read = std::all_of(facts.hosts.begin(), facts.hosts.end(),
                                         [known](const Host& host) { return host.stored <= known; });
-  return all_can_read && facts.version <= known ? std::nullopt : std::optional{known};
+  return all_can_read && facts.version <= known ? std::nullopt
+                                                : std::optional{std::min(known, facts.version)};
 }
 
 std::optional<record::ClusterVersion> next_version(const Plan& plan, const Facts& facts) {

@@ -110,6 +110,21 @@ TEST(LogKeeperTest, ForOlderReleasesTheLogLeavesUpToTheChangeOfTheVersion) {
   EXPECT_FALSE(log.wants_snapshot(50, 0, false)) << "the change is gone";
 }
 
+TEST(LogKeeperTest, AnotherChangeOfTheVersionNeedsAnotherSnapshot) {
+  LogKeeper log = keeper();
+  Entry change;
+  change.kind = consensus::EntryKind::version;
+  for (const consensus::Index index : {20U, 40U}) {
+    change.index = index;
+    log.applied({change});
+    log.serve_older_releases(true, index);
+    ASSERT_TRUE(log.wants_snapshot(index, 0, false)) << index;
+    log.copy_begins();
+    log.copy_made(snapshot_at(index));
+  }
+  EXPECT_EQ(log.forget(40, 0, 0), 40U);
+}
+
 TEST(LogKeeperTest, WhatAFailedCopyCoveredCountsOn) {
   LogKeeper log = keeper();
   Entry large;

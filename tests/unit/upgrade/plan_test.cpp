@@ -101,6 +101,8 @@ TEST_F(PlanTest, NoNodeGoesToAReleaseThatCannotReadWhatIsStored) {
   pass(Millis{5'000});
   EXPECT_EQ(plan.state, State::lowering) << "node 3 still converts";
   EXPECT_FALSE(next_version(plan, facts));
+  facts.version = 1;
+  EXPECT_FALSE(next_version(plan, facts)) << "it never goes up for an earlier release";
   host(3).stored = 2;
   pass(Millis{20'000});
   EXPECT_EQ(plan.state, State::soaking);
