@@ -141,7 +141,9 @@ void Upgrader::obey(const upgrade::Plan& plan, const upgrade::Choice& choice) {
   if (self_.release != plan.from && self_.release != plan.to) return;
   if (!plan.is_open() && !on_trial) return;
   if (release == self_.release) {
-    if (!plan.is_open()) is_kept(parts_.installation->choose(release));
+    // The next plan may begin before this node has seen the end of the one that brought it here.
+    if (!plan.is_open() || (on_trial && release == plan.from))
+      is_kept(parts_.installation->choose(release));
     return;
   }
   if (release == choice.failed) return;
