@@ -91,6 +91,15 @@ class UpgradeTest(unittest.TestCase):
                                for node in hosts.cluster.ids), 10, "nodes that have settled on it")
         self.assertEqual(hosts.starts, {1: 0, 2: 0, 3: 0})
 
+    def test_a_node_that_missed_the_end_of_the_last_upgrade_ends_that_trial(self):
+        hosts = self.hosts(GOOD)
+        hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", "10s")
+        last = self.wait_for(hosts, "moving")["order"][-1]
+        hosts.cluster.run_tool("upgrade", "pause")
+        choice = hosts.cluster.node_directory(last) / "data/release.json"
+        choice.write_text(json.dumps({"settled": "0.5.0", "trial": OLD, "starts": 1}), encoding="utf-8")
+        wait_until(lambda: json.loads(choice.read_bytes()) == {"settled": OLD}, 10 * SLOWNESS, choice.read_text)
+
     def test_the_commands_of_the_pages_work(self):
         hosts = self.hosts(GOOD)
         pages = "".join(pathlib.Path(f"docs/{name}.md").read_text(encoding="utf-8") for name in ("upgrade", "upgrade-from-0.5.0"))
