@@ -94,11 +94,14 @@ class UpgradeTest(unittest.TestCase):
     def test_a_node_that_missed_the_end_of_the_last_upgrade_ends_that_trial(self):
         hosts = self.hosts(GOOD)
         hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", "10s")
-        last = self.wait_for(hosts, "moving")["order"][-1]
+        first, _, last = self.wait_for(hosts, "moving")["order"]
         hosts.cluster.run_tool("upgrade", "pause")
+        wait_until(lambda: any(node["release"] == NEW for node in hosts.status()["nodes"]), 60 * SLOWNESS, "a node on trial")
         choice = hosts.cluster.node_directory(last) / "data/release.json"
         choice.write_text(json.dumps({"settled": "0.5.0", "trial": OLD, "starts": 1}), encoding="utf-8")
         wait_until(lambda: json.loads(choice.read_bytes()) == {"settled": OLD}, 10 * SLOWNESS, choice.read_text)
+        self.assertEqual(hosts.status()["upgrade"]["state"], "moving")
+        self.assertEqual(json.loads((hosts.cluster.node_directory(first) / "data/release.json").read_bytes())["trial"], NEW)
 
     def test_the_commands_of_the_pages_work(self):
         hosts = self.hosts(GOOD)

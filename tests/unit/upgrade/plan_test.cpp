@@ -89,7 +89,7 @@ TEST_F(PlanTest, TheClusterGoesToTheVersionThatAllKnowBeforeItEnds) {
   EXPECT_EQ(plan.why, "");
 }
 
-// This release knows version 1.
+// This release knows version 2.
 TEST_F(PlanTest, NoNodeGoesToAReleaseThatCannotReadWhatIsStored) {
   facts.version = 3;
   for (Host& one : facts.hosts) one.stored = 3;
@@ -103,6 +103,7 @@ TEST_F(PlanTest, NoNodeGoesToAReleaseThatCannotReadWhatIsStored) {
   EXPECT_FALSE(next_version(plan, facts));
   facts.version = 1;
   EXPECT_FALSE(next_version(plan, facts)) << "it never goes up for an earlier release";
+  facts.version = 2;
   host(3).stored = 2;
   pass(Millis{20'000});
   EXPECT_EQ(plan.state, State::soaking);
