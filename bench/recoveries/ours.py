@@ -31,7 +31,7 @@ class SavedMainstay(Saved):
         self.cluster.start()
         self.cluster.wait_healthy()
         self.lab.declare(COLLECTION)
-        wait_until(self.backups.node, 60, "the service runs")  # nodes tell of their services after they are ready
+        self.backups.wait_running()
         self.lab.run_tool("service", "pause", SERVICE)
 
     def begin_saving(self) -> None:

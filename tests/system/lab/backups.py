@@ -66,6 +66,10 @@ class Backups:
         lines = self.cluster.run_tool("service", "list", "--json", check=False).stdout.splitlines()
         return next((row["node"] for row in map(json.loads, lines) if row["service"] == self.service and row["state"] == "running"), 0)
 
+    def wait_running(self) -> int:
+        """The node, once there is one: nodes tell of their services after they are ready."""
+        return wait_until(self.node, 60 * SLOWNESS, "the service runs")
+
     def take_away(self) -> None:
         """The repository, until `bring_back()`."""
         self.repository.rename(self.directory / "away")
