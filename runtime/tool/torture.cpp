@@ -13,6 +13,7 @@
 #include "runtime/tool/programs.hpp"
 #include "runtime/torture/open_image.hpp"
 #include "runtime/torture/process.hpp"
+#include "runtime/torture/report.hpp"
 
 namespace mainstay::tool {
 
@@ -119,20 +120,6 @@ json::Value no_verdict(const torture::TortureOptions& one, const Error& error) {
                               {"error", text(error.message)}});
 }
 
-std::string line_of(const json::Value& verdict) {
-  const auto value = [&verdict](const char* name) {
-    const json::Value* found = verdict.find(name);
-    return found != nullptr ? json::to_text(*found) : "?";
-  };
-  if (verdict.find("error") != nullptr)
-    return fmt::format("FAIL  seed {}: {}", value("seed"), value("error"));
-  const json::Value* faults = verdict.find("faults");
-  return fmt::format("{}  seed {}: {} requests, {}% within 1 s, {} faults, longest gap {} ms",
-                     value("passed") == "true" ? "PASS" : "FAIL", value("seed"), value("requests"),
-                     value("percent_in_time"), faults != nullptr ? faults->items().size() : 0,
-                     value("longest_gap_ms"));
-}
-
 Result<void> begin_run(const Run& run, const torture::TortureOptions& wanted) {
   if (fs::exists(wanted.directory))
     return fail(Errc::already_exists,
@@ -156,7 +143,7 @@ Result<int> torture_several(const Run& run, const torture::TortureOptions& wante
     json::Value verdict = judged ? std::move(*judged) : no_verdict(one, judged.error());
     const json::Value* good = verdict.find("passed");
     if (good != nullptr && *good == json::Value::boolean(true)) ++passed;
-    run.world.err << line_of(verdict) << std::endl;
+    run.world.err << torture::verdict_line(verdict) << std::endl;
     verdicts.push_back(std::move(verdict));
   }
   const bool all = passed == clusters.size();

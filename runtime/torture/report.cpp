@@ -224,25 +224,44 @@ std::string figure(const json::Value& verdict, std::string_view name) {
   return found != nullptr ? found->text() : "";
 }
 
+struct FaultCounts {
+  std::size_t happened = 0, left_out = 0;
+};
+
+FaultCounts count_faults(const json::Value& verdict) {
+  FaultCounts counts;
+  for (const json::Value& fault : verdict.find("faults")->items())
+    ++(fault.find("left_out") == nullptr ? counts.happened : counts.left_out);
+  return counts;
+}
+
 std::string cluster_row(const json::Value& verdict) {
   if (verdict.find("error") != nullptr)
     return fmt::format("| seed {} | | | | | | | {} |\n", figure(verdict, "seed"),
                        figure(verdict, "error"));
-  const json::Array& faults = verdict.find("faults")->items();
-  const auto happened = std::count_if(faults.begin(), faults.end(), [](const json::Value& fault) {
-    return fault.find("left_out") == nullptr;
-  });
   std::string images;
   for (const json::Value& one : verdict.find("checks")->items())
     if (figure(one, "name") == check::images) images = figure(one, "looked_at");
   return fmt::format("| `{}` | {} s | {} | {} | {} ({} % in time) | {} ms | {} | {} |\n",
                      figure(verdict, "replay"), number_at(verdict, "load_ms") / 1000,
-                     figure(verdict, "requests"), happened, figure(verdict, "late_with_majority"),
-                     figure(verdict, "percent_in_time"), figure(verdict, "longest_gap_ms"), images,
-                     figure(verdict, "verdict"));
+                     figure(verdict, "requests"), count_faults(verdict).happened,
+                     figure(verdict, "late_with_majority"), figure(verdict, "percent_in_time"),
+                     figure(verdict, "longest_gap_ms"), images, figure(verdict, "verdict"));
 }
 
 }  // namespace
+
+std::string verdict_line(const json::Value& verdict) {
+  if (const json::Value* error = verdict.find("error"))
+    return fmt::format("FAIL  seed {}: {}", figure(verdict, "seed"), json::to_text(*error));
+  const FaultCounts faults = count_faults(verdict);
+  return fmt::format(
+      "{}  seed {}: {} requests, {}% within 1 s, {} faults, longest gap {} ms{}",
+      *verdict.find("passed") == json::Value::boolean(true) ? "PASS" : "FAIL",
+      figure(verdict, "seed"), figure(verdict, "requests"), figure(verdict, "percent_in_time"),
+      faults.happened, figure(verdict, "longest_gap_ms"),
+      faults.left_out == 0 ? "" : fmt::format("; faults left out: {}", faults.left_out));
+}
 
 std::string summary_text(const json::Array& verdicts) {
   std::string rows;

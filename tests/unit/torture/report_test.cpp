@@ -150,6 +150,18 @@ TEST(ReportTest, TheDocumentHoldsEachFaultWithItsGap) {
   EXPECT_TRUE(json::parse(json::to_text(document)));
 }
 
+TEST(ReportTest, TheLineOfAClusterCountsOnlyFaultsThatHappened) {
+  const std::string line =
+      "PASS  seed 42: 1000 requests, 99.9000% within 1 s, 1 faults, longest gap 0 ms";
+  Outcome run = outcome();
+  EXPECT_EQ(verdict_line(verdict_document(run)), line + "; faults left out: 1");
+  run.struck.pop_back();
+  run.effects.pop_back();
+  EXPECT_EQ(verdict_line(verdict_document(run)), line);
+  run.checks[0].wrong = 1;
+  EXPECT_EQ(verdict_line(verdict_document(run)), "FAIL" + line.substr(4));
+}
+
 TEST(ReportTest, TheSummaryHasARowForEachCluster) {
   const json::Value nothing = json::Value::object(
       {{"seed", json::Value::number(43)}, {"error", json::Value::string("no verdict")}});
