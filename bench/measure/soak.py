@@ -27,6 +27,9 @@ class Series:
         first, last = first_and_last(points)
         return ((last - first) / first if first else 0.0, slope_per_hour(points), bool(points) and self.holds(first, last))
 
+    def bar(self) -> str:
+        return f"{100 * self.share:.0f} % or {self.slack:g} {self.unit}"
+
     def holds(self, first, last):
         return last - first <= max(self.share * first, self.slack)
 

@@ -58,7 +58,7 @@ class TortureTest(unittest.TestCase):
         verdict = json.loads(run.stdout)
         print(run.stderr)
         print(f"    {verdict['requests']} requests, {verdict['percent_in_time']}% within 1 s, "
-              f"longest gap {verdict['longest_gap_ms']} ms, {len(verdict['faults'])} faults", flush=True)
+              f"longest gap {verdict['longest_gap_ms']} ms, {len(verdict['faults'])} planned faults", flush=True)
         self.assertTrue(verdict["passed"])
         self.assertEqual([check["name"] for check in verdict["checks"] if not check["passed"]], [])
         looked = {check["name"]: check["looked_at"] for check in verdict["checks"]}

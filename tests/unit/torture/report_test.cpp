@@ -165,6 +165,7 @@ TEST(ReportTest, TheLineOfAClusterCountsOnlyFaultsThatHappened) {
 TEST(ReportTest, TheSummaryHasARowForEachCluster) {
   const json::Value nothing = json::Value::object(
       {{"seed", json::Value::number(43)}, {"error", json::Value::string("no verdict")}});
+  EXPECT_EQ(verdict_line(nothing), R"(FAIL  seed 43: "no verdict")");
   const std::string text = summary_text({nothing, verdict_document(outcome())});
   EXPECT_NE(text.find("| 0.5.0 | Linux, 2 cores | 42 | 3 | 0.2 |"), std::string::npos) << text;
   EXPECT_NE(text.find("| seed 43 | | | | | | | no verdict |\n"), std::string::npos) << text;
