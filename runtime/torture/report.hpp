@@ -57,7 +57,7 @@ json::Value verdict_document(const Outcome& outcome);
 std::string release_lines(const Outcome& outcome);
 json::Value speeds_document(const Outcome& outcome);
 std::string verdict_page(const Outcome& outcome);  // HTML; report_page.cpp
-// A cluster's verdict_document() in one line, for a run of several.
+// One line of a cluster: of its verdict_document(), or of {seed, error} if it came to none.
 std::string verdict_line(const json::Value& verdict);
 // Markdown for a report: the facts of a run, and of each cluster its verdict_document() in a row.
 std::string summary_text(const json::Array& verdicts);
