@@ -8,7 +8,8 @@ from .soak import Series
 from .statistics import median
 
 SAVED, UNSAVED, AWAY = "backups", "no backups", "repository away"
-BY_TURNS = [(1 / 16, SAVED), (1 / 16, UNSAVED)]  # shares of the run
+TURN = 1 / 16  # of the run
+BY_TURNS = [(TURN, SAVED), (TURN, UNSAVED)]
 TURNS = 8 * BY_TURNS
 OUTAGE = [*TURNS, (1 / 2, AWAY)]
 COST = Series("p99 latency beside backups", "ms", 0.1, 0.5)
@@ -63,7 +64,8 @@ class Saving(threading.Thread):
 
 
 def during(log: list[tuple[float, str]], turn: str, points: list[tuple[float, float]]) -> list[float]:
-    """The values of the points that lie in turns of this kind."""
+    """The values of the points that lie in turns of this kind, but for the first pair of turns: the cluster warms up then."""
+    log = log[len(BY_TURNS):]
     ends = [at for at, _ in log[1:]] + [float("inf")]
     return [value for at, value in points if any(begin <= at < end and kind == turn for (begin, kind), end in zip(log, ends))]
 

@@ -1,10 +1,12 @@
 """What a long run watches, and when it calls a series flat."""
 import dataclasses
+import itertools
 import os
 import pathlib
 import random
 import threading
 import time
+from collections.abc import Iterator
 
 from bench.rows.state import resident_mib
 from tests.system.lab.process import wait_until
@@ -12,6 +14,7 @@ from tests.system.lab.process import wait_until
 from .statistics import first_and_last, slope_per_hour
 
 HANG_SECONDS = 1.5
+KINDS = ["kill", "kill", "hang", "restart", "kill leader"]  # of faults
 
 
 @dataclasses.dataclass(frozen=True)
@@ -84,17 +87,28 @@ class Watch:
         self._thread.join(10)
 
 
+def planned_faults(seed: int, nodes: list[int], spared: int, apart: float, turn: float) -> Iterator[tuple[float, str, int]]:
+    """(second, kind, node) without end, about `apart` seconds from one to the next. `spared` is only ever hung.
+
+    Faults move the latency more than backups do, so every second `turn` repeats those of the one before, unless it is too short for one."""
+    chance, others = random.Random(seed), [node for node in nodes if node != spared]
+    span = max(turn, apart)
+    count = round(span / apart)
+    moments = itertools.count(span / count / 2, span / count)  # none where a turn begins: it would hide the whole backup
+    while True:
+        drawn = [(kind, chance.choice(nodes if kind == "hang" else others)) for kind in chance.choices(KINDS, k=count)]
+        for kind, node in 2 * drawn:
+            yield next(moments), kind, node
+
+
 class Faults:
-    """One fault at a time, drawn from a seed; the cluster is whole again after each. `spared` is only ever hung."""
+    """One fault at a time; the cluster is whole again after each. While `spared` leads, "kill leader" hits the given node."""
 
-    def __init__(self, ours, seed, spared, began):
+    def __init__(self, ours, spared, began):
         self.ours, self.spared, self.began = ours, spared, began
-        self.chance, self.log = random.Random(seed), []  # (seconds, what)
+        self.log = []  # (seconds, what)
 
-    def one(self):
-        kind = self.chance.choice(["kill", "kill", "hang", "restart", "kill leader"])
-        others = [node for node in self.ours.ids if node != self.spared]
-        node = self.chance.choice(self.ours.ids if kind == "hang" else others)
+    def one(self, kind, node):
         if kind == "kill leader" and (leader := self.ours.leader()) != self.spared:
             node = leader
         self.log.append((time.monotonic() - self.began, f"{kind}, node {node}"))

@@ -3,6 +3,7 @@
     python3 -m tests.system.compare.figures_test
 """
 import io
+import itertools
 import json
 import os
 import pathlib
@@ -17,7 +18,7 @@ from unittest import mock
 from bench.measure import cores, evidence, load, plot, slowest, statistics, table
 from bench.measure.progress import Plan, Step
 from bench.measure.saving import AWAY, SAVED, UNSAVED, cost
-from bench.measure.soak import Series
+from bench.measure.soak import Series, planned_faults
 from bench.peers.peer import free_ports
 from bench.rows import faults, shown, speed, state
 from bench.rows.headlines import headlines
@@ -82,18 +83,33 @@ class SoakTest(unittest.TestCase):
     def test_without_points_nothing_is_flat(self):
         self.assertFalse(self.memory.verdict([])[-1])
 
-    def test_backups_cost_what_latency_they_add_to_that_without(self):
-        turns = [(0, UNSAVED), (10, SAVED), (20, AWAY), (30, UNSAVED), (40, SAVED)]
+    def test_backups_cost_what_latency_they_add_after_the_warm_up(self):
+        turns = [(0, SAVED), (10, UNSAVED), (20, SAVED), (30, UNSAVED), (40, AWAY)]
         for added, holds in ((0.4, True), (0.6, True), (2.0, False)):
-            points = [(at, 100.0 if at // 10 == 2 else 6 + added * (at // 10 in (1, 4))) for at in range(50)]
+            points = [(at, (20, 10, 6 + added, 6, 100)[at // 10]) for at in range(50)]
             share, held = cost(turns, points)
             self.assertAlmostEqual(added / 6, share)
             self.assertEqual(holds, held, added)
 
+    def test_both_turns_of_a_pair_meet_the_same_faults(self):
+        plan = list(itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn=225), 128))
+        turns = [tuple((at % 225, kind, node) for at, kind, node in plan if at // 225 == turn) for turn in range(16)]
+        self.assertEqual([8] * 16, [len(faults) for faults in turns])
+        self.assertEqual(turns[0::2], turns[1::2])
+        self.assertEqual(8, len(set(turns)))
+        self.assertEqual({"hang"}, {kind for _, kind, node in plan if node == 1})
+
+    def test_short_turns_bring_no_more_faults_than_were_asked_for(self):
+        plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn=4), 3)
+        self.assertEqual([15, 45, 75], [at for at, *_ in plan])
+
     def test_a_report_is_written_again_from_its_figures(self):
         with tempfile.TemporaryDirectory() as folder:
             report = pathlib.Path(folder) / "soak.md"
-            kept = {"facts": {"minutes": 1}, "faults": [[5, "kill, node 2"]], "series": {"memory": [[t, 100 + t] for t in range(60)]},
+            p99 = [[t, 4 if t // 15 % 2 else 5] for t in range(60)]
+            kept = {"facts": {"minutes": 1}, "faults": [[5, "kill, node 2"]],
+                    "series": {"memory": [[t, 100 + t] for t in range(60)], "p99": p99}, "longest": p99,
+                    "turns": [[0, SAVED], [15, UNSAVED], [30, SAVED], [45, UNSAVED]],
                     "figures": {"ops": 20_000, "over_1s": 3, "failures": 1, "client_gap_ms": 300}}
             report.with_suffix(".json").write_text(json.dumps(kept), encoding="utf-8")
             run = subprocess.run([sys.executable, "bench/soak", "--from", report.with_suffix(".json"), "--report", report],
@@ -101,7 +117,7 @@ class SoakTest(unittest.TestCase):
             page = report.read_text(encoding="utf-8")
             self.assertEqual(kept, json.loads(report.with_suffix(".json").read_text(encoding="utf-8")))
         self.assertEqual(1, run.returncode, run.stderr)
-        for part in ("not flat: resident memory", "99.9850 %", "soak-memory.svg"):
+        for part in ("not flat: resident memory", "99.9850 %", "soak-memory.svg", "+25.0 %; their bar of 10 % or 0.5 ms is **missed**"):
             self.assertIn(part, page)
 
 
