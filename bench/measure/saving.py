@@ -8,8 +8,8 @@ from .soak import Series
 from .statistics import median
 
 SAVED, UNSAVED, AWAY = "backups", "no backups", "repository away"
-TURN = 1 / 16  # of the run
-BY_TURNS = [(TURN, SAVED), (TURN, UNSAVED)]
+TURN_SHARE = 1 / 16  # of the run
+BY_TURNS = [(TURN_SHARE, SAVED), (TURN_SHARE, UNSAVED)]
 TURNS = 8 * BY_TURNS
 OUTAGE = [*TURNS, (1 / 2, AWAY)]
 COST = Series("p99 latency beside backups", "ms", 0.1, 0.5)
@@ -64,13 +64,24 @@ class Saving(threading.Thread):
 
 
 def during(log: list[tuple[float, str]], turn: str, points: list[tuple[float, float]]) -> list[float]:
-    """The values of the points that lie in turns of this kind, but for the first pair of turns: the cluster warms up then."""
-    log = log[len(BY_TURNS):]
+    """The values of the points that lie in turns of this kind."""
     ends = [at for at, _ in log[1:]] + [float("inf")]
     return [value for at, value in points if any(begin <= at < end and kind == turn for (begin, kind), end in zip(log, ends))]
 
 
+def warm_median(log: list[tuple[float, str]], turn: str, points: list[tuple[float, float]]) -> float:
+    """Of the turns of this kind, without the first pair: the cluster warms up then. 0 if they have no points."""
+    return median(during(log[len(BY_TURNS):], turn, points))
+
+
 def cost(log: list[tuple[float, str]], p99: list[tuple[float, float]]) -> tuple[float, bool]:
-    """How much higher the p99 is beside backups, as a share, and whether that is within the bar."""
-    without, beside = (median(during(log, turn, p99)) for turn in (UNSAVED, SAVED))
-    return (beside - without) / without if without else 0.0, COST.holds(without, beside)
+    """How much higher the p99 is beside backups, as a share, and whether that is within the bar, which no points are not."""
+    without, beside = (warm_median(log, turn, p99) for turn in (UNSAVED, SAVED))
+    return ((beside - without) / without, COST.holds(without, beside)) if without and beside else (0.0, False)
+
+
+def cost_by_pair(log: list[tuple[float, str]], p99: list[tuple[float, float]]) -> list[float]:
+    """What backups add, in ms, in each pair of turns after the first that has points in both: the noise of `cost`."""
+    begins = [at for at, _ in log] + [float("inf")]
+    turns = [[value for at, value in p99 if begin <= at < end] for begin, end in zip(begins, begins[1:])]
+    return [median(beside) - median(without) for beside, without in zip(turns[2::2], turns[3::2]) if beside and without]

@@ -14,7 +14,7 @@ from tests.system.lab.process import wait_until
 from .statistics import first_and_last, slope_per_hour
 
 HANG_SECONDS = 1.5
-KINDS = ["kill", "kill", "hang", "restart", "kill leader"]  # of faults
+FAULT_KINDS = ["kill", "kill", "hang", "restart", "kill leader"]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,16 +87,16 @@ class Watch:
         self._thread.join(10)
 
 
-def planned_faults(seed: int, nodes: list[int], spared: int, apart: float, turn: float) -> Iterator[tuple[float, str, int]]:
+def planned_faults(seed: int, nodes: list[int], spared: int, apart: float, turn_seconds: float) -> Iterator[tuple[float, str, int]]:
     """(second, kind, node) without end, about `apart` seconds from one to the next. `spared` is only ever hung.
 
-    Faults move the latency more than backups do, so every second `turn` repeats those of the one before, unless it is too short for one."""
+    Faults move the latency more than backups do, so every other turn repeats the last one's. A turn counts as `apart` long at least."""
     chance, others = random.Random(seed), [node for node in nodes if node != spared]
-    span = max(turn, apart)
+    span = max(turn_seconds, apart)
     count = round(span / apart)
-    moments = itertools.count(span / count / 2, span / count)  # none where a turn begins: it would hide the whole backup
+    moments = itertools.count(span / count / 2, span / count)  # none where a turn begins: it would hide the full backup
     while True:
-        drawn = [(kind, chance.choice(nodes if kind == "hang" else others)) for kind in chance.choices(KINDS, k=count)]
+        drawn = [(kind, chance.choice(nodes if kind == "hang" else others)) for kind in chance.choices(FAULT_KINDS, k=count)]
         for kind, node in 2 * drawn:
             yield next(moments), kind, node
 

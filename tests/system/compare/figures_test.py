@@ -17,7 +17,7 @@ from unittest import mock
 
 from bench.measure import cores, evidence, load, plot, slowest, statistics, table
 from bench.measure.progress import Plan, Step
-from bench.measure.saving import AWAY, SAVED, UNSAVED, cost
+from bench.measure.saving import AWAY, SAVED, UNSAVED, cost, cost_by_pair
 from bench.measure.soak import Series, planned_faults
 from bench.peers.peer import free_ports
 from bench.rows import faults, shown, speed, state
@@ -90,9 +90,15 @@ class SoakTest(unittest.TestCase):
             share, held = cost(turns, points)
             self.assertAlmostEqual(added / 6, share)
             self.assertEqual(holds, held, added)
+            self.assertEqual([added], [round(ms, 3) for ms in cost_by_pair(turns, points)])
+
+    def test_backups_without_samples_on_both_sides_do_not_meet_their_bar(self):
+        turns = [(0, SAVED), (10, UNSAVED), (20, SAVED), (30, UNSAVED)]
+        for points in ([], [(25, 0.1)], [(35, 5.0)]):
+            self.assertEqual((0.0, False), cost(turns, points), points)
 
     def test_both_turns_of_a_pair_meet_the_same_faults(self):
-        plan = list(itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn=225), 128))
+        plan = list(itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn_seconds=225), 128))
         turns = [tuple((at % 225, kind, node) for at, kind, node in plan if at // 225 == turn) for turn in range(16)]
         self.assertEqual([8] * 16, [len(faults) for faults in turns])
         self.assertEqual(turns[0::2], turns[1::2])
@@ -100,7 +106,7 @@ class SoakTest(unittest.TestCase):
         self.assertEqual({"hang"}, {kind for _, kind, node in plan if node == 1})
 
     def test_short_turns_bring_no_more_faults_than_were_asked_for(self):
-        plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn=4), 3)
+        plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn_seconds=4), 3)
         self.assertEqual([15, 45, 75], [at for at, *_ in plan])
 
     def test_a_report_is_written_again_from_its_figures(self):
