@@ -8,8 +8,7 @@ import threading
 import time
 from collections.abc import Iterator
 
-from bench.rows.state import resident_mib
-from tests.system.lab.process import wait_until
+from tests.system.lab.process import resident_mib, wait_until
 
 from .statistics import first_and_last, slope_per_hour
 

@@ -1,13 +1,12 @@
 """What a node's data costs: how far followers lag, memory of an idle node, and writes and restarts with many records on it."""
 import http.client
 import json
-import pathlib
 import time
 
 from bench.measure.load import FILL_PER_SECOND, Load, Running, fill, measure
 from bench.measure.progress import Step
 from bench.measure.statistics import distribution, median, median_of
-from tests.system.lab.process import wait_until
+from tests.system.lab.process import resident_mib, wait_until
 
 
 # --- how far followers lag ---
@@ -94,13 +93,6 @@ def _latency(arena, records, into):
 
 def _fill(arena, records):
     return lambda: fill(arena.ours.sides()[0], records)
-
-
-def resident_mib(pid):
-    """Memory of a process that is not a copy of a file: what remains when the page cache is given back."""
-    status = pathlib.Path(f"/proc/{pid}/status").read_text(encoding="ascii", errors="replace")
-    sizes = {line.split(":")[0]: int(line.split()[1]) for line in status.splitlines() if line.startswith("Rss")}
-    return (sizes["RssAnon"] + sizes["RssShmem"]) / 1024
 
 
 def _memory(arena, records):

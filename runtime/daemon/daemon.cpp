@@ -18,6 +18,7 @@
 #include "runtime/api/api.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/daemon/adapters.hpp"
+#include "runtime/daemon/allocator.hpp"
 #include "runtime/daemon/load_report.hpp"
 #include "runtime/daemon/request_meter.hpp"
 #include "runtime/daemon/server_meter.hpp"
@@ -303,6 +304,7 @@ int serve(const config::Config& config, const sys::Clock& clock, node::Node& nod
 int run(const config::Config& config, const Surroundings& around) {
   log_info("mainstayd", "mainstayd {} starts as node {} in {}", around.release, config.node_id,
            config.data_directory);
+  return_freed_memory_in_background();
   const auto adapters = AdapterFiles::open(config.adapters_directory, *around.clock);
   if (!adapters) {
     log_error("mainstayd", "{}", to_string(adapters.error()));

@@ -30,6 +30,13 @@ def free_ports(count):
     return found
 
 
+def resident_mib(pid: int) -> float:
+    """Memory of a process that is not a copy of a file: what remains when the page cache is given back."""
+    status = pathlib.Path(f"/proc/{pid}/status").read_text(encoding="ascii", errors="replace")
+    sizes = {line.split(":")[0]: int(line.split()[1]) for line in status.splitlines() if line.startswith("Rss")}
+    return (sizes["RssAnon"] + sizes["RssShmem"]) / 1024
+
+
 def wait_until(check, seconds, what, pause=0.02):
     """Polls `check` until it is true and returns its value; raises TimeoutError naming `what`, which may be a function that
     tells it then, when the deadline has passed."""

@@ -1,0 +1,22 @@
+#include "runtime/daemon/allocator.hpp"
+
+#include <cstddef>
+#include <system_error>
+
+#include "runtime/base/log.hpp"
+
+// As in jemalloc(3). Weak: builds with sanitizers, and tests, are linked without it.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, std::size_t* old_size,
+                                     void* new_value, std::size_t new_size);
+
+namespace mainstay::daemon {
+
+void return_freed_memory_in_background() {
+  if (mallctl == nullptr) return;
+  bool on = true;
+  if (const int error = mallctl("background_thread", nullptr, nullptr, &on, sizeof on))
+    log_warn("mainstayd", "freed memory may stay resident: jemalloc starts no thread: {}",
+             std::generic_category().message(error));
+}
+
+}  // namespace mainstay::daemon
