@@ -16,6 +16,7 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -397,6 +398,10 @@ time_t time(time_t* out) noexcept {
   return now.tv_sec;
 }
 int gettimeofday(struct timeval* out, void* /*zone*/) noexcept {
+  // jemalloc's threads sleep until a time of day, by the kernel's clock: they would spin.
+  char thread[16] = {};
+  if (::prctl(PR_GET_NAME, thread) == 0 && std::strcmp(thread, "jemalloc_bg_thd") == 0)
+    return static_cast<int>(::syscall(SYS_gettimeofday, out, nullptr));
   timespec now{};
   ::clock_gettime(CLOCK_REALTIME, &now);
   out->tv_sec = now.tv_sec;
