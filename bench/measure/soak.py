@@ -13,6 +13,7 @@ from tests.system.lab.process import resident_mib, wait_until
 from .statistics import first_and_last, slope_per_hour
 
 HANG_SECONDS = 1.5
+APART_SECONDS_MIN = 0.01  # less than any fault takes
 FAULT_KINDS = ["kill", "kill", "hang", "restart", "kill leader"]
 
 
@@ -92,7 +93,7 @@ def planned_faults(seed: int, nodes: list[int], spared: int, apart: float, turn_
     Faults move the latency more than backups do, so every other turn repeats the last one's. A turn counts as `apart` long at least."""
     chance, others = random.Random(seed), [node for node in nodes if node != spared]
     span = max(turn_seconds, apart)
-    count = round(span / apart)
+    count = round(span / max(apart, APART_SECONDS_MIN))
     moments = itertools.count(span / count / 2, span / count)  # none where a turn begins: it would hide the full backup
     while True:
         drawn = [(kind, chance.choice(nodes if kind == "hang" else others)) for kind in chance.choices(FAULT_KINDS, k=count)]

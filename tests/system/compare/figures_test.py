@@ -109,6 +109,10 @@ class SoakTest(unittest.TestCase):
         plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn_seconds=4), 3)
         self.assertEqual([15, 45, 75], [at for at, *_ in plan])
 
+    def test_faults_may_follow_each_other_without_a_pause(self):
+        plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=0, turn_seconds=4), 10)
+        self.assertLess(max(at for at, *_ in plan), 1)
+
     def test_a_report_is_written_again_from_its_figures(self):
         with tempfile.TemporaryDirectory() as folder:
             report = pathlib.Path(folder) / "soak.md"
