@@ -74,10 +74,10 @@ def warm_median(log: list[tuple[float, str]], turn: str, points: list[tuple[floa
     return median(during(log[len(BY_TURNS):], turn, points))
 
 
-def cost(log: list[tuple[float, str]], p99: list[tuple[float, float]]) -> tuple[float, bool]:
-    """How much higher the p99 is beside backups, as a share, and whether that is within the bar, which no points are not."""
+def cost(log: list[tuple[float, str]], p99: list[tuple[float, float]]) -> tuple[float, bool | None]:
+    """How much higher the p99 is beside backups, as a share, and whether that is within the bar, or None without points."""
     without, beside = (warm_median(log, turn, p99) for turn in (UNSAVED, SAVED))
-    return ((beside - without) / without, COST.holds(without, beside)) if without and beside else (0.0, False)
+    return ((beside - without) / without, COST.holds(without, beside)) if without and beside else (0.0, None)
 
 
 def cost_by_pair(log: list[tuple[float, str]], p99: list[tuple[float, float]]) -> list[float]:

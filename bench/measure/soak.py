@@ -26,9 +26,9 @@ class Series:
     slack: float
 
     def verdict(self, points):
-        """Of (seconds, value): (growth as a share, units an hour, whether it is flat, which no points are not)."""
+        """Of (seconds, value): (growth as a share, units an hour, whether it is flat, or None without points)."""
         first, last = first_and_last(points)
-        return ((last - first) / first if first else 0.0, slope_per_hour(points), bool(points) and self.holds(first, last))
+        return ((last - first) / first if first else 0.0, slope_per_hour(points), self.holds(first, last) if points else None)
 
     def bar(self) -> str:
         return f"{100 * self.share:.0f} % or {self.slack:g} {self.unit}"
@@ -92,8 +92,9 @@ def planned_faults(seed: int, nodes: list[int], spared: int, apart: float, turn_
 
     Faults move the latency more than backups do, so every other turn repeats the last one's. A turn counts as `apart` long at least."""
     chance, others = random.Random(seed), [node for node in nodes if node != spared]
+    apart = max(apart, APART_SECONDS_MIN)
     span = max(turn_seconds, apart)
-    count = round(span / max(apart, APART_SECONDS_MIN))
+    count = round(span / apart)
     moments = itertools.count(span / count / 2, span / count)  # none where a turn begins: it would hide the full backup
     while True:
         drawn = [(kind, chance.choice(nodes if kind == "hang" else others)) for kind in chance.choices(FAULT_KINDS, k=count)]

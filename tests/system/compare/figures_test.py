@@ -81,7 +81,7 @@ class SoakTest(unittest.TestCase):
         self.assertFalse(self.memory.verdict(rising)[-1])
 
     def test_without_points_nothing_is_flat(self):
-        self.assertFalse(self.memory.verdict([])[-1])
+        self.assertIsNone(self.memory.verdict([])[-1])
 
     def test_backups_cost_what_latency_they_add_after_the_warm_up(self):
         turns = [(0, SAVED), (10, UNSAVED), (20, SAVED), (30, UNSAVED), (40, AWAY)]
@@ -95,7 +95,7 @@ class SoakTest(unittest.TestCase):
     def test_backups_without_samples_on_both_sides_do_not_meet_their_bar(self):
         turns = [(0, SAVED), (10, UNSAVED), (20, SAVED), (30, UNSAVED)]
         for points in ([], [(25, 0.1)], [(35, 5.0)]):
-            self.assertEqual((0.0, False), cost(turns, points), points)
+            self.assertEqual((0.0, None), cost(turns, points), points)
 
     def test_both_turns_of_a_pair_meet_the_same_faults(self):
         plan = list(itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn_seconds=225), 128))
@@ -113,10 +113,9 @@ class SoakTest(unittest.TestCase):
         plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=0, turn_seconds=4), 10)
         self.assertLess(max(at for at, *_ in plan), 1)
 
-    def test_a_report_is_written_again_from_its_figures(self):
+    def failed_report(self, p99):
         with tempfile.TemporaryDirectory() as folder:
             report = pathlib.Path(folder) / "soak.md"
-            p99 = [[t, 4 if t // 15 % 2 else 5] for t in range(60)]
             kept = {"facts": {"minutes": 1}, "faults": [[5, "kill, node 2"]],
                     "series": {"memory": [[t, 100 + t] for t in range(60)], "p99": p99}, "longest": p99,
                     "turns": [[0, SAVED], [15, UNSAVED], [30, SAVED], [45, UNSAVED]],
@@ -127,6 +126,15 @@ class SoakTest(unittest.TestCase):
             page = report.read_text(encoding="utf-8")
             self.assertEqual(kept, json.loads(report.with_suffix(".json").read_text(encoding="utf-8")))
         self.assertEqual(1, run.returncode, run.stderr)
+        return page
+
+    def test_a_report_says_what_had_no_samples(self):
+        page = self.failed_report(p99=[])
+        self.assertIn("p99 latency between faults (too few samples), p99 latency beside backups (too few samples)", page)
+        self.assertEqual(2, page.count("not judged: too few samples"))
+
+    def test_a_report_is_written_again_from_its_figures(self):
+        page = self.failed_report(p99=[[t, 4 if t // 15 % 2 else 5] for t in range(60)])
         for part in ("not flat: resident memory", "99.9850 %", "soak-memory.svg", "+25.0 %; their bar of 10 % or 0.5 ms is **missed**"):
             self.assertIn(part, page)
 
