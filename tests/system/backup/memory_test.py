@@ -43,8 +43,11 @@ class MemoryTest(unittest.TestCase):
 
         cluster.run_tool("backup", "run", "--full", "--wait")
 
+        self.assertGreater(resident_mib(pid), before + KEPT_MIB_MAX, "the backup is too small to show anything")
         wait_until(lambda: resident_mib(pid) <= before + KEPT_MIB_MAX, 40,
                    lambda: f"{resident_mib(pid):.0f} MiB fall to the {before:.0f} before the backup", pause=0.2)
+        threads = {name.read_text(encoding="ascii").strip() for name in pathlib.Path(f"/proc/{pid}/task").glob("*/comm")}
+        self.assertIn("jemalloc_bg_thd", threads, "torture's hook knows the allocator's threads by this name")
 
 
 if __name__ == "__main__":

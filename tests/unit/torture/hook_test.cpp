@@ -51,10 +51,10 @@ class HookTest : public ::testing::Test {
     return *std::move(process);
   }
 
-  // Its exit code; what it printed is in seconds_, error_ and allocator_seconds_.
+  // Its exit code; what it printed is in seconds_, error_, day_seconds_ and allocator_seconds_.
   int run() {
     const int code = start({SCRIBE, (home_ / "data").string()}).wait(patience).value_or(-1);
-    std::ifstream{home_ / "output"} >> seconds_ >> error_ >> allocator_seconds_;
+    std::ifstream{home_ / "output"} >> seconds_ >> error_ >> day_seconds_ >> allocator_seconds_;
     return code;
   }
 
@@ -83,6 +83,7 @@ class HookTest : public ::testing::Test {
   SeededRandom random_{1};
   long long seconds_ = 0;
   int error_ = -1;
+  long long day_seconds_ = 0;
   long long allocator_seconds_ = 0;
 };
 
@@ -143,6 +144,7 @@ TEST_F(HookTest, TheWallClockIsWrongByAsMuchAsItIsTold) {
   EXPECT_EQ(run(), 0);
   const auto now = static_cast<long long>(sys::millis_of(sys::system_clock().wall()) / 1000);
   EXPECT_NEAR(static_cast<double>(now - seconds_), 3600, 30);
+  EXPECT_NEAR(static_cast<double>(now - day_seconds_), 3600, 30);
   EXPECT_NEAR(static_cast<double>(now - allocator_seconds_), 0, 30);
 }
 

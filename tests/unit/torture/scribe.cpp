@@ -1,6 +1,6 @@
 // What hook_test.cpp records: a program that writes, syncs and renames in the directory it is
 // given, as a node does. Prints the wall clock, what its last sync returned, and the time of day
-// that a thread of the allocator sees.
+// as an ordinary thread sees it, then as one of the allocator.
 #include <cerrno>
 #include <cstdio>
 #include <ctime>
@@ -29,9 +29,11 @@ int main(int count, char** arguments) {
   timespec now{};
   ::clock_gettime(CLOCK_REALTIME, &now);
   std::printf("%lld %d\n", static_cast<long long>(now.tv_sec), good ? 0 : errno);
-  timeval day{};
-  ::prctl(PR_SET_NAME, "jemalloc_bg_thd");
-  ::gettimeofday(&day, nullptr);
-  std::printf("%lld\n", static_cast<long long>(day.tv_sec));
+  for (const char* thread : {"scribe", "jemalloc_bg_thd"}) {
+    timeval day{};
+    ::prctl(PR_SET_NAME, thread);
+    ::gettimeofday(&day, nullptr);
+    std::printf("%lld\n", static_cast<long long>(day.tv_sec));
+  }
   return good ? 0 : 1;
 }
