@@ -90,7 +90,8 @@ class Watch:
 def planned_faults(seed: int, nodes: list[int], spared: int, apart: float, turn_seconds: float) -> Iterator[tuple[float, str, int]]:
     """(second, kind, node) without end, about `apart` seconds from one to the next. `spared` is only ever hung.
 
-    Faults move the latency more than backups do, so every other turn repeats the last one's. A turn counts as `apart` long at least."""
+    Faults move the latency more than backups do, so every other turn repeats the last one's. A turn counts as `apart` long at least.
+    A turn of several faults hangs `spared` first: else it may lead for half the run, and what it needs to follow looks like a leak."""
     chance, others = random.Random(seed), [node for node in nodes if node != spared]
     apart = max(apart, APART_SECONDS_MIN)
     span = max(turn_seconds, apart)
@@ -98,6 +99,8 @@ def planned_faults(seed: int, nodes: list[int], spared: int, apart: float, turn_
     moments = itertools.count(span / count / 2, span / count)  # none where a turn begins: it would hide the full backup
     while True:
         drawn = [(kind, chance.choice(nodes if kind == "hang" else others)) for kind in chance.choices(FAULT_KINDS, k=count)]
+        if count > 1:
+            drawn[0] = ("hang", spared)
         for kind, node in 2 * drawn:
             yield next(moments), kind, node
 

@@ -104,6 +104,11 @@ class SoakTest(unittest.TestCase):
         self.assertEqual(turns[0::2], turns[1::2])
         self.assertEqual(8, len(set(turns)))
         self.assertEqual({"hang"}, {kind for _, kind, node in plan if node == 1})
+        self.assertEqual({("hang", 1)}, {faults[0][1:] for faults in turns})
+
+    def test_turns_of_one_fault_meet_every_kind(self):
+        plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn_seconds=4), 100)
+        self.assertEqual({"kill", "hang", "restart", "kill leader"}, {kind for _, kind, _ in plan})
 
     def test_short_turns_bring_no_more_faults_than_were_asked_for(self):
         plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=30, turn_seconds=4), 3)
