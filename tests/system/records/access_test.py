@@ -155,7 +155,7 @@ class AccessTest(ClusterCase):
         for node in self.cluster.ids:
             with open(self.cluster.processes[node].log_path, encoding="utf-8", errors="replace") as file:
                 log = file.read()
-            self.assertNotIn(made.secret.rpartition("_")[2], log)
+            self.assertNotIn(made.secret.split("_", 2)[2], log)
             self.assertNotIn(BOOTSTRAP, log)
 
     def test_a_cluster_with_tokens_grows(self):
