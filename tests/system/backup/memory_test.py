@@ -3,6 +3,7 @@
     python3 -m tests.system.backup.memory_test --build DIR
 """
 import argparse
+import concurrent.futures
 import pathlib
 import secrets
 import time
@@ -39,11 +40,15 @@ class MemoryTest(unittest.TestCase):
         cluster.wait_ready()
         backups.wait_running()
         pid = cluster.processes[1].pid
-        before = resident_mib(pid)
+        peak = before = resident_mib(pid)
 
-        cluster.run_tool("backup", "run", "--full", "--wait")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            backup = pool.submit(cluster.run_tool, "backup", "run", "--full", "--wait")
+            while concurrent.futures.wait([backup], timeout=0.02).not_done:
+                peak = max(peak, resident_mib(pid))
+            backup.result()
 
-        self.assertGreater(resident_mib(pid), before + KEPT_MIB_MAX, "the backup is too small to show anything")
+        self.assertGreater(peak, before + KEPT_MIB_MAX, "the backup is too small to show anything")
         wait_until(lambda: resident_mib(pid) <= before + KEPT_MIB_MAX, 40,
                    lambda: f"{resident_mib(pid):.0f} MiB fall to the {before:.0f} before the backup", pause=0.2)
         threads = {name.read_text(encoding="ascii").strip() for name in pathlib.Path(f"/proc/{pid}/task").glob("*/comm")}
