@@ -107,6 +107,7 @@ storage::ApplierOptions Node::Impl::applier_options() const {
   storage::ApplierOptions options;
   options.node = id();
   options.boot = boot;
+  options.wall_millis = [clock = parts.clock] { return sys::millis_of(clock->wall()); };
   if (!parts.config->services_directory.empty()) options.holds_return = Millis{60'000};
   options.membership = log.membership_at(initial.applied).value();
   options.snapshot = log.snapshot();

@@ -8,6 +8,7 @@
 #include "actors/kit/errors.hpp"
 #include "actors/kit/mailbox.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/base/stagger.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::storage {
@@ -52,7 +53,7 @@ caf::behavior Applier::make_behavior() {
       caf::anon_send(applier, ReaderWaits{});
   });
   holds_from_ = kit::now_of(*this) + options_.holds_return;
-  delayed_send(this, options_.sync_every, SyncTick{});
+  await_sync_tick();
   return {
       [this](ApplyEntries& request) { on_apply_entries(request); },
       [this](ApplyQueued) { on_apply_queued(); },
@@ -157,8 +158,14 @@ void Applier::show_revision() {
   shared_->replicated_millis = (*view)->state().counters().stamp.millis;
 }
 
+// Nodes that were started together would else commit and flush their records together, for good.
+void Applier::await_sync_tick() {
+  delayed_send(this, until_next_turn(options_.node, options_.sync_every, options_.wall_millis()),
+               SyncTick{});
+}
+
 void Applier::on_sync_tick() {
-  delayed_send(this, options_.sync_every, SyncTick{});
+  await_sync_tick();
   if (const auto synced = records_.sync_in_background(); !synced) return fatal_(synced.error());
   shared_->durable_applied = records_.durable_applied();
   show_revision();

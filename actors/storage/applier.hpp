@@ -4,6 +4,7 @@
 // reader ends it and waits for that. Detached; a failure stops the process.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -14,6 +15,7 @@
 #include "runtime/replica/log_keeper.hpp"
 #include "runtime/store/fatal.hpp"
 #include "runtime/store/record_store.hpp"
+#include "runtime/sys/clock.hpp"
 
 namespace mainstay::storage {
 
@@ -28,6 +30,10 @@ struct ApplierOptions {
   consensus::Index version_changed = 0;  // the last entry that changed the cluster's version
   replica::CompactionPolicy compaction;
   Millis sync_every{1000};
+  // Only tells when in that period it is this node's turn.
+  std::function<std::uint64_t()> wall_millis = [] {
+    return sys::millis_of(sys::system_clock().wall());
+  };
   // Whoever held the log in the last life says so again within this time: until then all is held.
   Millis holds_return{0};
   caf::actor log_writer;
@@ -57,6 +63,7 @@ class Applier final : public caf::event_based_actor {
   Result<void> install(const consensus::SnapshotMeta& snapshot);
   void tell(store::ApplyResult result, bool jumped);
   void show_revision();
+  void await_sync_tick();
   void begin_copy();
   Result<bool> make_room();
   void withdraw();

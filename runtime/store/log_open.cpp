@@ -13,6 +13,7 @@
 #include <cstring>
 
 #include "runtime/base/mutant.hpp"
+#include "runtime/base/stagger.hpp"
 #include "runtime/store/byte_order.hpp"
 #include "runtime/store/log_journal.hpp"
 #include "runtime/store/log_store_impl.hpp"
@@ -80,7 +81,7 @@ Result<void> LogStore::Impl::open(const LogStoreOptions& options, unsigned table
   TRY_ASSIGN(journal, wanted.create
                           ? Journal::create(options.directory, owner, options.journal_bytes)
                           : Journal::open(options.directory, owner));
-  journal_left_out = options.journal_bytes / 8 * ((options.owner.node.value - 1) * 3 % 8);
+  journal_left_out = phase_of(options.owner.node, options.journal_bytes);
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
   TRY_ASSIGN(log, txn.open_table("log", table_flags | MDB_INTEGERKEY));
   TRY_ASSIGN(meta, txn.open_table("meta", table_flags));

@@ -34,6 +34,9 @@ class ApplierTest : public StorageTest {
     options.log_first = store->log().first_index();
     options.log_bytes = log_before;
     options.sync_every = 100ms;
+    options.wall_millis = [this, began = now()] {
+      return static_cast<std::uint64_t>((wall_at_start + now() - began) / 1ms);
+    };
     options.log_writer = writer;
     options.copier = copier;
     applier = spawn<Applier>(options, store->records(), metrics, shared, listeners, fatal());
@@ -80,6 +83,7 @@ class ApplierTest : public StorageTest {
   caf::actor writer;
   caf::actor copier;
   std::uint64_t log_before = 0;
+  Millis wall_at_start{0};
 };
 
 TEST_F(ApplierTest, WhatIsQueuedIsAppliedInOneGoAndToldOnce) {
@@ -135,6 +139,25 @@ TEST_F(ApplierTest, ARestartedApplierShowsWhatTheRecordsSay) {
   start();
   EXPECT_EQ(shared->applied, 5u);
   EXPECT_EQ(shared->revision, 5u);
+}
+
+TEST_F(ApplierTest, ItSyncsAtItsNodesMomentOfTheWallClock) {
+  wall_at_start = 1010ms;
+  start(1'000'000, 512ULL << 20, NodeId{3});
+  Millis wall = wall_at_start;
+  consensus::Index last = 0;
+  const auto next_sync = [&] {
+    ++last;
+    log_and_apply(last, last);
+    for (; shared->durable_applied < last && wall < 2s; ++wall) run_for(1ms);
+    return wall.count();
+  };
+  EXPECT_EQ(next_sync(), 1075);
+  EXPECT_EQ(next_sync(), 1175);
+  wall_at_start += 20ms;  // the clock is set
+  wall += 20ms;
+  EXPECT_EQ(next_sync(), 1295);
+  EXPECT_EQ(next_sync(), 1375);
 }
 
 TEST_F(ApplierTest, OutcomesOfOthersAreNotOurs) {

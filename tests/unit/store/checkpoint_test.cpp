@@ -203,6 +203,31 @@ TEST(Checkpoint, TheNextWriteOfTheLogMeetsAFailedFlush) {
   EXPECT_EQ(written.error().code, Errc::io_error);
 }
 
+// A flush that fails shows at which entry the journal's first file is left.
+TEST(Checkpoint, NodesTakeThoseOfTheSameLogAtDifferentEntries) {
+  std::vector<consensus::Index> at;
+  for (const NodeId id : {NodeId{1}, NodeId{2}, NodeId{3}}) {
+    harness::SimDisk disk{fresh_directory("checkpoint")};
+    SeededRandom random{1};
+    StoreOptions options = test_options(disk.directory());
+    options.node = id;
+    options.background = false;
+    const auto node = NodeStore::open(options, random);
+    ASSERT_TRUE(node);
+    ASSERT_TRUE((*node)->form(test_cluster, members({1, 2, 3})));
+    disk.fail_syncs_of("log/data.mdb", EIO);
+    consensus::Index last = 1;
+    for (; last < 100; ++last) {
+      const auto persist = appends({opaque(last, 1, std::string(4096, 'x'))});
+      if (!(*node)->log().write({&persist})) break;
+    }
+    at.push_back(last);
+  }
+  EXPECT_LT(at[0], 100U);
+  EXPECT_GT(at[0], at[1] + 10);
+  EXPECT_GT(at[1], at[2] + 10);
+}
+
 // The flush of a checkpoint fails, and the process ends. The next life finds it in the page cache
 // all the same; when the power goes then, it must be on the disk.
 TEST(Checkpoint, WhatAFailedFlushLeftIsWrittenAgain) {
