@@ -13,7 +13,7 @@ TEST(Stagger, EightNodesInARowHavePlacesOfTheirOwn) {
   EXPECT_EQ(places, (std::set<std::uint64_t>{0, 100, 200, 300, 400, 500, 600, 700}));
 }
 
-TEST(Stagger, ThreeNodesInARowLieAQuarterApart) {
+TEST(Stagger, ThreeNodesInARowLieAQuarterApartAtLeast) {
   for (std::uint64_t node = 1; node <= 8; ++node)
     for (const std::uint64_t other : {node + 1, node + 2}) {
       const auto apart = (800 + phase_of(NodeId{other}, 800) - phase_of(NodeId{node}, 800)) % 800;
