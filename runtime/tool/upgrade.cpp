@@ -287,7 +287,7 @@ void add_way(Run& run, CLI::App* command, const UpgradeOptionsPtr& options) {
       ->add_option(
           "--watch", options->watch,
           "How long to monitor each restarted node before continuing with the next node. If this "
-          "time is shorter than 12s, the upgrade does not compare the latency of the two releases.")
+          "time is shorter than 12s, the cluster does not compare the latency of the two releases.")
       ->capture_default_str();
   command->add_flag("--accept-loss", options->accept_loss,
                     "Allow the loss of stored data that the older release does not support.");
