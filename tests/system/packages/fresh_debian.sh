@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# fresh_debian.sh PACKAGES NEXT-DAEMON: the life of the packages in this folder, in a Debian 12 that holds nothing else and is gone
+# fresh_debian.sh PACKAGES NEXT-DAEMON: the life of the packages in this folder, in a Debian that holds nothing else and is gone
 # afterwards. They are upgraded to packages with that daemon.
 set -euo pipefail
 packages=$(readlink -f "$1")

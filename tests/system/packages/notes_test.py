@@ -31,6 +31,11 @@ class NotesTest(unittest.TestCase):
         self.assertEqual("- Later.\n", notes_of("0.5.10", CHANGES))
         self.assertEqual("", notes_of("0.5", CHANGES))
 
+    def test_tables_and_steps_keep_their_lines(self) -> None:
+        notes_of = runpy.run_path(str(NOTES))["notes_of"]
+        blocks = "| a | b |\n|---|---|\n| c | d |\n\n1. One.\n2. Two.\n"
+        self.assertEqual(f"See fixes.\n\n{blocks}", notes_of("1.0", f"## 1.0\n\nSee [fixes](#fixes).\n\n{blocks}"))
+
     def test_the_present_release_has_some(self) -> None:
         script = runpy.run_path(str(NOTES))
         release = tomllib.loads(pathlib.Path("clients/python/pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
