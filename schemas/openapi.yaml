@@ -1987,7 +1987,7 @@ paths:
       - $ref: "#/components/parameters/adapter"
     post:
       operationId: trustAdapter
-      summary: End the post-restore verification of an adapter
+      summary: End the verification of an adapter after a restore or a take-over
       description: The adapter then sends new outbound operations without first checking whether the external system already has them.
       tags: [flows]
       x-role: operator

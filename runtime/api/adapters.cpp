@@ -342,7 +342,7 @@ void trust_adapter(const CallPtr& call) {
         return PlannedChange{tool_command({"flow", "end-verification", name}),
                              {{"end_verification",
                                {{"adapter", text(name)}},
-                               "end the post-restore verification of adapter " + name +
+                               "end the verification of adapter " + name +
                                    ". The adapter would then send new operations without first "
                                    "checking the external system"}}};
       });

@@ -157,13 +157,15 @@ void adapter_in_doubt(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
     if (adapter.paused || adapter.doubt_since == 0) continue;
     if (seconds_since(evidence, adapter.doubt_since) <= doubt_seconds_max) continue;
-    found.add(subject_of(adapter),
-              "the adapter has not finished its post-restore verification. It is waiting for " +
-                  adapter.doubt_waits_for,
-              "when you are sure that the adapter has recovered everything that happened after the "
-              "backup, run: mainstay flow end-verification " +
-                  adapter.name,
-              {{"adapter", adapter.name}, {"detail", adapter.doubt_waits_for}});
+    found.add(
+        subject_of(adapter),
+        "the adapter has not finished its verification after a restore or a take-over. It is "
+        "waiting for " +
+            adapter.doubt_waits_for,
+        "when you are sure that the adapter has recovered everything that was lost before the "
+        "restore or the take-over, run: mainstay flow end-verification " +
+            adapter.name,
+        {{"adapter", adapter.name}, {"detail", adapter.doubt_waits_for}});
   }
 }
 
@@ -243,7 +245,7 @@ constexpr std::array flows_table{
               "a scheduled reconciliation is overdue or failing",
               "discrepancies with the external system are not detected", reconciliation_old},
     Condition{"adapter-in-doubt", Severity::note,
-              "an adapter's post-restore verification has been running for more than one day",
+              "an adapter has been verifying after a restore or a take-over for more than one day",
               "delivery is slower because the adapter queries the external system before each "
               "outbound operation",
               adapter_in_doubt},

@@ -66,7 +66,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"region-link-paused", "sites.md#the-link-is-cut"},
     {"region-link-stopped", "runbooks.md#mainstayregionlinkstopped"},
     {"region-not-joined", "runbooks.md#mainstayregionnotjoined"},
-    {"region-unacknowledged", "sites.md#the-link-is-cut"},
+    {"region-unacknowledged", "runbooks.md#mainstayregionlags"},
     {"region-writes-ahead", "sites.md#writes-are-dated-in-the-future"},
     {"replica-differs", "runbooks.md#mainstayreplicadiffers"},
     {"scrub-damage", "runbooks.md#mainstaystoragedamaged"},

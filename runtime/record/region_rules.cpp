@@ -271,6 +271,7 @@ class RegionRules {
     if (region != pairing_.self) TRY(check_peer_can_receive());
     Home& home = state_.homes[collection];
     home.belongs = home.holder = region;
+    if (collection == default_home) home.taken = last_take_over(view_);
     return {};
   }
 

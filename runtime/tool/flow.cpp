@@ -175,8 +175,8 @@ Result<int> status(Run& run, const FlowOptions& options) {
       words += "quarantined: " + reason + "\n";
     if (const json::Value* doubt = adapter.find("doubt")) {
       const std::string wanted = text_of(*doubt, "waits_for");
-      words +=
-          "in doubt since the restore" + (wanted.empty() ? "" : ", waits for " + wanted) + "\n";
+      words += "in doubt since the restore or take-over" +
+               (wanted.empty() ? "" : ", waits for " + wanted) + "\n";
     }
     for (const char* side : {"in", "out"})
       for (const char* what : {"total", "acknowledged", "refused", "parked", "pending",
@@ -293,7 +293,7 @@ Result<int> resume(Run& run, const FlowOptions& options) {
 Result<int> trust(Run& run, const FlowOptions& options) {
   return change(
       run, options, http::Method::post, adapter_target(options, "/trust"), {},
-      "end the post-restore verification of adapter " + options.adapter +
+      "end the verification of adapter " + options.adapter +
           ". The adapter would then send new operations without first checking the external system",
       "adapter " + options.adapter + " is not in doubt any more");
 }
@@ -511,7 +511,7 @@ void add_steering(Commands& commands) {
   commands
       .changing(commands.of_adapter(
           "end-verification",
-          "End an adapter's post-restore verification. To avoid duplicates after a restore, an "
+          "End an adapter's verification. To avoid duplicates after a restore or a take-over, an "
           "adapter looks up each operation in the external system before sending it. This command "
           "turns off that check for new operations.",
           trust))

@@ -229,9 +229,9 @@ Result<record::Command> end_doubt(const record::StateReader& view, const std::st
   }
   const std::string key = adapter + "/" + doubt_id;
   if (!find_value(view, hub::commands, key))
-    return fail(Errc::conflict,
-                "adapter '" + adapter +
-                    "' is not in post-restore verification, so there is no verification to end");
+    return fail(Errc::conflict, "adapter '" + adapter +
+                                    "' is not verifying after a restore or a take-over, so there "
+                                    "is no verification to end");
   Value patch = Value::object({{"detail", Value::string("ended by " + who)}});
   set_over(patch);
   record::Command command;

@@ -9,6 +9,7 @@ import re
 import unittest
 from contextlib import closing
 
+from tests.system.docs_commands.procedures import shell_procedures
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.cluster import PATIENT_ELECTIONS, Cluster
@@ -72,11 +73,13 @@ class ZonesTest(unittest.TestCase):
 
     def test_the_drill_isolates_the_zone_of_the_leader(self):
         self.wait_for(leader=2, service=3)
+        (documented,) = shell_procedures("docs/sites.md")["Set up zones"]
+        words = documented.replace("--seconds 60", "--seconds 20").split()[1:]
 
         def drill():
             # On a busy machine, the drill may find a node that is not ready, and refuse to start. The isolation must outlast an
             # election and a stall, because the drill fails unless it sees the other zones work alone.
-            run = self.cluster.run_tool("drill", "zone", "east", "--seconds", 20, "--deadline", "30s", "--json", check=False, seconds=200)
+            run = self.cluster.run_tool(*words, "--deadline", "30s", "--json", check=False, seconds=200)
             return None if "cannot isolate zone east" in run.stderr else run
         run = wait_until(drill, SECONDS, "the drill starts")
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)

@@ -10,6 +10,23 @@ class RegionRulesTest : public TwoRegions {
     EXPECT_TRUE(!refused || refused == Errc::wrong_region);
     return !refused;
   }
+  // North does not know of the take-over, so its hand-over erases it from the default home.
+  TakeOver take_over_and_receive_a_hand_over() {
+    exchange();
+    wait(25 * second);
+    south.must(region_heartbeat());
+    pull(north, south);
+    wait(6 * second);
+    south.must(take_over());
+    const TakeOver taken = last_take_over(south.state);
+    EXPECT_EQ(taken.region, 2U);
+    wait(second);
+    north.must(resume_lease());
+    north.must(hand_over(false));
+    exchange();
+    EXPECT_EQ(home_of(read_homes(south.state), default_home).taken.region, 0U);
+    return taken;
+  }
 };
 
 TEST_F(RegionRulesTest, OnlyTheHolderWritesToAHomeAndTheAnswerNamesIt) {
@@ -140,23 +157,31 @@ TEST_F(RegionRulesTest, ATakeOverWaitsForSilenceAndBeatsUnsentWritesOfAFasterClo
 }
 
 TEST_F(RegionRulesTest, AHandOverByAPeerThatMissedTheTakeOverDoesNotEraseIt) {
-  exchange();
-  wait(25 * second);
-  south.must(region_heartbeat());
-  pull(north, south);
-  wait(6 * second);
-  south.must(take_over());
-  const TakeOver taken = last_take_over(south.state);
-  ASSERT_EQ(taken.region, 2U);
-  wait(second);
-  north.must(resume_lease());
-  north.must(hand_over(false));
-  exchange();
-  ASSERT_EQ(home_of(read_homes(south.state), default_home).taken.region, 0U);
+  const TakeOver taken = take_over_and_receive_a_hand_over();
   EXPECT_EQ(last_take_over(south.state), taken);
   south.must(hand_over(false));
   exchange();
   EXPECT_EQ(last_take_over(north.state), taken);
+}
+
+TEST_F(RegionRulesTest, MovingTheDefaultHomePassesOnATakeOverThatThePeerMissed) {
+  const TakeOver taken = take_over_and_receive_a_hand_over();
+  south.must(move_home(default_home, "north"));
+  exchange();
+  EXPECT_EQ(last_take_over(north.state), taken);
+}
+
+TEST_F(RegionRulesTest, ALeaseFromBeforeTheFirstPageEndsWhenTheClockStepsBack) {
+  north.must(remove_region());
+  north.must(pair_regions("north", "west"));
+  join(south, north, "west");
+  north.now += 600 * second;
+  north.must(resume_lease());
+  north.now -= 600 * second;
+  pull(north, south);
+  EXPECT_TRUE(can_count(north));
+  wait(15 * second);
+  EXPECT_FALSE(can_count(north));
 }
 
 TEST_F(RegionRulesTest, NoLeaseIsNeededAndNoTakeOverAllowedBeforeTheLinkHasWorked) {

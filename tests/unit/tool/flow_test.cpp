@@ -130,10 +130,10 @@ TEST_F(FlowTest, ADryRunOnlyWarnsIfTheActionWouldFail) {
 TEST_F(FlowTest, DoubtIsShownAndEnded) {
   api::doubt_hub(node_.backend);
   EXPECT_THAT(ok({"flow", "status"}), testing::ContainsRegex("wms .* in doubt "));
-  EXPECT_THAT(ok({"flow", "status", "wms"}), HasSubstr("in doubt since the restore"));
+  EXPECT_THAT(ok({"flow", "status", "wms"}), HasSubstr("in doubt since the restore or take-over"));
   for (const char* name : {"end-verification", "trust"})
     EXPECT_THAT(ok({"flow", name, "wms", "--dry-run"}),
-                HasSubstr("would end the post-restore verification of adapter wms"));
+                HasSubstr("would end the verification of adapter wms"));
   ok({"flow", "trust", "wms"});
   EXPECT_THAT(ok({"flow", "status"}), Not(HasSubstr("in doubt")));
 }

@@ -86,7 +86,7 @@ std::vector<Case> cases() {
          e.adapters[0].doubt_waits_for = "the sweep of adapter 'erp'";
        },
        {"adapter-in-doubt"},
-       "post-restore verification. It is waiting for the sweep of adapter 'erp'"},
+       "a restore or a take-over. It is waiting for the sweep of adapter 'erp'"},
       {"an adapter that rests since a restore",
        [](Evidence& e) { e.adapters[0].paused = e.adapters[0].rests_since_restore = true; },
        {"adapter-paused"},

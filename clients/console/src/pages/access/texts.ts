@@ -139,7 +139,7 @@ export const chineseActions: Record<string, string> = {
   'pause adapter': '暂停适配器',
   'resume adapter': '继续运行适配器',
   'move adapter': '迁移适配器',
-  'trust adapter': '结束恢复后核验',
+  'trust adapter': '结束适配器核验',
   'set position': '设置读取位置',
   'pause service': '暂停服务',
   'resume service': '继续运行服务',

@@ -68,7 +68,7 @@ const chinese: Record<string, (p: Param) => string> = {
   pause_service: (p) => `暂停服务 ${p('service')}。`,
   resume_service: (p) => `让服务 ${p('service')} 继续运行。`,
   move_service: (p) => moveTo(`服务 ${p('service')}`, p),
-  end_verification: (p) => `结束适配器 ${p('adapter')} 的恢复后核验。此后发送操作前不再查询外部系统。`,
+  end_verification: (p) => `结束适配器 ${p('adapter')} 的核验。此后发送操作前不再查询外部系统。`,
   reconcile: (p) => (p('name') === '' ? `立即运行 ${p('adapter')} 的全部对账。` : `立即运行 ${p('adapter')} 的对账 ${p('name')}。`),
   repair: (p) => `尝试修复 ${p('adapter')} 的 ${p('count')} 项对账差异。`,
   repair_read_again: (p) => `${p('key')}：从外部系统重新读取。`,

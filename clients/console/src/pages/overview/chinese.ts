@@ -54,7 +54,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'definition-mistaken': ['节点 {node} 发现适配器 {adapter} 的配置错误', '适配器无法在该节点上运行，或仍在使用上一个有效的定义。', '修正定义文件或映射文件。'],
   'counterpart-differs': ['适配器 {adapter} 的对账 {reconciliation} 发现 {count} 处差异', 'Mainstay 或外部系统的数据有误。', '在集成页查看对账差异。'],
   'reconciliation-old': ['适配器 {adapter} 的对账 {reconciliation} 已逾期或失败', '与外部系统之间的差异不会被发现。', '在集成页查看原因，并重新对账。'],
-  'adapter-in-doubt': ['适配器 {adapter} 的恢复后核验已持续一天以上', '每个出站操作之前都要查询外部系统，投递会变慢。', '对账确认无误后，结束核验。'],
+  'adapter-in-doubt': ['适配器 {adapter} 在恢复或接管后的核验已持续一天以上', '每个出站操作之前都要查询外部系统，投递会变慢。', '对账确认无误后，结束核验。'],
   'adapter-paused': ['适配器 {adapter} 已暂停', '消息和出站操作会一直等待。', '在集成页让它继续运行。'],
   'service-stuck': ['服务 {service} 正在运行，但没有进展', '后续变更得不到处理，并会在保留期后过期。', '查看该服务的状态和日志。'],
   'service-lagging': ['服务 {service} 落后了 {lag_seconds}', '该服务的结果已过时。', '检查该服务的负载和日志。'],
