@@ -34,6 +34,57 @@ bool has_link_service(const record::StateReader& view) {
   return found;
 }
 
+// A link that is up proves only that the peer's changes arrive here.
+bool peer_is_receiving(const Status& status) {
+  return status.unacknowledged_ms < status.pairing.times.lease_ms;
+}
+
+// The service reports this while it discards the peer's pages to prepare a take-over. A silence
+// that the status derives from the records has no detail.
+bool is_cut_off(const Fault& fault) {
+  return fault.cause == Cause::silent && !fault.detail.empty();
+}
+
+// Why a peer that is not silent cannot be taken over, and what to do. A hand-over is the way out
+// only if the link works in both directions.
+std::string early_take_over_text(const Status& status) {
+  const record::Pairing& pairing = status.pairing;
+  const std::string& peer = pairing.peer_name;
+  const std::uint64_t left =
+      (pairing.heard_millis + pairing.times.silence_ms - status.now_millis) / 1000 + 1;
+  if (status.homes_held_by(pairing.peer) == 0)
+    return fmt::format(
+        "there is nothing to take over, because region {} already holds all homes{}",
+        pairing.self_name,
+        status.link == LinkState::up && peer_is_receiving(status)
+            ? ""
+            : ". Send writes to this region, and restore the link in both directions");
+  const bool is_automatic = status.has_arbiter && !status.arbiter_fault;
+  if (is_automatic && status.link_fault && is_cut_off(*status.link_fault))
+    return fmt::format(
+        "cannot take over yet. Region {} cannot connect to this region or the arbiter, so this "
+        "region will take over automatically in about {} s. Wait, and then check with `mainstay "
+        "region status`",
+        peer, left);
+  if (status.link != LinkState::up)
+    return fmt::format(
+        "cannot take over, because region {} responded recently. If it has stopped, try again in "
+        "{} s. If it is running, restore the link",
+        peer, left);
+  if (peer_is_receiving(status))
+    return fmt::format(
+        "cannot take over, because region {} responded recently. If it has stopped, try again in "
+        "{} s. If it is running, run `mainstay region hand-over` there",
+        peer, left);
+  return fmt::format(
+      "cannot take over, because region {0} is running. It has not acknowledged the last {1} s of "
+      "this region's writes, so restore its connections to this region. If you cannot, stop all "
+      "nodes of region {0}, and {2} after {3} s",
+      peer, status.unacknowledged_ms / 1000,
+      is_automatic ? "this region takes over automatically" : "run this command again",
+      (pairing.times.silence_ms + 999) / 1000);
+}
+
 // Builds one plan. The first refusal counts.
 class Planner {
  public:
@@ -53,6 +104,11 @@ class Planner {
 
   void refuse(const char* reason, Errc code, std::string message) {
     if (!plan_.refusal) plan_.refusal = Refusal{reason, {code, std::move(message)}};
+  }
+  // The state machine's texts cannot consider the link and the arbiter.
+  void explain_refusal(std::string_view reason, std::string message) {
+    if (plan_.refusal && plan_.refusal->reason == reason)
+      plan_.refusal->error.message = std::move(message);
   }
   // Sets the command. If the state machine would reject it, that is a refusal for `reason`.
   void propose(record::Command command, const char* reason) {
@@ -88,11 +144,23 @@ class Planner {
            "look up each pending outbound operation in the external system before sending it");
   }
   void warn_unless_link_is_up() {
-    if (status_.link == LinkState::up) return;
+    if (status_.link == LinkState::up && peer_is_receiving(status_)) return;
     warn("link_not_up",
-         fmt::format("the link is not up. Neither region can write to the moved homes until region "
-                     "{} has received this change",
+         fmt::format("the link does not work in both directions. Neither region can write to the "
+                     "moved homes until region {} has received this change",
                      peer_));
+  }
+  void explain_isolation() {
+    if (status_.link != LinkState::down || !status_.arbiter_fault ||
+        status_.arbiter_fault->cause != Cause::arbiter_unreachable)
+      return;
+    explain_refusal(
+        "lease_expired",
+        fmt::format("region {0} cannot hand over, because its lease has expired, and it reaches "
+                    "neither region {1} nor the arbiter. If region {1} reaches the arbiter, it "
+                    "takes over automatically. Run `mainstay region status` there to see whether "
+                    "it is the primary",
+                    self_, peer_));
   }
   void warn_if_arbiter_is_overridden() {
     if (!status_.has_arbiter) return;
@@ -214,6 +282,7 @@ Plan plan_hand_over(const record::StateReader& view, std::uint64_t now_millis, b
   if (!planner.propose_for_pair(record::hand_over(back),
                                 count == 0 ? "nothing_to_move" : planner.giving_obstacle()))
     return planner.finish();
+  planner.explain_isolation();
   const std::string& peer = planner.peer();
   planner.effect("give_homes", fmt::format("give {} to region {}", homes_text(count), peer),
                  number_param("count", count));
@@ -234,6 +303,9 @@ Plan plan_take_over(const record::StateReader& view, std::uint64_t now_millis, b
   if (!planner.propose_for_pair(record::take_over(planner.override_rows(Override::take_over)),
                                 reason))
     return planner.finish();
+  if (!pairing.is_peer_silent(status.now_millis) &&
+      status.now_millis >= pairing.paused_until_millis)
+    planner.explain_refusal("peer_not_silent", early_take_over_text(status));
   if (!is_confirmed)
     planner.refuse(
         "not_confirmed", Errc::invalid_argument,
@@ -278,6 +350,12 @@ Plan plan_resume(const record::StateReader& view, std::uint64_t now_millis) {
                    fmt::format("region {0} has taken over with the arbiter's consent. Restore the "
                                "link. If region {0} has been lost since, run `mainstay region "
                                "take-over --peer-is-stopped`",
+                               peer));
+  if (status.arbiter_fault && status.arbiter_fault->cause == Cause::history_changed)
+    planner.refuse("history_changed", Errc::conflict,
+                   fmt::format("this region has gone back to an older copy of its data, so region "
+                               "{0} may hold its homes. Let this region join again. If region {0} "
+                               "is lost, run `mainstay region take-over --peer-is-stopped`",
                                peer));
   planner.effect("renew_lease", "renew the lease without region " + peer);
   planner.warn("peer_must_not_be_primary",

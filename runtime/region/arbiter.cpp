@@ -21,10 +21,17 @@ struct ArbiterRecord {
   std::uint64_t own_counter = 0;
   std::uint64_t peer_counter = 0;
   std::uint64_t lost = 0;  // the number of the region that is marked as lost, or 0
+  // How far each region has merged the other's commits at least. The other region writes it.
+  record::Revision own_position = 0;
+  record::Revision peer_position = 0;
 };
 
 std::string counter_name(record::RegionNumber region) {
   return fmt::format("counter_{}", region);
+}
+
+std::string position_name(record::RegionNumber region) {
+  return fmt::format("position_{}", region);
 }
 
 Result<ArbiterRecord> parse_arbiter_record(const std::string& text,
@@ -33,16 +40,21 @@ Result<ArbiterRecord> parse_arbiter_record(const std::string& text,
   record::RowReader reader{value, "the pair's record at the arbiter"};
   ArbiterRecord row{reader.text("id", true), reader.number(counter_name(pairing.self).c_str()),
                     reader.number(counter_name(pairing.peer).c_str()), reader.number("lost")};
+  row.own_position = reader.number(position_name(pairing.self).c_str());
+  row.peer_position = reader.number(position_name(pairing.peer).c_str());
   if (row.id.empty() || row.id.size() > arbiter_id_bytes_max) reader.wrong("id", "a short text");
   return reader.result(std::move(row));
 }
 
 std::string arbiter_record_text(const ArbiterRecord& row, const record::Pairing& pairing) {
   using json::Value;
-  return json::to_text(Value::object({{"id", Value::string(row.id)},
-                                      {counter_name(pairing.self), Value::number(row.own_counter)},
-                                      {counter_name(pairing.peer), Value::number(row.peer_counter)},
-                                      {"lost", Value::number(row.lost)}}));
+  return json::to_text(
+      Value::object({{"id", Value::string(row.id)},
+                     {counter_name(pairing.self), Value::number(row.own_counter)},
+                     {counter_name(pairing.peer), Value::number(row.peer_counter)},
+                     {position_name(pairing.self), Value::number(row.own_position)},
+                     {position_name(pairing.peer), Value::number(row.peer_position)},
+                     {"lost", Value::number(row.lost)}}));
 }
 
 bool peer_holds_a_home(const Moment& moment) {
@@ -92,6 +104,19 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
     finish(Fault{Cause::marked_lost});
     return std::nullopt;
   }
+  // A region that went back to older data may have given its homes away since. While its lease is
+  // valid, this node may only be lagging, so it skips the round without reporting a fault.
+  if (pairing.position < row->own_position && row->lost != pairing.peer &&
+      !pending_.ends_override) {
+    stage_ = Stage::idle;
+    if (!pairing.has_lease(pairing.beat_millis))
+      finish(Fault{Cause::history_changed,
+                   fmt::format("region {} had merged revision {}, but it went back to revision {}",
+                               pairing.self_name, row->own_position, pairing.position)});
+    return std::nullopt;
+  }
+  if (pairing.acknowledged > pairing.started_at)
+    row->peer_position = std::max(row->peer_position, pairing.acknowledged);
   pending_.is_granted = true;
   pending_.must_take_over = is_gone;
   // The mark keeps the peer from renewing its lease here until it knows of the take-over.

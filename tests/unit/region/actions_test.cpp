@@ -12,6 +12,10 @@ std::string reason_of(const Plan& plan) {
   return plan.refusal ? plan.refusal->reason : "";
 }
 
+std::string refusal_text(const Plan& plan) {
+  return plan.refusal ? plan.refusal->error.message : "";
+}
+
 TEST_F(ActionsTest, AddingNeedsVersionThreeAndWarnsOfAMissingService) {
   const record::MemoryState fresh;
   EXPECT_EQ(reason_of(plan_add(fresh, north.now, {"a", "b"}, 2)), "cluster_version");
@@ -43,6 +47,63 @@ TEST_F(ActionsTest, ATakeOverNeedsSilenceAndConfirmation) {
               ElementsAre("take_homes", "adapters_move", "adapters_verify"));
   carry_out(south, plan);
   EXPECT_TRUE(at_south.acts());
+}
+
+TEST_F(ActionsTest, AHandOverIsAdvisedOnlyWhileTheLinkWorks) {
+  const auto advises_hand_over = testing::HasSubstr("region hand-over");
+  run(5);
+  EXPECT_THAT(refusal_text(plan_take_over(south.state, south.now, true)), advises_hand_over);
+  at_south.reaches_peer = false;
+  run(20);
+  EXPECT_THAT(refusal_text(plan_take_over(south.state, south.now, true)),
+              testing::AllOf(testing::HasSubstr("restore the link"), Not(advises_hand_over)));
+}
+
+TEST_F(ActionsTest, AHandOverWarnsIfThePeerReceivesNothing) {
+  run(5);
+  EXPECT_THAT(codes_of(plan_hand_over(north.state, north.now, false).warnings), ElementsAre());
+  at_south.reaches_peer = false;
+  run(20);
+  ASSERT_EQ(at_north.status().link, LinkState::up);
+  EXPECT_THAT(codes_of(plan_hand_over(north.state, north.now, false).warnings),
+              ElementsAre("link_not_up"));
+}
+
+TEST_F(ActionsTest, BothRegionsAdviseToWaitForTheArbiterIfThePrimaryCannotConnect) {
+  use_arbiter();
+  at_north.reaches_peer = at_north.reaches_arbiter = false;
+  run(30);
+  EXPECT_THAT(refusal_text(plan_take_over(south.state, south.now, true)),
+              testing::HasSubstr("will take over automatically"));
+  EXPECT_THAT(refusal_text(plan_hand_over(north.state, north.now, false)),
+              testing::HasSubstr("it takes over automatically"));
+  run(30);
+  EXPECT_TRUE(at_south.acts());
+  EXPECT_THAT(refusal_text(plan_take_over(south.state, south.now, true)),
+              testing::HasSubstr("already holds all homes. Send writes to this region"));
+}
+
+TEST_F(ActionsTest, StoppingAPrimaryThatReachesOnlyTheArbiterIsAdvisedAndWorks) {
+  use_arbiter();
+  at_north.reaches_peer = false;
+  run(40);
+  EXPECT_EQ(reason_of(plan_hand_over(north.state, north.now, false)), "link_down");
+  EXPECT_THAT(refusal_text(plan_take_over(south.state, south.now, true)),
+              testing::HasSubstr("stop all nodes of region north, and this region takes over"));
+  at_north.is_down = true;
+  run(40);
+  EXPECT_TRUE(at_south.acts());
+}
+
+TEST_F(ActionsTest, WithoutAnArbiterAOneWayCutNeedsAStopAndATakeOver) {
+  run(5);
+  at_north.reaches_peer = false;
+  run(40);
+  EXPECT_THAT(refusal_text(plan_take_over(south.state, south.now, true)),
+              testing::HasSubstr("stop all nodes of region north, and run this command again"));
+  at_north.is_down = true;
+  run(30);
+  EXPECT_EQ(reason_of(plan_take_over(south.state, south.now, true)), "");
 }
 
 TEST_F(ActionsTest, ATakeOverWarnsIfThePeerStillResponds) {

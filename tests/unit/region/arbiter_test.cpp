@@ -8,6 +8,16 @@ namespace {
 class ArbiterTest : public LinkedRegions {
  protected:
   ArbiterTest() { use_arbiter(); }
+
+  // North hands over, and then starts from a copy of its data in which it is still the primary.
+  void revert_north_after_a_hand_over() {
+    const auto older = north.state;
+    run(10);
+    carry_out(north, plan_hand_over(north.state, north.now, false));
+    run(20);
+    north.state = older;
+    at_north.restart(true);
+  }
 };
 
 TEST_F(ArbiterTest, TheSurvivorTakesOverOnceAfterTheSilence) {
@@ -149,6 +159,27 @@ TEST_F(ArbiterTest, AnArbiterThatHasLostItsRecordRenewsNoLostRegion) {
   at_north.is_down = false;
   run(60);
   EXPECT_FALSE(at_north.acts());
+}
+
+TEST_F(ArbiterTest, ARegionThatWentBackToOlderDataGetsNoLease) {
+  revert_north_after_a_hand_over();
+  run(60);
+  EXPECT_FALSE(at_north.acts());
+  EXPECT_TRUE(at_south.acts());
+  EXPECT_EQ(at_north.arbiter_cause(), Cause::history_changed);
+  EXPECT_EQ(plan_resume(north.state, north.now).refusal.value().reason, "history_changed");
+}
+
+TEST_F(ArbiterTest, AnOperatorCanTakeOverInARegionThatWentBack) {
+  revert_north_after_a_hand_over();
+  at_south.is_down = true;
+  run(40);
+  carry_out(north, plan_take_over(north.state, north.now, true));
+  run(40);
+  at_south.is_down = false;
+  run(40);
+  EXPECT_TRUE(at_north.acts());
+  EXPECT_EQ(at_south.arbiter_cause(), Cause::marked_lost);
 }
 
 TEST_F(ArbiterTest, BothRegionsAdoptANewRecordWithoutLosingTheLease) {
