@@ -5,8 +5,8 @@
 #include <iterator>
 #include <unordered_map>
 
-#include "runtime/base/json_listener.hpp"
 #include "runtime/base/json_pointer.hpp"
+#include "runtime/base/json_reading.hpp"
 #include "runtime/base/mutant.hpp"
 
 namespace mainstay::json {
@@ -344,21 +344,9 @@ bool Value::operator==(const Value& other) const {
 // --- texts ---
 
 Result<Value> parse(std::string_view text) {
-  boost::json::parse_options options;
-  options.max_depth = depth_max;
-  boost::json::basic_parser<Builder> parser{options};
-  boost::json::error_code code;
-  const std::size_t used = parser.write_some(false, text.data(), text.size(), code);
-  if (!code && used == text.size()) return parser.handler().take();
-  const std::string& repeated = parser.handler().repeated();
-  std::string what = "more follows the value";
-  if (!repeated.empty())
-    what = repeated;
-  else if (code == boost::json::error::too_deep)
-    what = "nested deeper than " + std::to_string(depth_max);
-  else if (code)
-    what = code.message();
-  return fail(Errc::invalid_argument, "not JSON: " + what + " at byte " + std::to_string(used));
+  Reading<Builder> reading{text};
+  if (reading.succeeded()) return reading.handler().take();
+  return reading.failure(reading.handler().repeated());
 }
 
 void append_string(std::string& out, std::string_view text) {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "runtime/base/json.hpp"
-#include "runtime/base/json_listener.hpp"
 #include "runtime/base/json_pointer.hpp"
+#include "runtime/base/json_reading.hpp"
 
 namespace mainstay::json {
 
@@ -116,18 +116,11 @@ std::optional<std::string_view> item(std::string_view array, const std::string& 
 }  // namespace
 
 Result<void> check(std::string_view text, std::size_t values_max) {
-  boost::json::parse_options options;
-  options.max_depth = depth_max;
-  boost::json::basic_parser<Counter> parser{options, values_max};
-  boost::json::error_code code;
-  const std::size_t used = parser.write_some(false, text.data(), text.size(), code);
-  if (!code && used == text.size()) return {};
-  if (parser.handler().had_too_many())
+  Reading<Counter> reading{text, values_max};
+  if (reading.succeeded()) return {};
+  if (reading.handler().had_too_many())
     return fail(Errc::too_large, "more than " + std::to_string(values_max) + " values");
-  std::string what = code ? code.message() : "more follows the value";
-  if (code == boost::json::error::too_deep)
-    what = "nested deeper than " + std::to_string(depth_max);
-  return fail(Errc::invalid_argument, "not JSON: " + what + " at byte " + std::to_string(used));
+  return reading.failure();
 }
 
 Result<std::optional<std::string_view>> part(std::string_view text, std::string_view pointer) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "runtime/record/pattern_dialect.hpp"
 #include "runtime/record/pattern_size.hpp"
 
 namespace mainstay::record {
@@ -21,8 +22,9 @@ constexpr std::size_t character_bytes_max = 4;
 
 }  // namespace
 
-Pattern::Pattern(std::unique_ptr<RE2> expression) : expression_{std::move(expression)} {
-  const PatternSize size = size_of(text());
+Pattern::Pattern(std::string text, std::unique_ptr<RE2> expression)
+    : text_{std::move(text)}, expression_{std::move(expression)} {
+  const PatternSize size = size_of(text_);
   steps_per_byte_ = static_cast<std::size_t>(expression_->ProgramSize()) / instructions_per_step;
   if (size.width > width_remembered) steps_per_byte_ += size.width * steps_per_character;
   const bool ends = size.reach < SIZE_MAX / character_bytes_max;
@@ -30,13 +32,15 @@ Pattern::Pattern(std::unique_ptr<RE2> expression) : expression_{std::move(expres
 }
 
 Result<Pattern> Pattern::compile(const std::string& text) {
+  const Result<std::string> source = has_newer_re2() ? translate_for_newer_re2(text) : text;
+  if (!source) return fail(source.error().code, source.error().message);
   RE2::Options options;
   options.set_log_errors(false);
   options.set_never_capture(true);
   options.set_max_mem(memory_bytes);
-  auto expression = std::make_unique<RE2>(text, options);
+  auto expression = std::make_unique<RE2>(*source, options);
   if (!expression->ok()) return fail(Errc::invalid_argument, expression->error());
-  return Pattern{std::move(expression)};
+  return Pattern{text, std::move(expression)};
 }
 
 std::size_t Pattern::steps(std::size_t bytes) const {

@@ -19,14 +19,15 @@ class Pattern {
   static Result<Pattern> compile(const std::string& text);
 
   bool matches(const std::string& text) const { return RE2::PartialMatch(text, *expression_); }
-  const std::string& text() const { return expression_->pattern(); }
+  const std::string& text() const { return text_; }
 
   // Steps of about 10 ns, at most, to try it on a text of so many bytes.
   std::size_t steps(std::size_t bytes) const;
 
  private:
-  explicit Pattern(std::unique_ptr<RE2> expression);
+  Pattern(std::string text, std::unique_ptr<RE2> expression);
 
+  std::string text_;  // as the schema has it
   std::unique_ptr<RE2> expression_;
   std::size_t steps_per_byte_ = 0;
   std::size_t reach_ = 0;  // no match needs a look at bytes behind it

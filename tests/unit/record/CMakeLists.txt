@@ -4,4 +4,5 @@ mainstay_test(record_test
           properties_test.cpp rows_test.cpp schema_suite_test.cpp schema_test.cpp state_hash_test.cpp state_machine_test.cpp
           retention_test.cpp time_state_test.cpp transactions_test.cpp validate_test.cpp version_test.cpp
           conflicts_test.cpp merge_test.cpp page_codec_test.cpp page_test.cpp pairing_test.cpp region_rules_test.cpp
+          pattern_alternatives_test.cpp pattern_dialect_test.cpp pattern_tokens_test.cpp
   DEPENDS mainstay_record mainstay_rapidcheck)
