@@ -11,6 +11,7 @@ all_stages=(
   "tsan         the thread sanitizer"
   "coverage     coverage by the tests with real processes"
   "packages     the Debian packages and the container image"
+  "platforms    the build and the packages on Debian 13, and a cluster that mixes Debian 12 and 13"
   "upgrades     upgrades from each release, and back"
 )
 stages=("${all_stages[@]}" "mutants      every planted bug must be caught (not part of --all)")
@@ -115,6 +116,13 @@ stage_packages() {
   step "the test release" next_daemon
   step "Debian packages" debian_packages
   step "containers" containers
+}
+
+stage_platforms() {
+  [ "$(this_system)" = "debian 12" ] || die "The stage platforms compares Debian 13 with this machine, which must run Debian 12."
+  step "packages of the image" ensure_packages image
+  step "Debian 12: packages" release/make
+  step "Debian 13" as_root tests/system/packages/platforms.sh
 }
 
 stage_upgrades() {
