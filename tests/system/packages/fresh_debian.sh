@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# fresh_debian.sh PACKAGES NEXT-DAEMON: the life of the packages in this folder, in a Debian that holds nothing else and is gone
-# afterwards. They are upgraded to packages with that daemon.
+# fresh_debian.sh PACKAGES NEXT-DAEMON [ADAPTER-LIBRARY]: the life of the packages in this folder, in a Debian that holds nothing else and is
+# gone afterwards. They are upgraded to packages with that daemon. DEBIAN_SUITE names another Debian than this machine's. All arguments
+# must have been built on it; the default adapter library is that of release 0.5.0, from Debian 12.
 set -euo pipefail
 packages=$(readlink -f "$1")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
@@ -8,7 +9,11 @@ top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
 tests=$top/tests/system
 adapter=$(mktemp --suffix=.so)
 trap 'rm -f "$adapter"' EXIT
-tar -xJOf "$top/tests/compat/released/0.5.0/source.tar.xz" ./built/libline_printer.so >"$adapter"
+if [ $# -ge 3 ]; then
+  cp "$3" "$adapter"
+else
+  tar -xJOf "$top/tests/compat/released/0.5.0/source.tar.xz" ./built/libline_printer.so >"$adapter"
+fi
 fresh_debian /dev/null --variant=minbase --format=null \
   --customize-hook='mkdir -p "$1/mainstay/tests/system"' \
   --customize-hook="copy-in '$packages' /mainstay" \

@@ -39,7 +39,6 @@ job() { (cd "$packages/.." && python3 -m "tests.system.packages.$1" "${@:2}"); }
 
 release=$(dpkg-deb -f "$packages"/mainstay-[0-9]*.deb Package)
 release=${release#mainstay-}
-next=${release%.*}.$((${release##*.} + 1))
 
 say "the daemon, where Debian's packages of the libraries that it keeps are missing"
 apt install "$packages"/mainstay-[0-9]*.deb python3
@@ -47,7 +46,7 @@ if ldconfig -p | grep -F "$(ls "$(dirname "$(daemon_of "$release")")/lib")"; the
 job libraries_job "$(daemon_of "$release")" "$adapter"
 
 say "install $release"
-apt install "$packages"/mainstay_*.deb "$packages"/python3-mainstay_*.deb
+apt install "$packages"/mainstay_*.deb "$packages"/python3-mainstay_*.deb systemd
 [ "$(mainstayd --version)" = "$release" ]
 [ "$(owner_and_mode /etc/mainstay)" = root:mainstay:750 ]
 [ "$(owner_and_mode /var/lib/mainstay)" = mainstay:mainstay:750 ]
@@ -64,6 +63,8 @@ job main_job
 say "the demo, as an ordinary user"
 (cd / && setpriv --reuid=nobody --regid=nogroup --clear-groups --reset-env mainstay demo --exit --orders 4 --port 0)
 
+chmod +x "$next_daemon"
+next=$(LD_LIBRARY_PATH=$(dirname "$(daemon_of "$release")")/lib "$next_daemon" --version)
 say "upgrade to $next"
 pretend_systemd
 make_release "$release" "$next"
