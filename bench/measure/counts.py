@@ -27,20 +27,20 @@ def so_far(ours):
             said = answer.read().decode()
         for what, name in METRICS.items():
             found[what] += float(re.search(rf"^{name} (\S+)$", said, re.MULTILINE)[1])
-        found.update(_threads(ours.processes[node].pid))
+        found.update(threads(ours.processes[node].pid))
     found.update(_between([_peer_port(ours.cluster.node_directory(node)) for node in ours.ids]))
     found.update(_written(ours.cluster.directory))
     return found
 
 
-def _threads(pid):
-    found = collections.Counter()
+def threads(pid: int) -> dict[str, float]:
+    found: dict[str, float] = collections.defaultdict(float)
     for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
         try:
             stat, status = (task.joinpath(name).read_text(encoding="utf-8") for name in ("stat", "status"))
         except (FileNotFoundError, ProcessLookupError):
             continue  # this thread has ended meanwhile, as those of checkpoints do
-        name, fields = re.fullmatch(r"\d+ \((.*)\) (.*)\n", stat).groups()
+        name, _, fields = stat.partition("(")[2].rpartition(") ")
         found[CPU + name] += 1e6 * sum(int(ticks) for ticks in fields.split()[11:13]) / HERTZ
         found["context switches"] += sum(map(int, re.findall(r"ctxt_switches:\s+(\d+)", status)))
     return found

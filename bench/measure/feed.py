@@ -1,6 +1,7 @@
 """A reader of the change feed that counts what it receives."""
 import http.client
 import threading
+import time
 
 from tests.system.lab.cluster import Cluster
 
@@ -12,7 +13,7 @@ class FeedReader(threading.Thread):
 
     def __init__(self, cluster: Cluster, node: int, collection: str, revision: int) -> None:
         super().__init__(daemon=True)
-        self.changes, self.failure = 0, ""
+        self.changes, self.failure, self.cpu_seconds = 0, "", 0.0
         self._cluster, self._node, self._collection, self._revision = cluster, node, collection, revision
         self._ending = threading.Event()
         self.start()
@@ -46,6 +47,7 @@ class FeedReader(threading.Thread):
                 for line in lines:
                     if line:
                         self._count(line)
+                self.cpu_seconds = time.thread_time()
         finally:
             connection.close()
 

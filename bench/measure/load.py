@@ -57,6 +57,7 @@ class Running:
     def __init__(self, side, load, on_line=None):
         self.side, self._on_line, self.figures = side, on_line or (lambda _: None), None
         self._popen = subprocess.Popen(load.command(side, side.endpoints), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        self.pid = self._popen.pid
         self._watchdog = threading.Timer(load.seconds + load.warmup + PATIENCE_SECONDS, self._popen.kill)
         self._watchdog.daemon = True
         self._watchdog.start()

@@ -47,7 +47,12 @@ class AloneTest(unittest.TestCase):
         for run in (steady, replacing):
             self.assertGreaterEqual(run["feed_changes"], run["figures"]["ops"])
         self.assertGreater(steady["figures"]["ops"], 0)
-        self.assertGreater(steady["disk_bytes"]["records"], 2000 * 1024)
+        self.assertEqual(3, len(steady["disk_bytes"]))
+        for nodes in steady["disk_bytes"].values():
+            self.assertEqual([True] * 3, [files["records/data.mdb"] > 2000 * 1024 for files in nodes.values()])
+        for phase in steady["phases"]:
+            self.assertLessEqual({"node 1: applier", "load generator", "feed readers"}, set(phase["cpu"]))
+        self.assertGreater(sum(sum(phase["cpu"].values()) for phase in steady["phases"]), 0)
         self.assertIn("slowest flush of the log", steady["seconds"][0]["doings"])
 
     def test_capacity_has_a_point_for_each_place_on_its_axes(self):

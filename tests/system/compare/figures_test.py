@@ -16,7 +16,7 @@ from types import SimpleNamespace
 from unittest import mock
 
 from tests.system.lab.cases import run_cases
-from bench.measure import cores, evidence, load, plot, slowest, statistics, table
+from bench.measure import cores, disk, evidence, load, phases, plot, slowest, statistics, table
 from bench.measure.progress import Plan, Step
 from bench.measure.saving import AWAY, SAVED, UNSAVED, cost, cost_by_pair
 from bench.measure.soak import Series, planned_faults
@@ -378,6 +378,18 @@ class CoresTest(unittest.TestCase):
             self.assertEqual(len(every) - 1, own)
             self.assertEqual(len(every) > 1, os.sched_getaffinity(node.pid).isdisjoint(os.sched_getaffinity(0)))
         self.assertEqual(every, os.sched_getaffinity(0))
+
+
+class PlantTest(unittest.TestCase):
+    def test_the_percentile_of_a_phase_weighs_each_second_by_its_requests(self):
+        def second(ops, slowest_ms):
+            return {"ops": ops, "p50_ms": slowest_ms * 0.5, "p90_ms": slowest_ms * 0.9, "p99_ms": slowest_ms * 0.99, "max_ms": slowest_ms}
+        self.assertAlmostEqual(99, phases.estimated_quantile([second(1000, 100), second(0, 0)], 0.99), delta=0.1)
+        self.assertAlmostEqual(500, phases.estimated_quantile([second(9800, 100), second(200, 1000)], 0.99), delta=0.1)
+
+    def test_the_predicted_size_is_that_of_the_manual(self):
+        found = disk.predicted(1_000_000, 1024, 200, 48 * 3600, 100)
+        self.assertEqual([72, 9, 0.2], [round(found["records"] / 1e9), round(found["log"] / 1e9), round(found["backup"] / 1e9, 1)])
 
 
 class SitesTest(unittest.TestCase):
