@@ -53,6 +53,7 @@ Driver::Driver(const DriverOptions& options, const consensus::InitialState& init
 
 void Driver::tick(std::uint32_t periods, Micros lateness) {
   pace_.tick(lateness);
+  learner_pace_.tick(periods, lateness);
   gathers_behind_ = 0;
   founding_ticks_ -= std::min(founding_ticks_, periods);
   watch_reach(std::min(periods, catch_up_ticks_max));
@@ -292,6 +293,7 @@ void Driver::peer_up(NodeId peer, record::ClusterVersion version_max, std::strin
 void Driver::peer_down(NodeId peer) {
   connected_.erase(peer);
   reach_.lost(peer);
+  learner_pace_.drop(peer);
   core_.report_unreachable(peer);
 }
 
@@ -393,11 +395,18 @@ void Driver::apply_held() {
 }
 
 void Driver::queue(std::vector<Message> messages) {
-  for (Message& message : messages) outgoing_[message.to].push_back(std::move(message));
+  for (Message& message : messages) {
+    if (learner_pace_.applies_to(message, core_->membership()))
+      learner_pace_.hold(std::move(message));
+    else
+      outgoing_[message.to].push_back(std::move(message));
+  }
 }
 
 // All messages to one peer in one frame, several frames where that would be too large.
 void Driver::flush_messages() {
+  for (Message& message : learner_pace_.release(core_->membership()))
+    outgoing_[message.to].push_back(std::move(message));
   for (auto& [to, messages] : outgoing_) {
     wire::ConsensusMessages frame;
     std::size_t bytes = 0;
@@ -439,6 +448,7 @@ void Driver::propose_waiting(std::uint64_t wall_millis, const record::TimeProof&
       return;
     }
     gathers_behind_ = pace_.one_a_tick() ? never_committed : *index;
+    for (const Bytes& batch : batches) learner_pace_.count_written(batch.size());
     for (const Proposal& proposal : entry)
       answer(proposal.from, {proposal.id, true, Errc::internal, core_->term(), *index});
     if (core_->has_ready()) take_ready();

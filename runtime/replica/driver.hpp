@@ -17,6 +17,7 @@
 #include "runtime/record/agreement.hpp"
 #include "runtime/replica/apply_watch.hpp"
 #include "runtime/replica/entry_pace.hpp"
+#include "runtime/replica/learner_pace.hpp"
 #include "runtime/replica/proposal_queue.hpp"
 #include "runtime/replica/reach.hpp"
 #include "runtime/replica/view.hpp"
@@ -168,6 +169,7 @@ class Driver {
   ProposalQueue proposals_;
   consensus::Index gathers_behind_ = 0;  // the entry that they wait for; 0: none
   EntryPace pace_;
+  LearnerPace learner_pace_;
   std::deque<InFlight> in_flight_;
   std::vector<consensus::Entry> held_;  // committed, not to be applied yet
   consensus::Index installing_ = 0;     // the snapshot that is being installed; 0: none

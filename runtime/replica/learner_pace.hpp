@@ -1,0 +1,54 @@
+// Slows down the entries that a leader sends to a learner, while clients write heavily and the
+// leader is short of processor time. At full speed, a learner that catches up occupies the thread
+// that also serves the voters and the clients. No commit depends on a learner, and to the core a
+// held message is only a slow network. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <vector>
+
+#include "runtime/base/limits.hpp"
+#include "runtime/consensus/message.hpp"
+#include "runtime/replica/processor_shortage.hpp"
+
+namespace mainstay::replica {
+
+class LearnerPace {
+ public:
+  // A learner receives this multiple of what clients write, plus the base rate. It therefore
+  // always catches up.
+  static constexpr std::size_t write_factor = 2;
+  static constexpr std::size_t base_bytes_per_second = 2 * limits::mib;
+  static constexpr std::size_t heavy_bytes_per_second = limits::mib / 2;
+
+  void count_written(std::size_t bytes);
+  // `lateness`: how long this tick waited to be handled.
+  void tick(std::uint32_t periods, Micros lateness);
+
+  // Whether the message must go through hold(). Heartbeats never do.
+  bool applies_to(const consensus::Message& message, const consensus::Membership& members) const;
+  void hold(consensus::Message message);
+  // The held messages that may leave now, in their order.
+  std::vector<consensus::Message> release(const consensus::Membership& members);
+  void drop(NodeId learner) { learners_.erase(learner); }
+
+ private:
+  static constexpr int ticks_averaged = 64;
+
+  struct Learner {
+    std::deque<consensus::Message> held;  // The core's window limits its size.
+    std::int64_t credit = 0;              // in bytes; negative after a large message
+  };
+
+  bool paces(NodeId node, const consensus::Membership& members) const;
+  void grant(std::size_t bytes);
+
+  ProcessorShortage shortage_{ticks_averaged};
+  std::size_t written_ = 0;  // a moving average for each tick, times ticks_averaged
+  std::map<NodeId, Learner> learners_;
+};
+
+}  // namespace mainstay::replica
