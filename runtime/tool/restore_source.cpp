@@ -155,8 +155,8 @@ void add_cluster(CLI::App* command, RestoreSource& source) {
   command
       ->add_option(
           "--history", source.history,
-          "Number of the log history to restore if two copies of a cluster have written different "
-          "logs to the repository. Run the command without this option to list the choices.")
+          "Choose which log history to restore. You need this option only if two copies of a "
+          "cluster wrote different logs to the repository. Omit it to list the histories.")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t(-1)));
 }
 
