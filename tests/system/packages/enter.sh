@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# enter.sh ROOT COMMAND...: runs a command in the directory /mainstay of another system's root. Run it as root. The mounts are private to the
-# command and end with it.
+# enter.sh ROOT COMMAND...: runs a command in the directory /mainstay of another system's root. Run it as root. The mounts are private to
+# the command and end with it.
 set -euo pipefail
 [ $# -ge 2 ] || { echo "usage: enter.sh ROOT COMMAND..." >&2 && exit 2; }
 [ "$1" = --mount ] || exec unshare --mount "$0" --mount "$(readlink -f "$1")" "${@:2}"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# fresh_debian.sh PACKAGES NEXT-DAEMON [ADAPTER-LIBRARY]: the life of the packages in this folder, in a Debian that holds nothing else and is
-# gone afterwards. They are upgraded to packages with that daemon. DEBIAN_SUITE names another Debian than this machine's. All arguments
-# must have been built on it; the default adapter library is that of release 0.5.0, from Debian 12.
+# fresh_debian.sh PACKAGES NEXT-DAEMON [ADAPTER-LIBRARY]: the life of the packages in this folder, in a Debian that holds nothing else and
+# is gone afterwards. They are upgraded to packages with that daemon. DEBIAN_SUITE names a different Debian release. All arguments must
+# have been built on that release. The default adapter library is that of release 0.5.0, from Debian 12.
 set -euo pipefail
 packages=$(readlink -f "$1")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)

@@ -14,6 +14,7 @@ root=$(mktemp -d /var/tmp/mainstay-mixed.XXXXXX)
 trap 'rm -rf --one-file-system "$root"' EXIT
 enter() { "$top/tests/system/packages/enter.sh" "$root" "$@"; }
 
+chmod 755 "$root"
 DEBIAN_SUITE=trixie fresh_debian "$root" --variant=minbase
 mkdir -p "$root/mainstay/tests/system"
 cp -r "$top"/tests/system/{lab,packages} "$root/mainstay/tests/system"
@@ -25,7 +26,8 @@ enter sh -c 'apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install
 release=$(enter mainstayd --version) status=0
 daemon=lib/mainstay/releases/$release/mainstayd
 [ -x "$root/opt/mainstay/$daemon" ] || die "${archive[0]} does not contain release $release."
-enter python3 -B -m tests.system.packages.mixed_job "/usr/$daemon" "/opt/mainstay/$daemon" --minutes "${3:-5}" --directory /mixed || status=1
+enter python3 -B -m tests.system.packages.mixed_job "/usr/$daemon" "/opt/mainstay/$daemon" --minutes "${3:-5}" --directory /mixed ||
+  status=1
 rm -rf "$top/build/mixed" && mkdir -p "$top/build" && mv "$root/mixed" "$top/build/mixed"
 say "The report and the logs are in $top/build/mixed."
 exit $status

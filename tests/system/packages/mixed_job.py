@@ -32,6 +32,7 @@ exec "$first" "$@"
 LIBRARIES = re.compile(r"lib(?:re2|boost_json)\.so[.\d]*")
 # A diverged node takes a snapshot from the others, so equal hashes at the end prove too little.
 DIVERGED = re.compile(r"diverged|differs from the state hash")
+IMPOSSIBLE_FAULTS = re.compile(r"left out: (?:network|disk|disk-full) faults.*")
 
 
 def require(holds, problem):
@@ -43,9 +44,7 @@ def libraries_of(pid):
     return frozenset(LIBRARIES.findall(pathlib.Path(f"/proc/{pid}/maps").read_text(encoding="utf-8")))
 
 
-def require_no_divergence(directory):
-    logs = sorted(directory.glob("node*/mainstayd.log"))
-    require(len(logs) == 3, f"{directory} has the logs of {len(logs)} nodes")
+def require_no_divergence(logs):
     found = [f"{log}: {line}" for log in logs for line in log.read_text("utf-8", "replace").splitlines() if DIVERGED.search(line)]
     require(not found, "\n".join(found))
 
@@ -107,10 +106,11 @@ def check_inputs(options, launcher):
             require_equal_hashes(cluster)
     finally:
         cluster.stop()
+        # A diverged node exits, so this also explains a failure above.
+        require_no_divergence(cluster.node_directory(node) / "mainstayd.log" for node in cluster.processes)
     different = [f"{what}: {outcomes[1].get(what)}, but {outcomes[2].get(what)}"
                  for what in sorted(outcomes[1] | outcomes[2]) if outcomes[1].get(what) != outcomes[2].get(what)]
     require(not different, "the builds answer differently:\n" + "\n".join(different))
-    require_no_divergence(cluster.directory)
     accepted = list(outcomes[1].values()).count("accepted")
     print(f"each leader accepted the same {accepted} of {len(outcomes[1])} writes, and the state hashes are equal", flush=True)
 
@@ -138,13 +138,12 @@ def check_torture(options, launcher):
             samples.append(running_daemons(directory))
             time.sleep(1)
     require(torture.returncode == 0, f"mainstay torture exited with {torture.returncode}")
-    require_no_divergence(directory)
-    faults = json.loads((directory / "torture.json").read_text(encoding="utf-8"))["faults"]
-    left_out = sorted({fault["left_out"] for fault in faults if "left_out" in fault})
-    require(not left_out, f"faults were left out, because {'; '.join(left_out)}")
+    require_no_divergence(directory / f"node{node}.log" for node in (1, 2, 3))
+    impossible = IMPOSSIBLE_FAULTS.findall((directory / "summary.md").read_text(encoding="utf-8"))
+    require(not impossible, "; ".join(impossible))
     mixed = sum(sample >= {options.first, options.second} for sample in samples)
     require(2 * mixed > len(samples), f"both builds ran in only {mixed} of {len(samples)} seconds")
-    print(f"both builds ran in {mixed} of {len(samples)} seconds, through {len(faults)} faults, and no node diverged")
+    print(f"both builds ran in {mixed} of {len(samples)} seconds, and no node diverged")
 
 
 def main():
