@@ -117,13 +117,13 @@ def check_inputs(options, launcher):
 
 # --- torture ---
 
-def running_daemons(directory):
-    """The programs of the nodes whose configuration is in this directory."""
+def running_daemons(directory, daemons):
+    """Those of the daemons that run with a configuration in this directory. Their paths differ in torture's mount namespace."""
     found = set()
     for process in pathlib.Path("/proc").glob("[0-9]*"):
         try:
             if f"--config\0{directory}/node".encode() in (process / "cmdline").read_bytes():
-                found.add((process / "exe").readlink())
+                found |= {daemon for daemon in daemons if daemon.samefile(process / "exe")}
         except OSError:
             continue  # It has ended.
     return found
@@ -133,15 +133,18 @@ def check_torture(options, launcher):
     directory = options.directory / "torture"
     command = [options.build / "bin/mainstay", "torture", "--minutes", options.minutes, "--daemon", launcher, "--directory", directory]
     samples = []
-    with subprocess.Popen(command) as torture:
+    verdict = options.directory / "torture.txt"
+    with verdict.open("wb") as output, subprocess.Popen(command, stdout=output) as torture:
         while torture.poll() is None:
-            samples.append(running_daemons(directory))
+            samples.append(running_daemons(directory, (options.first, options.second)))
             time.sleep(1)
+    printed = verdict.read_text(encoding="utf-8")
+    print(printed, flush=True)
     require(torture.returncode == 0, f"mainstay torture exited with {torture.returncode}")
     require_no_divergence(directory / f"node{node}.log" for node in (1, 2, 3))
-    impossible = IMPOSSIBLE_FAULTS.findall((directory / "summary.md").read_text(encoding="utf-8"))
+    impossible = IMPOSSIBLE_FAULTS.findall(printed)
     require(not impossible, "; ".join(impossible))
-    mixed = sum(sample >= {options.first, options.second} for sample in samples)
+    mixed = sum(len(sample) == 2 for sample in samples)
     require(2 * mixed > len(samples), f"both builds ran in only {mixed} of {len(samples)} seconds")
     print(f"both builds ran in {mixed} of {len(samples)} seconds, and no node diverged")
 
