@@ -74,8 +74,8 @@ void add_evidence_options(CLI::App* command, DrillOptions& options) {
   command->get_option("--evidence")
       ->required(false)
       ->description(
-          "Save a report of the drill in this backup repository of the cluster: a directory, "
-          "`sftp://USER@HOST/DIR` or `s3://BUCKET/PREFIX`.");
+          "Save a report of the drill in the cluster's backup repository. Give its location as a "
+          "directory, `sftp://USER@HOST/DIR` or `s3://BUCKET/PREFIX`.");
   command
       ->add_option("--config", options.configuration,
                    "Configuration file of a node. The drill report is signed with that node's TLS "

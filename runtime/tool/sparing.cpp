@@ -246,8 +246,8 @@ void add_can_stop_command(CLI::App& app, Run& run) {
       ->capture_default_str();
   command->add_flag(
       "--accept-gap", options->accept_gap,
-      "Allow the stop even if it interrupts the cluster, when waiting cannot help. This applies if "
-      "the cluster has fewer than three voters, or if no leader was found within 30 seconds.");
+      "If the cluster has fewer than three voters, or no leader was found within 30 seconds, "
+      "allow the stop although it interrupts the cluster. Waiting cannot help in these cases.");
   on(run, command, [&run, options] { return can_stop(run, *options); });
 }
 
