@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
+#include <vector>
 
 #include "runtime/base/utf8.hpp"
 
@@ -57,6 +59,13 @@ PatternPart repeated(const PatternPart& part, std::size_t least, std::size_t mos
   return {all, at_once, product(part.shortest, least), longest, part.from_start && least > 0};
 }
 
+struct OpenGroup {
+  std::optional<PatternPart> earlier;  // the alternatives before the current one
+  PatternPart current;
+
+  PatternPart whole() const { return earlier ? either(*earlier, current) : current; }
+};
+
 // Reads what RE2 has taken already, and so need not refuse anything.
 class Reader {
  public:
@@ -85,21 +94,33 @@ class Reader {
     at_ = std::min(text_.size(), at_ + std::max<std::size_t>(1, code_point_at(text_, at_).bytes));
   }
 
+  // Not recursive, because groups can be nested deeply enough to overflow the stack.
   PatternPart alternatives() {
-    PatternPart found = concatenation();
-    while (take("|")) found = either(found, concatenation());
-    return found;
+    std::vector<OpenGroup> open(1);
+    const auto append = [&open](const PatternPart& part) {
+      open.back().current = sequence(open.back().current, part);
+    };
+    for (;;) {
+      if (at_ == text_.size() || take(")")) {
+        const PatternPart closed = open.back().whole();
+        open.pop_back();
+        if (open.empty()) return closed;
+        append(with_repetitions(closed));
+      } else if (take("|")) {
+        open.back() = {open.back().whole(), {}};
+      } else if (take("\\Q")) {
+        append(quoted());
+      } else if (!take("(")) {
+        append(with_repetitions(atom()));
+      } else if (opens_group()) {
+        open.emplace_back();
+      } else {
+        append(with_repetitions({}));
+      }
+    }
   }
 
-  PatternPart concatenation() {
-    PatternPart found;
-    while (at_ < text_.size() && !next_is("|") && !next_is(")")) found = sequence(found, item());
-    return found;
-  }
-
-  PatternPart item() {
-    if (take("\\Q")) return quoted();
-    PatternPart found = atom();
+  PatternPart with_repetitions(PatternPart found) {
     while (at_ < text_.size()) {
       if (take("*"))
         found = repeated(found, 0, without_end);
@@ -147,7 +168,6 @@ class Reader {
   }
 
   PatternPart atom() {
-    if (take("(")) return group();
     if (take("^")) return start;
     if (take("$")) return {};
     if (take("[")) return one_of();
@@ -156,7 +176,8 @@ class Reader {
     return character;
   }
 
-  PatternPart group() {
+  // Reads what follows a parenthesis. False if that only sets flags.
+  bool opens_group() {
     if (take("?P<") || take("?<")) {
       skip_to(">");
     } else if (take("?")) {
@@ -165,12 +186,10 @@ class Reader {
       // `^` at the beginning of each line, too.
       by_line_ = by_line_ || flags.substr(0, flags.find('-')).find('m') != std::string_view::npos;
       at_ = end;
-      if (take(")")) return {};
+      if (take(")")) return false;
       take(":");
     }
-    const PatternPart found = alternatives();
-    take(")");
-    return found;
+    return true;
   }
 
   PatternPart one_of() {

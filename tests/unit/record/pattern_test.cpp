@@ -28,6 +28,14 @@ TEST(Pattern, CommonPatternsMayMeetTheLargestValue) {
     EXPECT_LE(steps(pattern, limits::record_value_bytes_max), schema_steps_max) << pattern;
 }
 
+TEST(Pattern, TheDeepestGroupsThatFitInASchemaDoNotOverflowTheStack) {
+  const std::size_t depth = limits::schema_bytes_max / 2;
+  const auto compiled =
+      Pattern::compile(std::string(depth, '(') + "[aA]" + std::string(depth, ')'));
+  ASSERT_TRUE(compiled);
+  EXPECT_TRUE(compiled->matches("A"));
+}
+
 TEST(Pattern, WhatRe2DoesNotTakeIsRefusedInItsWords) {
   const auto refused = Pattern::compile("a(?=b)");
   ASSERT_FALSE(refused);
