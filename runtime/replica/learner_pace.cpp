@@ -11,6 +11,11 @@ namespace {
 constexpr std::size_t learner_ticks_per_second = 1000 / limits::tick_ms;
 constexpr std::int64_t learner_credit_max = limits::append_bytes_max;
 
+bool continues_append(const consensus::Message& earlier, const consensus::Message& later) {
+  return later.term == earlier.term && later.to_incarnation == earlier.to_incarnation &&
+         later.index == earlier.index + earlier.entries.size();
+}
+
 }  // namespace
 
 void LearnerPace::count_written(std::size_t bytes) {
@@ -43,8 +48,12 @@ bool LearnerPace::applies_to(const consensus::Message& message,
          (learners_.contains(message.to) || paces(message.to, members));
 }
 
+// When the core starts again at another index, it no longer counts the held appends in its window.
+// It also repeats a probe after each heartbeat, which is faster than the probes could leave.
 void LearnerPace::hold(consensus::Message message) {
   Learner& learner = learners_[message.to];
+  if (!learner.held.empty() && !continues_append(learner.held.back(), message))
+    learner.held.clear();
   learner.held.push_back(std::move(message));
 }
 

@@ -86,6 +86,24 @@ TEST_F(LearnerPaceTest, APromotionReleasesEverythingBeforeLaterAppends) {
   EXPECT_FALSE(pace_.applies_to(append_to(learner), members_));
 }
 
+TEST_F(LearnerPaceTest, RepeatedProbesReplaceWhatIsHeld) {
+  hold_backlog();
+  for (int heartbeat = 0; heartbeat < 20; ++heartbeat) {
+    index_ = 4;
+    pace_.hold(append_to(learner));
+  }
+  ASSERT_EQ(run(100, heavy, busy_lateness), 1U);
+  EXPECT_EQ(left_.back(), 5U);
+}
+
+TEST_F(LearnerPaceTest, AnAppendOfANewTermReplacesWhatIsHeld) {
+  hold_backlog();
+  consensus::Message message = append_to(learner);
+  ++message.term;
+  pace_.hold(std::move(message));
+  EXPECT_EQ(run(100, heavy, busy_lateness), 1U);
+}
+
 TEST_F(LearnerPaceTest, ALostConnectionDropsWhatIsHeld) {
   hold_backlog();
   pace_.drop(learner);
