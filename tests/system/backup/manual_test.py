@@ -165,7 +165,9 @@ class ManualTest(unittest.TestCase):
         self.lose_two_nodes()
         self.follow(runbook.pop("Recover from the loss of two nodes"), {"runuser": self.bring_repository_back})
         self.follow(runbook.pop("Restore the cluster"), {"mainstay member list": self.start_others})
+        self.follow(runbook.pop("Issue certificates for new addresses"))
         runbook.pop(ALL_AT_ONCE)
+        runbook.pop("Restore after a ransomware attack")  # tests/system/s3/real_servers_test.py follows it
         self.assertEqual({}, runbook, "procedures that were not followed")
         self.check_parts()
         self.assertEqual(200, self.client.get("unsaved", "write").status, "what the rescued disk held")

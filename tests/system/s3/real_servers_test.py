@@ -32,7 +32,7 @@ class RealServersTest(remote_case.RemoteStorageCase):
         self.assertIn("--s3-original-versions", refused.stderr)
         original = self.new_cluster("original")
         self.follow("Restore after a ransomware attack",
-                    {"/etc/mainstay/mainstayd.toml": str(original.node_directory(1) / "mainstayd.toml")})
+                    {"/etc/mainstay/mainstayd.toml": str(original.node_directory(1) / "mainstayd.toml")}, page="docs/disaster-recovery.md")
         self.check_records(original)
         as_of = datetime.datetime.fromtimestamp(before_attack, datetime.timezone.utc).isoformat()
         self.check_records(self.restore("as-of", [*repository, "--s3-as-of", as_of])[0])

@@ -37,8 +37,8 @@ class RemoteStorageCase(unittest.TestCase):
         cluster.prepare()
         return cluster
 
-    def follow(self, heading, more=None):
-        for command, expected in procedures(PAGE)[heading]:
+    def follow(self, heading, more=None, page=PAGE):
+        for command, expected in procedures(page)[heading]:
             for there, here in {**(more or {}), **self.stands_for}.items():
                 command = command.replace(there, here)
             self.assertNotRegex(command, r"/etc/|plant\.example")
