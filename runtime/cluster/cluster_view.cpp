@@ -120,7 +120,11 @@ class Writer {
   static Value written(bool flag) { return Value::boolean(flag); }
   static Value written(std::integral auto number) { return Value::number(number); }
   // With a point even when it is whole, so that readers with types find the same one each time.
-  static Value written(double number) { return Value::number(fmt::format("{:#}", number)); }
+  // The flag `#` cannot add it, because fmt 10 writes "2.", which is not JSON.
+  static Value written(double number) {
+    const std::string text = fmt::format("{}", number);
+    return Value::number(text.find_first_of(".e") == std::string::npos ? text + ".0" : text);
+  }
   static Value written(const std::string& text) { return Value::string(text); }
   static Value written(NodeId id) { return id ? Value::number(id.value) : Value{}; }
   // Not a number: many JSON readers keep 53 bits only.
