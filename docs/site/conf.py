@@ -46,7 +46,11 @@ def declare_language(app: Sphinx, page: str, template: str, context: dict[str, A
 
 
 def omit_unused_scripts(app: Sphinx, page: str, template: str, context: dict[str, Any], doctree: object) -> None:
-    context["script_files"] = [script for script in context["script_files"] if not Path(script).name.startswith(UNUSED_SCRIPTS)]
+    def is_used(script: Any) -> bool:
+        # A script is a string in Sphinx 5, and an object with a file name since Sphinx 7.2.
+        return not Path(getattr(script, "filename", script)).name.startswith(UNUSED_SCRIPTS)
+
+    context["script_files"] = list(filter(is_used, context["script_files"]))
 
 
 def delete_unused_scripts(app: Sphinx, failure: Exception | None) -> None:

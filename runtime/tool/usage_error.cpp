@@ -28,6 +28,15 @@ constexpr std::pair<std::string_view, std::string_view> phrases[] = {
     {": At Most 1 required but received", " takes one value but received"},
 };
 
+// Newer versions of CLI11 write the range "1 to 1000" as "[1 - 1000]".
+std::string with_range_in_words(std::string text) {
+  constexpr std::string_view start = " not in range [", dash = " - ";
+  const std::size_t at = text.rfind(start), middle = text.find(dash, at);
+  if (middle == std::string::npos || !text.ends_with(']')) return text;
+  text.pop_back();
+  return text.replace(middle, dash.size(), " to ").erase(at + start.size() - 1, 1);
+}
+
 // CLI11 prints the limits of a range with six decimals: "0.100000 to 20.000000".
 std::string without_trailing_zeros(std::string text) {
   for (std::size_t point = text.find('.'); point != std::string::npos;
@@ -49,6 +58,7 @@ std::string usage_error(const CLI::App& app, const std::vector<std::string>& arg
   if (const std::size_t at = reported.find(": 1 required ");
       at != std::string::npos && reported.ends_with(" missing"))
     reported = reported.substr(0, at) + " needs a value";
+  reported = with_range_in_words(std::move(reported));
   for (const auto& [from, to] : phrases)
     if (const std::size_t at = reported.find(from); at != std::string::npos)
       reported.replace(at, from.size(), to);

@@ -6,9 +6,10 @@ set -euo pipefail
 [ "$1" = --mount ] || exec unshare --mount "$0" --mount "$(readlink -f "$1")" "${@:2}"
 root=$2
 
-# `mainstay torture` needs the root to be a mount point, and leaves out its network faults otherwise.
 mount --bind "$root" "$root"
 mount -t proc proc "$root/proc"
 mount --rbind /dev "$root/dev"
 mount --rbind /sys "$root/sys"
-exec chroot "$root" env -u TMPDIR -u CCACHE_DIR --chdir=/mainstay HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin "${@:3}"
+# A process under chroot may not create user namespaces, which some tests need.
+cd "$root" && pivot_root . . && PATH=/usr/sbin:/usr/bin && hash -r && umount --lazy .
+exec env -u TMPDIR -u CCACHE_DIR --chdir=/mainstay HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin "${@:3}"
