@@ -91,7 +91,7 @@ class SiteTest(unittest.TestCase):
         made = make(self.small_tree("[gone](../README.md#gone)"), self.site)
         self.assertEqual(made.returncode, 1)
         self.assertRegex(made.stderr, "docs/page.md.*isn't included in any toctree")
-        self.assertIn("#gone", made.stderr)
+        self.assertRegex(made.stderr, "#gone|'overview': 'gone'")  # The wording depends on the version of MyST.
         self.assertFalse(self.site.exists())
 
     def test_other_files_in_the_output_directory_are_never_deleted(self):
