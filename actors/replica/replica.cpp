@@ -70,7 +70,10 @@ caf::behavior Replica::make_behavior() {
       [this](ProposeBatch& batch) {
         driver_.propose(NodeId{}, batch.id, std::move(batch.batch)), soon();
       },
-      [this](const Administer& ask) { driver_.administer(NodeId{}, ask.request), soon(); },
+      [this](const Administer& ask) {
+        driver_.set_version(storage_->version);
+        driver_.administer(NodeId{}, ask.request), soon();
+      },
       [this](const DumpInputs& ask) { ask.done(driver_.inputs().dump()); },
       [this](SetDraining set) { driver_.set_draining(set.draining), soon(); },
       [this](const peer_link::PeerUp& up) {
@@ -120,6 +123,9 @@ void Replica::on_run_effects() {
 
 void Replica::on_frame(wire::Frame frame) {
   participation_.observe(frame.body, clock_.monotonic());
+  // The version may have changed since the last tick.
+  if (std::holds_alternative<wire::AdminRequest>(frame.body))
+    driver_.set_version(storage_->version);
   const auto* report = std::get_if<wire::ClockReport>(&frame.body);
   if (report == nullptr) return driver_.receive(frame.from, std::move(frame.body));
   driver_.receive(frame.from, *report);

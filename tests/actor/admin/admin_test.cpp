@@ -190,6 +190,19 @@ TEST_F(AdminTest, AVersionThatAMemberDoesNotKnowIsAskedForNowhere) {
   EXPECT_EQ(remote.size(), 1u);
 }
 
+// This node may not know yet that the version has just been raised.
+TEST_F(AdminTest, TheLeaderDecidesWhetherTheClusterAlreadyHasAVersion) {
+  members.emplace_back().id = NodeId{2};
+  linked[NodeId{2}] = 2;
+  version = 1;
+  lead(2);
+  ask(10s, wire::AdminRequest::Kind::set_version);
+  EXPECT_TRUE(ended.empty());
+  ASSERT_EQ(remote.size(), 1u);
+  answer({remote[0].second.id, true, Errc::internal, ""});
+  EXPECT_EQ(ended, std::vector<std::string>{"the cluster has version 1"});
+}
+
 TEST_F(AdminTest, WhoeverWaitsWhenItEndsIsAnswered) {
   lead(2);
   ask();
