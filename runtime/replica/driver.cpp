@@ -9,7 +9,6 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/needs_space.hpp"
 #include "runtime/replica/membership_change.hpp"
-#include "runtime/replica/version_change.hpp"
 #include "runtime/wire/codec.hpp"
 
 namespace mainstay::replica {
@@ -143,7 +142,7 @@ void Driver::administer(NodeId from, const wire::AdminRequest& request) {
     return;
   }
   const auto index = request.kind == wire::AdminRequest::Kind::set_version
-                         ? change_version(request.version)
+                         ? request_version(request.version)
                          : change_membership(request);
   if (!index) return answer_admin(wait, Failure{index.error()});
   if (*index == 0) return answer_admin(wait, {});
@@ -175,22 +174,6 @@ Result<consensus::Index> Driver::change_membership(const wire::AdminRequest& req
   if (!index && index.error().code == Errc::conflict)
     return fail(Errc::busy, index.error().message);
   return index;
-}
-
-// The cluster may have another version by the time the entry is applied: it says nothing then.
-Result<consensus::Index> Driver::change_version(record::ClusterVersion to) {
-  if (to == version_) return consensus::Index{0};
-  if (to == 0) return fail(Errc::invalid_argument, "the cluster version must be at least 1");
-  TRY(check_version(view(), to));
-  return core_.propose(Bytes{wire::encode(record::VersionChange{version_, to})},
-                       EntryKind::version);
-}
-
-// Whoever of the founders leads proposes it, as soon as it is linked to all.
-void Driver::give_first_version() {
-  if (founding_ticks_ == 0 || core_->role() != CoreRole::leader) return;
-  if (version_ >= options_.first_version || change_version(options_.first_version))
-    founding_ticks_ = 0;
 }
 
 // The joining node repeats its request until the leader feeds it: nothing to answer.
@@ -516,6 +499,7 @@ void Driver::watch_leader() {
       LeaderChanged{leader, member != nullptr ? member->incarnation : Incarnation{}, core_->term()};
   if (core_->role() == CoreRole::leader) {
     changed_since_check_ = true;
+    version_known_at_ = core_->status().last;
     log_info("replica", "this node is the leader in term {}", core_->term());
   } else if (other && leader) {
     log_info("replica", "following the leader, node {}, in term {}", leader.value, core_->term());

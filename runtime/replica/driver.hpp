@@ -135,9 +135,8 @@ class Driver {
     consensus::Term term = 0;
   };
 
-  // Their entries; 0: it is so already.
+  // Its entry; 0: it is so already.
   Result<consensus::Index> change_membership(const wire::AdminRequest& request);
-  Result<consensus::Index> change_version(record::ClusterVersion to);
   void take_ready();
   void take_committed(std::vector<consensus::Entry> entries);
   void apply_held();
@@ -153,12 +152,15 @@ class Driver {
   void watch_applier(std::uint32_t periods);
   void watch_reach(std::uint32_t periods);
   void watch_leader();
-  void give_first_version();
   void report(consensus::Index index, Hash128 hash);
   void judge(const std::optional<record::Verdict>& verdict);
   bool is_of_releases(const record::Verdict& verdict) const;
   void trust();
   std::vector<NodeId> answering(const consensus::Status& status) const;
+  // driver_version.cpp
+  Result<consensus::Index> request_version(record::ClusterVersion to);
+  Result<consensus::Index> change_version(record::ClusterVersion to);
+  void give_first_version();
   // driver_rollback.cpp
   void keep_lost_writes(const std::string& evidence);
   void watch_conflict();
@@ -179,6 +181,7 @@ class Driver {
   std::map<NodeId, record::ClusterVersion> connected_;  // that each can apply
   std::map<NodeId, std::string> releases_;              // as far as peers have been linked
   record::ClusterVersion version_ = 1;
+  consensus::Index version_known_at_ = 0;  // No later entry of this leader changes the version.
   LeaderChanged known_leader_;
   std::uint32_t ticks_to_check_ = 0;
   bool changed_since_check_ = true;

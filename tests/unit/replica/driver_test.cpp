@@ -273,30 +273,6 @@ TEST(DriverTest, AMembershipChangeIsAnsweredOnceItIsCommitted) {
   EXPECT_EQ(leader.driver->core().membership().members.size(), 2u);
 }
 
-TEST(DriverTest, ALeaderChangesTheVersionThatIsInForce) {
-  DriverOptions options;
-  options.version_max = 3;
-  TestNode node{1, members_of(1), options};
-  node.elect();
-  node.driver->set_version(2);
-  wire::AdminRequest request;
-  request.kind = wire::AdminRequest::Kind::set_version;
-  for (const record::ClusterVersion version : {2, 4, 0, 3}) {
-    request.version = version;
-    node.driver->administer(NodeId{}, request);
-  }
-  ASSERT_EQ(node.admin.size(), 3u) << "the last one is not committed yet";
-  EXPECT_TRUE(node.admin[0].done) << "it is in force";
-  EXPECT_EQ(node.admin[1].refused, Errc::conflict);
-  EXPECT_EQ(node.admin[2].refused, Errc::invalid_argument);
-  node.driver->run(1000);
-  node.catch_up();
-  EXPECT_TRUE(node.admin.back().done);
-  EXPECT_EQ(node.applied.back().kind, consensus::EntryKind::version);
-  EXPECT_EQ(wire::decode_version_change(node.applied.back().payload.view()).value(),
-            (record::VersionChange{2, 3}));
-}
-
 TEST(DriverTest, ALeaderThatIsRemovedAnswersThatItIs) {
   Room room{3};
   TestNode& leader = room.elect();

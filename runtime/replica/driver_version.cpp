@@ -1,0 +1,37 @@
+// The part of the Driver that changes the cluster version.
+#include "runtime/replica/driver.hpp"
+#include "runtime/replica/version_change.hpp"
+#include "runtime/wire/codec.hpp"
+
+namespace mainstay::replica {
+
+// `version_` is the applied version. It may be out of date until the leader has applied its own
+// last change and the entries of earlier leaders, so the request has to be retried after that.
+Result<consensus::Index> Driver::request_version(record::ClusterVersion to) {
+  if (known_leader_.term != core_->term() || known_leader_.leader != options_.core.id ||
+      core_->status().applied < version_known_at_)
+    return fail(Errc::busy,
+                "the leader has not yet applied all log entries that may change the cluster "
+                "version. Retry the request");
+  return change_version(to);
+}
+
+// Returns the index of the entry, or 0 if the cluster already has that version.
+Result<consensus::Index> Driver::change_version(record::ClusterVersion to) {
+  if (to == version_) return consensus::Index{0};
+  if (to == 0) return fail(Errc::invalid_argument, "the cluster version must be at least 1");
+  TRY(check_version(view(), to));
+  TRY_ASSIGN(version_known_at_,
+             core_.propose(Bytes{wire::encode(record::VersionChange{version_, to})},
+                           consensus::EntryKind::version));
+  return version_known_at_;
+}
+
+// The founder that becomes the leader proposes it, as soon as it is connected to all others.
+void Driver::give_first_version() {
+  if (founding_ticks_ == 0 || core_->role() != consensus::CoreRole::leader) return;
+  if (version_ >= options_.first_version || change_version(options_.first_version))
+    founding_ticks_ = 0;
+}
+
+}  // namespace mainstay::replica
