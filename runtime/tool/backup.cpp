@@ -249,7 +249,8 @@ void add_backup_commands(CLI::App& app, Run& run) {
       "verify",
       "Check that the backups in a repository are intact. The command decrypts each backup and "
       "checks its data against the state hash (checksum) stored in the backup. It also reports "
-      "missing or corrupted log files, and logs that two copies of a cluster have written.");
+      "missing or corrupted log files, and detects if two copies of a cluster have written to the "
+      "same repository.");
   add_repository(check, "repository", options->place);
   add_identity(check, options->place);
   add_set(check, options->place,

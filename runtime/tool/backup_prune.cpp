@@ -93,8 +93,8 @@ void add_prune_command(CLI::App& backup, Run& run) {
   CLI::App* command = backup.add_subcommand(
       "prune",
       "Delete backups that are older than the retention period. Every point in time within the "
-      "period stays restorable. The latest full backup is always kept. The command checks a backup "
-      "before it deletes the older ones.");
+      "period stays restorable. The latest full backup is always kept. Older backups are deleted "
+      "only if the backup that replaces them passes an integrity check.");
   add_repository(command, "repository", options->place);
   command->add_option("--keep", options->keep, "Set the retention period in days, such as 35d.")
       ->required();

@@ -230,8 +230,8 @@ void add_cluster_commands(CLI::App& app, Run& run) {
 
   CLI::App* transfer = app.add_subcommand("transfer", "Transfer leadership to another node.");
   add_node(*transfer, "--to", options,
-           "ID of the node that should become the leader. Default: the most up-to-date voter, or "
-           "the one with the highest priority if priorities differ.");
+           "ID of the node that should become the leader. By default, the leader chooses an "
+           "up-to-date voter, and prefers the highest `node.priority`.");
   add_plan(run, transfer);
   on(run, transfer, [&run, options] {
     if (run.plan) return show_plan(run, RequestKind::transfer, *options);

@@ -165,13 +165,13 @@ void add_time_commands(CLI::App& app, Run& run) {
                            "Show the cluster time and any problems that wrong clocks have caused."),
      [&run] { return show_time_status(run); });
   const auto options = std::make_shared<TimeResetOptions>();
-  CLI::App* reset =
-      group->add_subcommand("reset",
-                            "Set the cluster's stored time back to the time of the nodes' clocks. "
-                            "Use this command after you have corrected clocks that were ahead.");
+  CLI::App* reset = group->add_subcommand(
+      "reset",
+      "Set the time stored in the cluster back to match the nodes' clocks. If those clocks were "
+      "ahead, correct them first. After the reset, new writes get correct timestamps again.");
   reset->add_flag("--raise-version", options->raise_version,
-                  "Raise the cluster version to 3 first, if it is lower. Release 0.5 cannot run "
-                  "with that version.");
+                  "Raise the cluster version (the version of its data formats) to 3, which the "
+                  "reset requires. Release 0.5 cannot run in a cluster of version 3.");
   reset->add_flag("--force", options->force,
                   "Reset the time even if the cluster time differs from this machine's clock.");
   add_plan(run, reset);

@@ -103,32 +103,36 @@ void add_conflict_commands(CLI::App& app, Run& run) {
     return command;
   };
 
-  CLI::App* list = group->add_subcommand("list", "List the conflicts that are not settled.");
+  CLI::App* list = group->add_subcommand(
+      "list", "List the unsettled conflicts between the writes of two regions.");
   list->add_option("--collection", options->collection, "List only this collection's conflicts.");
   list->add_flag("--undecided", options->undecided,
-                 "List only the conflicts that a person must decide. The others expire after 30 "
-                 "days.");
-  list->add_option("--after", options->after, "Start the list after this ID.");
+                 "List only the conflicts that a person must decide. All other conflicts expire "
+                 "after 30 days.");
+  list->add_option("--after", options->after, "Start the list after this conflict ID.");
   list->add_option("--limit", options->limit, "Show at most this many conflicts.")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t(-1)))
       ->capture_default_str();
   list->add_flag("--all", options->all, "Show all conflicts, without a limit.");
   on(run, list, [&run, options] { return list_conflicts(run, *options); });
 
-  on(run, with_id("show", "Show the losing version of a conflict beside the current record."),
+  on(run,
+     with_id("show",
+             "Show the record version that lost a conflict, together with the current record."),
      [&run, options] { return show_conflict(run, *options); });
 
   CLI::App* take = with_id("take",
-                           "Settle a conflict by writing the losing version again. It replaces the "
-                           "current record in both regions.");
+                           "Settle a conflict by restoring the record version that lost. That "
+                           "version replaces the current record in both regions.");
   take->add_option("--if-version", options->version,
                    "Write only if the record still has this version, as shown by `conflict show`. "
                    "Use 0 if the record must not exist.");
   add_operation(run, take, options->operation);
   on(run, take, [&run, options] { return settle_conflict(run, *options, "take"); });
 
-  CLI::App* drop = with_id(
-      "drop", "Settle a conflict by discarding the losing version. The record stays as it is.");
+  CLI::App* drop = with_id("drop",
+                           "Settle a conflict by discarding the record version that lost. The "
+                           "current record does not change.");
   add_operation(run, drop, options->operation);
   on(run, drop, [&run, options] { return settle_conflict(run, *options, "drop"); });
 }

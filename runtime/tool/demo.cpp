@@ -78,9 +78,9 @@ void add_demo_command(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand(
       "demo",
       "Run a demo cluster with a sample plant on this machine. The demo starts three nodes without "
-      "authentication, sells orders, takes backups and prints the address of the web console. To "
-      "control a running demo, type an action at its prompt, or run `mainstay demo ACTION` in "
-      "another terminal.");
+      "authentication, processes sample orders, takes backups and prints the address of the web "
+      "console. To control a running demo, type an action at its prompt, or run `mainstay demo "
+      "ACTION` in another terminal.");
   command
       ->add_option("action", options->action,
                    "`start` starts the demo. `status` shows its nodes and orders. `kill` kills a "
@@ -97,14 +97,15 @@ void add_demo_command(CLI::App& app, Run& run) {
   command->add_flag("--exit", options->exit,
                     "Demonstrate failover, integration and disaster recovery without a prompt, and "
                     "then exit. The exit code is 0 only if all checks pass.");
-  command->add_flag("--regions", options->regions,
-                    "Demonstrate two regions without a prompt, and then exit: a cut link, a "
-                    "conflict, a take-over after the loss of the primary region, and its return. "
-                    "The exit code is 0 only if all checks pass.");
+  command->add_flag(
+      "--regions", options->regions,
+      "Demonstrate two regions without a prompt, and then exit. The demo cuts their link and "
+      "causes a conflict. Then the primary region fails, the other region takes over, and the "
+      "failed region returns. The exit code is 0 only if all checks pass.");
   command
       ->add_option("--orders", options->orders,
                    "Number of orders that the sample plant processes. By default, it processes 60 "
-                   "orders with --exit or --regions, and otherwise keeps selling.")
+                   "orders with --exit or --regions, and otherwise has no limit.")
       ->check(CLI::Range(0, 1'000'000));
   command->add_option("--directory", options->directory,
                       "Store the data in this directory, and keep it at the end. By default, the "

@@ -298,9 +298,10 @@ void add_deploy_command(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand(
       "deploy",
       "Install a cluster on Debian hosts over SSH. You can safely run the command again: it "
-      "updates only outdated parts of the installation and never changes stored records. It checks "
-      "each new configuration on its host, restarts a node only when the cluster can spare it, and "
-      "restores the previous files if the node does not become ready.");
+      "updates only outdated parts of the installation and never changes stored records. The "
+      "command checks each node's new configuration on the node's host. It restarts a node only "
+      "when that does not interrupt the cluster. If the node does not become ready, the command "
+      "restores the previous files.");
   command
       ->add_option("--hosts", options->logins,
                    "Comma-separated list of the hosts to install Mainstay on. The first host "
@@ -313,8 +314,8 @@ void add_deploy_command(CLI::App& app, Run& run) {
   command->add_option(
       "--directory", options->directory,
       "Local directory in which to store the cluster's certificates, first admin token and "
-      "configuration files. Its subdirectories `services` and `adapters` are copied to the hosts. "
-      "Default: a directory named after the cluster.");
+      "configuration files. The command copies the subdirectories `services` and `adapters` to the "
+      "hosts. Default: a directory named after the cluster.");
   command->add_option(
       "--packages", options->packages,
       "Directory that contains the Debian packages to install. You can build them with "

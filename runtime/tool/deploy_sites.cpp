@@ -139,28 +139,30 @@ Result<void> check_one_per_host(const char* flag, std::size_t given, std::size_t
 
 void add_site_options(CLI::App* command, SiteOptions& options) {
   command
-      ->add_option("--zones", options.zones,
-                   "Comma-separated list with the zone of each host, in the order of --hosts. It "
-                   "sets `node.zone`.")
+      ->add_option(
+          "--zones", options.zones,
+          "Comma-separated list with the zone (`node.zone`) of each host, in the order of --hosts.")
       ->delimiter(',');
   command
-      ->add_option("--priorities", options.priorities,
-                   "Comma-separated list with the priority (0 to 100) of each host, in the order "
-                   "of --hosts. It sets `node.priority`.")
+      ->add_option(
+          "--priorities", options.priorities,
+          "Comma-separated list with the priority (`node.priority`) of each host, in the order of "
+          "--hosts. The cluster prefers the node with the highest priority as its leader.")
       ->delimiter(',')
       ->check(CLI::Range(0, 100));
   CLI::Option* endpoints =
       command
           ->add_option("--region-endpoints", options.region_endpoints,
                        "Comma-separated list of the API addresses of the other region's nodes. The "
-                       "command defines the service that replicates from them. Requires "
+                       "command configures this cluster to replicate from those nodes. Requires "
                        "--region-ca and --region-token-file.")
           ->delimiter(',');
   for (CLI::Option* file :
        {command->add_option("--region-ca", options.region_ca,
                             "File with the CA certificate of the other region."),
         command->add_option("--region-token-file", options.region_token_file,
-                            "File with a token of the role `region`.")}) {
+                            "File with the API token for reading the other region's changes. The "
+                            "token must have the role `region`.")}) {
     file->needs(endpoints);
     endpoints->needs(file);
   }

@@ -167,8 +167,9 @@ void add_doctor_command(CLI::App& app, Run& run) {
                    "Time between the two status queries that doctor sends to each node. Doctor "
                    "compares the two responses to detect changes.")
       ->capture_default_str();
-  command->add_flag("--strict", options->strict,
-                    "Also report a cluster that has no backup service or no restore drill.");
+  command->add_flag(
+      "--strict", options->strict,
+      "Also report a finding if the cluster has no backup service or no restore drill.");
   command->add_flag("--list", options->list,
                     "List all conditions that doctor can detect, and exit.");
   on(run, command, [&run, options] { return examine(run, *options); });

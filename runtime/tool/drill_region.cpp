@@ -265,11 +265,11 @@ void add_region_drill(CLI::App& drill, Run& run) {
   const auto options = std::make_shared<RegionDrillOptions>();
   CLI::App* command = drill.add_subcommand(
       "region",
-      "Test a switchover between two regions. The command hands the primary's homes and adapters "
-      "to the other region, pauses the link, writes conflicting test records, resumes the link, "
-      "hands the homes back, and compares the regions. For some seconds, the primary rejects "
-      "writes "
-      "to collections with a home. The exit code is 1 if the drill fails.");
+      "Test a switchover between two regions. The command moves the primary region's homes (write "
+      "rights) and adapters to the other region. It pauses replication to write conflicting test "
+      "records, then moves the homes back and compares the regions. For some seconds, the primary "
+      "rejects writes to collections with the conflict rule `home_region`. The exit code is 1 if "
+      "the drill fails.");
   add_peer_options(command, options->peer);
   add_evidence_options(command, options->common);
   add_plan(run, command);

@@ -262,10 +262,10 @@ void add_zone_drill(CLI::App& drill, Run& run) {
   const auto options = std::make_shared<ZoneDrillOptions>();
   CLI::App* command = drill.add_subcommand(
       "zone",
-      "Test that the running cluster survives the loss of a zone. The zone's nodes drop their "
-      "connections to the other zones and serve no clients until the time has passed. Meanwhile, "
-      "the command writes test records, and afterwards it verifies them. It does not start unless "
-      "the other zones have a healthy quorum. The exit code is 1 if the drill fails.");
+      "Test that the running cluster survives the loss of a zone. For the time set by --seconds, "
+      "the zone's nodes disconnect from the other zones and serve no clients. Meanwhile, the "
+      "command writes test records, and afterwards it verifies them. The drill does not start "
+      "unless the other zones have a healthy quorum. The exit code is 1 if the drill fails.");
   command->add_option("zone", options->zone, "Name of the zone to isolate.")->required();
   command->add_option("--seconds", options->seconds, "Duration of the isolation in seconds.")
       ->check(CLI::Range(zone_drill_seconds_min, limits::zone_isolation_seconds_max))

@@ -434,7 +434,8 @@ class Commands {
   }
   void chosen(CLI::App* command) {
     text(command, "--direction", &FlowOptions::direction,
-         "Select dead letters by direction: `in` (inbound), `out` (outbound) or `export`.");
+         "Select dead letters by direction: `in` (inbound), `out` (outbound) or `export` "
+         "(converting a record to an outbound operation).");
     text(command, "--class", &FlowOptions::kind,
          "Select dead letters of this error class, such as `refused`.");
     text(command, "--type", &FlowOptions::type, "Select dead letters of this message type.");
@@ -458,7 +459,7 @@ class Commands {
   void group(CLI::App* command) {
     CLI::Option* option = command->add_option(
         "--group", options_->group,
-        "Select the dead letters of a group from `flow dead-letters --groups`.");
+        "Select the dead letters of one group. `flow dead-letters --groups` lists the group IDs.");
     option->check([](const std::string& id) {
       return std::string{id.empty() ? "the value must not be empty" : ""};
     });
@@ -486,11 +487,12 @@ void add_looking(Commands& commands) {
   commands.letter(parked, false);
   commands.text(parked, "--state", &FlowOptions::state,
                 "Select dead letters by state: `open`, `parked`, `replay`, `released`, `resolved`, "
-                "`discarded` or `all`. Default: `open`.");
+                "`discarded` or `all`. Default: `open` (neither resolved nor discarded).");
   commands.chosen(parked);
   commands.group(parked);
-  parked->add_flag("--groups", commands.options().groups,
-                   "Count all open dead letters by reason instead of listing them.");
+  parked->add_flag(
+      "--groups", commands.options().groups,
+      "Group all open dead letters by their reason, and show each group's ID and size.");
   add_preview_command(commands.flow(), commands.run());
   commands.of_adapter("reconciliations", "Show the results of an adapter's reconciliations.",
                       reconciliations);
@@ -506,14 +508,16 @@ void add_looking(Commands& commands) {
 void add_steering(Commands& commands) {
   commands.changing(commands.of_adapter(
       "pause", "Pause an adapter. Pending work stays queued until you resume it.", pause));
-  commands.changing(
-      commands.of_adapter("resume", "Resume a paused or quarantined adapter.", resume));
+  commands.changing(commands.of_adapter("resume",
+                                        "Resume a paused or quarantined adapter. Mainstay "
+                                        "quarantines an adapter whose code has crashed a node.",
+                                        resume));
   commands
       .changing(commands.of_adapter(
           "end-verification",
-          "End an adapter's verification. To avoid duplicates after a restore or a take-over, an "
+          "End an adapter's duplicate check after a restore or a take-over. During this check, the "
           "adapter looks up each operation in the external system before sending it. This command "
-          "turns off that check for new operations.",
+          "turns off the check for new operations.",
           trust))
       ->alias("trust");
   CLI::App* moved = commands.changing(
@@ -572,7 +576,8 @@ void add_steering(Commands& commands) {
   commands.text(edited, "--content-type", &FlowOptions::content_type,
                 "Change the content type of the body.");
   CLI::App* given_up = commands.changing(commands.of_adapter(
-      "discard", "Discard one dead letter or a group, so that they are never retried.", discard));
+      "discard", "Discard one dead letter or a group of them. They are then never retried.",
+      discard));
   commands.letter(given_up, false);
   commands.group(given_up);
 }

@@ -71,7 +71,8 @@ Result<int> trace_document(Run& run, const TraceOptions& options) {
 
 void add_trace_command(CLI::App& flow, Run& run) {
   const auto options = std::make_shared<TraceOptions>();
-  CLI::App* command = flow.add_subcommand("trace", "Trace an order through all connected systems.");
+  CLI::App* command = flow.add_subcommand(
+      "trace", "Trace a document, such as an order, through all connected systems.");
   command
       ->add_option(
           "key", options->key,

@@ -256,8 +256,8 @@ void add_table_options(CLI::App* command, const std::shared_ptr<ImportCommand>& 
                    "columns. Use it when a number such as 1,234 is ambiguous.")
       ->check(CLI::IsMember({"point", "comma"}));
   command->add_flag("--keep-totals", source.keep_totals,
-                    "Import a row such as `Total,6` as a record. By default, it is rejected as a "
-                    "row of totals.");
+                    "Import a row such as `Total,6` as a record. By default, the command rejects "
+                    "rows that look like totals.");
   command->add_option("--separator", options->separator,
                       "Set the CSV field separator: one character or the word `tab`. Default: "
                       "detected from the file.");

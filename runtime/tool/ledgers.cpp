@@ -106,9 +106,10 @@ Result<int> balances(Run& run, const LedgerOptions& options) {
 }
 
 void add_paging(CLI::App* command, const LedgerOptionsPtr& options) {
-  command->add_option("--after", options->after,
-                      "Start the list after this entry ID. For balances, give the --after value "
-                      "that was printed with the previous page of results.");
+  command->add_option(
+      "--after", options->after,
+      "Start the list after this position. For entries, give an entry ID. For balances, give the "
+      "--after value that the previous page of results printed.");
   command->add_option("--limit", options->limit, "Show at most this many results.")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t(-1)))
       ->capture_default_str();

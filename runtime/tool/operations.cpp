@@ -58,8 +58,8 @@ void add_operation_commands(CLI::App& app, Run& run) {
      [&run, id] { return status(run, *id); });
   CLI::App* fence_command =
       named(*op, "fence",
-            "Prevent a write from being applied later. If the write was already applied, the "
-            "command shows its outcome and changes nothing.");
+            "Cancel a write whose outcome is unknown, so that it cannot be applied later. If the "
+            "write was already applied, the command shows its outcome and changes nothing.");
   add_plan(run, fence_command);
   on(run, fence_command, [&run, id] { return fence(run, *id); });
   on(run, named(app, "operation", "Show the outcome of a write (same as `op status`)."),

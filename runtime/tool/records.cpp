@@ -112,8 +112,9 @@ void add_record_commands(CLI::App& app, Run& run) {
                    "of the data, which may be out of date.")
       ->check(CLI::IsMember({"linearizable", "local"}))
       ->capture_default_str();
-  get_command->add_option("--revision", options->revision,
-                          "Read the record as it was at this revision.");
+  get_command->add_option(
+      "--revision", options->revision,
+      "Read the record as it was at this revision (a cluster-wide commit number).");
   on(run, get_command, [&run, options] { return get(run, *options); });
 
   const auto write_value = [&run, options](http::Method method) -> Result<int> {
@@ -129,7 +130,7 @@ void add_record_commands(CLI::App& app, Run& run) {
   on(run, put_command, [write_value] { return write_value(http::Method::put); });
 
   CLI::App* patch_command = record_command(
-      app, "patch", "Change fields of a record. The value is a JSON merge patch (RFC 7396).",
+      app, "patch", "Change fields of a record. Give the changes as a JSON merge patch (RFC 7396).",
       options);
   add_value(*patch_command, options);
   add_write_options(run, patch_command, options);

@@ -125,27 +125,29 @@ CLI::App* add_region_action(Run& run, CLI::App& group, const RegionOptionsPtr& o
 void add_pairing_commands(Run& run, CLI::App& group, const RegionOptionsPtr& options) {
   CLI::App* add = group.add_subcommand(
       "add",
-      "Pair this cluster with a new region. This cluster becomes the primary, and keeps its "
-      "changes until the new region has them. Then create the new region from a later backup with "
-      "`restore cluster --as-region`.");
+      "Pair this cluster with a new region. This cluster becomes the primary region, and keeps its "
+      "changes until the new region has received them. Next, take a backup, and create the new "
+      "region from it with `restore cluster --as-region`.");
   add->add_option("region", options->region, "Name of the new region.")->required();
   add->add_option("--this", options->own_name, "Name of this cluster's region.")->required();
-  add->add_option("--hold", options->hold,
-                  "How long each region keeps changes that the other has not acknowledged. After a "
-                  "longer outage, one region must join again. Default: 7d.");
+  add->add_option(
+      "--hold", options->hold,
+      "How long each region keeps changes that the other has not acknowledged. After a longer "
+      "outage, you must rebuild one region from a backup of the other. Default: 7d.");
   add->add_option("--lease", options->lease,
-                  "How long a region may write to its homes without renewing its lease. Default: "
-                  "15s.");
+                  "How long a region's lease lasts unless it is renewed. A region can use its "
+                  "homes (write rights) only while its lease is valid. Default: 15s.");
   add->add_option("--silence", options->silence,
-                  "How long the other region must be silent before a take-over. It must be at "
-                  "least twice the lease. Default: 30s.");
+                  "How long there must be no contact with the other region before a take-over is "
+                  "allowed. Give at least twice the value of --lease. Default: 30s.");
   add_operation(run, add, options->operation);
   on(run, add, [&run, options] { return add_peer_region(run, *options); });
 
   CLI::App* remove = group.add_subcommand(
       "remove",
-      "End the pairing permanently. This cluster keeps its data, accepts all writes and runs the "
-      "adapters. Make sure first that the other region no longer runs them.");
+      "End the pairing of the two regions permanently. This cluster keeps its data, accepts all "
+      "writes and runs the adapters. Make sure first that the other region runs no adapters, or "
+      "external systems may receive messages twice.");
   add_operation(run, remove, options->operation);
   on(run, remove, [&run, options] {
     return act_on_region(run, *options, http::Method::remove, "peer", json::Value{});
@@ -153,12 +155,12 @@ void add_pairing_commands(Run& run, CLI::App& group, const RegionOptionsPtr& opt
 }
 
 void add_failover_commands(Run& run, CLI::App& group, const RegionOptionsPtr& options) {
-  CLI::App* home = group.add_subcommand(
-      "home",
-      "Move the home of one collection to a region. Run the command in the region that holds the "
-      "home now.");
+  CLI::App* home =
+      group.add_subcommand("home",
+                           "Move the home (write right) of one collection to a region. Run the "
+                           "command in the region that holds the home now.");
   home->add_option("collection", options->collection, "Name of the collection.")->required();
-  home->add_option("region", options->region, "Name of the region.")->required();
+  home->add_option("region", options->region, "Name of the region that gets the home.")->required();
   add_operation(run, home, options->operation);
   on(run, home, [&run, options] {
     return act_on_region(run, *options, http::Method::put,
@@ -166,29 +168,33 @@ void add_failover_commands(Run& run, CLI::App& group, const RegionOptionsPtr& op
                          json::Value::object({{"region", text(options->region)}}));
   });
 
-  add_region_action(
-      run, group, options, "hand-over",
-      "Give this region's homes to the other region in a planned switchover. "
-      "Adapters and services move with the default home. Nothing is lost or repeated.",
-      "hand-over",
-      [](const RegionOptions& given) {
-        return json::Object{{"back", json::Value::boolean(given.back)}};
-      })
-      ->add_flag("--back", options->back, "Return only the homes that belong to the other region.");
+  add_region_action(run, group, options, "hand-over",
+                    "Give this region's homes (write rights) to the other region in a planned "
+                    "switchover. If this region is the primary, its adapters and services move "
+                    "too. No write is lost, and no outbound operation is repeated.",
+                    "hand-over",
+                    [](const RegionOptions& given) {
+                      return json::Object{{"back", json::Value::boolean(given.back)}};
+                    })
+      ->add_flag(
+          "--back", options->back,
+          "Return only the homes that this region received in an earlier hand-over or take-over.");
 
   CLI::App* take = group.add_subcommand(
       "take-over",
-      "Take all homes after the other region has failed. Writes that it had not sent are missing "
-      "until it returns. Adapters check the external systems before they send an operation.");
+      "Take all homes (write rights) after the other region has failed. Writes that the failed "
+      "region had not replicated are missing until it returns. To avoid duplicates, adapters look "
+      "up each operation in the external system before sending it.");
   take->add_flag("--peer-is-stopped", options->peer_is_stopped,
-                 "Confirm that all nodes of the other region have been stopped for at least the "
-                 "length of the lease (15s by default).");
+                 "Confirm that all nodes of the other region have been stopped long enough for its "
+                 "lease to expire (15s by default).");
   add_operation(run, take, options->operation);
   on(run, take, [&run, options] { return take_over_region(run, *options); });
 
   add_region_action(run, group, options, "resume",
-                    "Renew an expired lease while the other region is unreachable. Make sure first "
-                    "that the other region has not taken over.",
+                    "Renew this region's expired lease while the other region is unreachable. This "
+                    "region can then use its homes (write rights) again. Make sure first that the "
+                    "other region has not taken over.",
                     "resume");
 }
 
@@ -215,8 +221,8 @@ void add_region_commands(CLI::App& app, Run& run) {
                               "Pair two clusters, monitor their link, and fail over between them.");
   on(run,
      group->add_subcommand("status",
-                           "Show the link, the lag, the homes and the conflicts. The exit code is "
-                           "5 if the pair has a problem."),
+                           "Show the replication link, its lag, the homes (write rights) and the "
+                           "conflicts. The exit code is 5 if the pair of regions has a problem."),
      [&run] { return show_region(run); });
   add_pairing_commands(run, *group, options);
   add_failover_commands(run, *group, options);
@@ -226,12 +232,12 @@ void add_region_commands(CLI::App& app, Run& run) {
   CLI::App* unsent = group->add_subcommand(
       "unsent",
       "Export this region's writes that the other region has not acknowledged, as NDJSON. Each "
-      "line is the newest version of a record, a declaration or a token (without its secret). For "
-      "a destroyed region, open its backup with "
-      "`restore open` and connect to that address.");
+      "line is the newest version of a record, a declaration or a token (without its secret). If "
+      "the region was destroyed, serve its backup with `restore open`, and give that address as "
+      "--endpoint.");
   unsent->add_option("--after", options->after,
-                     "Export only writes after this revision. For an exact result, give the merged "
-                     "revision that `region status` shows in the other region.");
+                     "Export only writes after this revision. For an exact result, run `region "
+                     "status` in the other region, and give the revision in its line `merged`.");
   on(run, unsent, [&run, options] { return export_unsent(run, *options); });
 }
 

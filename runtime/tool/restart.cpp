@@ -203,8 +203,8 @@ void add_restart_command(CLI::App& app, Run& run) {
   const auto options = std::make_shared<RestartOptions>();
   CLI::App* command = app.add_subcommand(
       "restart",
-      "Restart the nodes one at a time without losing the quorum. The command stops at the first "
-      "node that does not become ready again.");
+      "Restart the nodes one at a time without losing the quorum. If a node does not become ready "
+      "again, the command exits without restarting the remaining nodes.");
   command->add_option("nodes", options->nodes,
                       "IDs of the nodes to restart. Default: all members.");
   command
@@ -215,7 +215,7 @@ void add_restart_command(CLI::App& app, Run& run) {
   command
       ->add_option("--command", options->command,
                    "Shell command that restarts one node. `{node}` is replaced with the node's ID, "
-                   "and `{host}` with the host of its peer address.")
+                   "and `{host}` with the host at which the other nodes reach it.")
       ->required();
   command
       ->add_option("--wait", options->wait,

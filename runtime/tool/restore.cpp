@@ -380,8 +380,9 @@ void add_restore_options(CLI::App* command, RestoreOptions& options, const char*
   command
       ->add_option("--as-region", options.source.as_region,
                    "Create the second region of a pair instead of an independent cluster. Give the "
-                   "name that you gave to `region add`. The backup must include that command. "
-                   "Nothing is paused, and later writes arrive over the link.")
+                   "new region's name, as in `region add`. The restored data must be from after "
+                   "you ran `region add`. The restore pauses no adapters or services, and later "
+                   "writes are replicated from the first region.")
       ->check([](const std::string& name) {
         const auto valid = record::check_region_name(name);
         return valid ? std::string{} : valid.error().message;
@@ -392,9 +393,9 @@ void add_restore_plan_command(CLI::App& restore, Run& run) {
   const auto options = std::make_shared<RestoreOptions>();
   CLI::App* command = restore.add_subcommand(
       "plan",
-      "Write a plan file for restoring all nodes at the same time. The plan fixes the backup, the "
-      "restore point and the ID of the new cluster. Give it to `restore cluster --plan-file` on "
-      "every node.");
+      "Write a plan file for restoring all nodes at the same time. The file specifies the backup, "
+      "the restore point and the ID of the new cluster. Give the file to `restore cluster "
+      "--plan-file` on every node.");
   add_restore_options(command, *options,
                       "Configuration file of any node of the new cluster. In a container, omit "
                       "this option to use the node's `MAINSTAY_*` environment variables.");
@@ -432,8 +433,8 @@ void add_restore_commands(CLI::App& app, Run& run) {
   CLI::App* cluster = restore->add_subcommand(
       "cluster",
       "Restore a backup as a new cluster. The command creates the data directory of the first "
-      "node. The other nodes then join with empty data directories. With --plan-file, every node "
-      "runs the command instead, which is faster. By default, the command restores the most recent "
+      "node. The other nodes then join with empty data directories. For a faster restore, run the "
+      "command on every node with --plan-file. By default, the command restores the most recent "
       "data in the repository.");
   add_restore_options(cluster, *options,
                       "Configuration file of the node to restore. In a container, omit this option "
@@ -441,8 +442,8 @@ void add_restore_commands(CLI::App& app, Run& run) {
   CLI::Option* plan_file =
       cluster
           ->add_option("--plan-file", options->plan_file,
-                       "File written by `restore plan`. The cluster forms when all of its nodes "
-                       "have been restored with this file and have started.")
+                       "File written by `restore plan`. The new cluster forms only after you have "
+                       "restored every node with this file and started all of them.")
           ->check([](const std::string& value) {
             return std::string{value.empty() ? "the value must not be empty" : ""};
           });

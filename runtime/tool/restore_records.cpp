@@ -398,8 +398,9 @@ void add_restore_record_commands(CLI::App& restore, Run& run) {
   const auto options = std::make_shared<RecordsOptions>();
   CLI::App* record = restore.add_subcommand(
       "record",
-      "Restore one record to an earlier point in time. The command uses the cluster's own history. "
-      "If the history no longer contains that point, add --from and --identity to read a backup.");
+      "Restore one record to an earlier point in time. The command uses the earlier versions that "
+      "the cluster keeps. If the cluster no longer has the version for that time, add --from and "
+      "--identity to read a backup.");
   record->add_option("collection", options->collection, "Name of the collection.")->required();
   record->add_option("key", options->key, "Key of the record.")->required();
   add_records_source(record, *options);
@@ -417,8 +418,8 @@ void add_restore_record_commands(CLI::App& restore, Run& run) {
   CLI::App* collection = restore.add_subcommand(
       "collection",
       "Restore the records of a collection to an earlier point in time. Records that were created "
-      "later are kept. If the cluster's history no longer contains that point, add --from and "
-      "--identity to read a backup.");
+      "later are kept. If the cluster no longer keeps the record versions for that time, add "
+      "--from and --identity to read a backup.");
   collection->add_option("collection", options->collection, "Name of the collection.")->required();
   add_records_source(collection, *options);
   add_plan(run, collection);

@@ -153,10 +153,10 @@ void add_moment(CLI::App* command, RestoreSource& source) {
 void add_cluster(CLI::App* command, RestoreSource& source) {
   add_cluster(command, source.place);
   command
-      ->add_option(
-          "--history", source.history,
-          "Choose which log history to restore. You need this option only if two copies of a "
-          "cluster wrote different logs to the repository. Omit it to list the histories.")
+      ->add_option("--history", source.history,
+                   "Choose which log to use if two copies of a cluster wrote different logs to the "
+                   "repository. In that case, run the command without this option: the error "
+                   "message gives the number for each log.")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t(-1)));
 }
 

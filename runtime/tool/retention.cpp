@@ -78,17 +78,24 @@ void add_retention_commands(CLI::App& app, Run& run) {
       app, "retention",
       "Show or set how long the cluster keeps idempotency keys, feed changes and record versions.");
   on(run,
-     group->add_subcommand("show", "Show the retention window and the oldest retained change."),
+     group->add_subcommand(
+         "show",
+         "Show how long the cluster keeps its history, and the oldest change that it still has."),
      [&run] { return show_retention(run); });
   const auto options = std::make_shared<RetentionOptions>();
-  CLI::App* set = group->add_subcommand(
-      "set", "Set the retention window. Disk use grows in proportion to the window.");
+  CLI::App* set =
+      group->add_subcommand("set",
+                            "Set how long the cluster keeps its history (the retention window). "
+                            "The history consists of idempotency keys, feed changes and record "
+                            "versions. Disk use grows in proportion to the window.");
   set->add_option("window", options->window,
-                  "The new window in whole hours, from 2h to 720h. A new cluster has 48h.")
+                  "The new window in whole hours, from 2h to 720h. A new cluster starts with a "
+                  "window of 48h.")
       ->required();
   set->add_flag("--accept-loss", options->accept_loss,
-                "Allow a shorter window. The nodes delete older data permanently, and a later "
-                "retry of a write is applied again.");
+                "Allow the window to be shortened. The nodes permanently delete the history that "
+                "is older than the new window. A write that is retried after the window has passed "
+                "is applied a second time.");
   add_operation(run, set, options->operation);
   on(run, set, [&run, options] { return change_retention(run, *options); });
 }

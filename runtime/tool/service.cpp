@@ -145,7 +145,8 @@ Result<int> discard_service_letters(Run& run, const ServiceOptions& options) {
 
 void add_service_commands(CLI::App& app, Run& run) {
   CLI::App* service = add_group(app, "service", "Control services and their dead letters.");
-  on(run, service->add_subcommand("list", "Show the node, state and problems of each service."),
+  on(run,
+     service->add_subcommand("list", "Show where each service runs, its state and its problems."),
      [&run] { return list_services(run); });
   const auto options = std::make_shared<ServiceOptions>();
   const auto changing = [&](const char* name, const char* what,
@@ -157,16 +158,20 @@ void add_service_commands(CLI::App& app, Run& run) {
     return command;
   };
   changing("pause", "Pause a service.", pause_service);
-  changing("resume", "Resume a paused or quarantined service.", resume_service);
+  changing("resume",
+           "Resume a paused or quarantined service. Mainstay quarantines a service whose code has "
+           "crashed a node.",
+           resume_service);
   changing("move",
            "Choose the node on which a service should run. You can move only services that run on "
            "a single node.",
            move_service)
       ->add_option("node", options->node, "ID of the preferred node, or 0 for no preference.")
       ->required();
-  CLI::App* listing = service->add_subcommand(
-      "dead-letters",
-      "List the changes that a service failed to process. With --json, also show their values.");
+  CLI::App* listing =
+      service->add_subcommand("dead-letters",
+                              "List the changes that a service failed to process. With --json, "
+                              "also show the record value of each change.");
   listing->add_option("service", options->service, "Name of the service.")->required();
   on(run, listing, [&run, options] { return list_service_letters(run, *options); });
   for (CLI::App* command :

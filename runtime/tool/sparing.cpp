@@ -235,7 +235,7 @@ void add_can_stop_command(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand(
       "can-stop",
       "Check whether a node can be stopped without interrupting the cluster. The exit code is 0 if "
-      "enough other voters are ready and have free disk space for a quorum, and 5 otherwise.");
+      "the other voters that are ready and have free disk space form a quorum. Otherwise it is 5.");
   command
       ->add_option("node", options->node,
                    "ID of the node. If you omit it, the command checks the node at --endpoint and "
@@ -246,8 +246,8 @@ void add_can_stop_command(CLI::App& app, Run& run) {
       ->capture_default_str();
   command->add_flag(
       "--accept-gap", options->accept_gap,
-      "If the cluster has fewer than three voters, or no leader was found within 30 seconds, "
-      "allow the stop although it interrupts the cluster. Waiting cannot help in these cases.");
+      "Allow the stop in two cases where waiting cannot help: the cluster has fewer than three "
+      "voters, or it has had no leader for 30 seconds. The stop then interrupts the cluster.");
   on(run, command, [&run, options] { return can_stop(run, *options); });
 }
 

@@ -166,14 +166,14 @@ void add_token_commands(CLI::App& app, Run& run) {
       ->required();
   create_command
       ->add_option("--role", options->role,
-                   "Role that determines the token's permissions. The role `region` only lets the "
-                   "other region of a pair read changes.")
+                   "Role that determines the token's permissions. The role `region` is only for "
+                   "replication between two regions.")
       ->check(CLI::IsMember({"reader", "writer", "operator", "admin", "region"}))
       ->capture_default_str();
   create_command
       ->add_option("--collection", options->collections,
                    "Collection that the token may access, or a name pattern such as `wms-*`. "
-                   "Repeat the option to allow several.")
+                   "Repeat the option to allow several. Default: all collections.")
       ->allow_extra_args(false);
   create_command->add_option("--expires", options->expires,
                              "Time at which the token expires, such as 2036-01-01T00:00:00Z. By "
@@ -197,7 +197,9 @@ void add_token_commands(CLI::App& app, Run& run) {
          "hash, which you put in the node setting `auth.bootstrap_token_hash`."),
      [&run] { return bootstrap(run); });
 
-  on(run, app.add_subcommand("whoami", "Show the name, role and collections of your token."),
+  on(run,
+     app.add_subcommand("whoami",
+                        "Show your token's name and role, and the collections that it may access."),
      [&run] { return show_whoami(run); });
 
   CLI::App* audit_command =

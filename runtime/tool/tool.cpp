@@ -25,9 +25,9 @@ int report(const Run& run, const Error& error) {
 void add_context_options(CLI::App& app, Run& run) {
   app.add_option("--endpoint", run.flags.endpoints,
                  "Address of the node to connect to, as `host:port` or `https://host:port`. Repeat "
-                 "the option to try several nodes in turn. By default, the tool uses "
-                 "`MAINSTAY_ENDPOINTS`, then the context file, then the configuration of a node on "
-                 "this host, then `127.0.0.1:7400`.")
+                 "the option to try several nodes in turn. By default, the tool looks in "
+                 "`MAINSTAY_ENDPOINTS`, then in the context file, then in the configuration of a "
+                 "node on this host. If it finds no address, it uses `127.0.0.1:7400`.")
       ->allow_extra_args(false);
   app.add_option("--context", run.flags.context,
                  "Name of the section in `~/.config/mainstay/context.toml` that holds the "

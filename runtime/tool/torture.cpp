@@ -307,7 +307,7 @@ void add_torture_command(CLI::App& app, Run& run) {
       ->excludes("--other-daemon");
   command
       ->add_flag("--regions", options->regions,
-                 "Test two paired clusters of three nodes that are 80 ms apart. Cut their link, "
+                 "Test two regions of three nodes each, which are 80 ms apart. Cut their link, "
                  "kill whole regions, and run hand-overs and take-overs.")
       ->excludes("--other-daemon", "--zones", "--nodes");
   command

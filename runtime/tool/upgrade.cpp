@@ -290,7 +290,8 @@ void add_way(Run& run, CLI::App* command, const UpgradeOptionsPtr& options) {
           "time is shorter than 12s, the cluster does not compare the latency of the two releases.")
       ->capture_default_str();
   command->add_flag("--accept-loss", options->accept_loss,
-                    "Allow the loss of stored data that the older release does not support.");
+                    "When returning to an older release, allow the loss of stored data that it "
+                    "does not support.");
   command->add_flag("--wait", options->wait,
                     "Wait until all nodes run the target release. The command also stops waiting "
                     "if the upgrade is rolled back or paused.");
@@ -362,8 +363,8 @@ void add_upgrade_commands(CLI::App& app, Run& run) {
 
   add_upgrade_steering(
       run, group,
-      {"pause", "Pause the upgrade before the next node.", "pause the upgrade before the next node",
-       "no further node goes to the release"});
+      {"pause", "Pause the upgrade before it restarts the next node.",
+       "pause the upgrade before the next node", "no further node goes to the release"});
   add_upgrade_steering(
       run, group,
       {"resume", "Resume a paused upgrade.", "resume the upgrade", "the upgrade goes on"});

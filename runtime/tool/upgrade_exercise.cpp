@@ -31,9 +31,10 @@ void add_exercise_command(CLI::App& upgrade, Run& run) {
   CLI::App* command = upgrade.add_subcommand(
       "exercise",
       "Test an upgrade between two releases on a temporary cluster. The command starts its own "
-      "cluster on this machine. Under load, it upgrades, rolls back, upgrades again, finalizes and "
-      "downgrades. It then runs both releases together under faults. The exit code is 0 only if no "
-      "client saw a lost or duplicated write, a wrong result or a rejected request.");
+      "cluster on this machine. While test clients send requests, it upgrades the cluster, rolls "
+      "back, upgrades again, finalizes and downgrades. It then injects faults while the nodes run "
+      "a mix of both releases. The exit code is 0 only if no client saw a lost or duplicated "
+      "write, a wrong result or a rejected request.");
   command
       ->add_option("--from", options->from,
                    "Release to start the test with. Give the path of a `mainstayd` executable, the "
