@@ -127,8 +127,8 @@ _SENTENCES = {
     "snapshots made": "The number of new snapshots was {}",
     "slowest flush of the log": "The slowest log flush took {}",
     "time in apply transactions": "Applying log entries took {}",
-    "entries that no checkpoint has": "The number of entries since the last checkpoint was {}",
-    "ticks that came late": "The number of late clock ticks was {}",
+    "entries that no checkpoint has": "The number of log entries applied since the last checkpoint was {}",
+    "ticks that came late": "The number of late Raft timer ticks was {}",
     "taken by the hypervisor": "The hypervisor took {} of CPU time",
     "written to the disk": "The machine wrote {} to disk",
 }

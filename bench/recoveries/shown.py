@@ -8,14 +8,14 @@ from bench.measure.table import number, text
 
 HEADER = ["system", "drills", "data loss, s: median", "p99", "first write, s: median", "p95", "all nodes, s: p95",
           "exact point-in-time restores"]
-BACKUPS = ["system", "backup method", "full backup, s", "MB", "backup after 1 % changed, s", "MB", "write p99, ms",
-           "write p99 during backups, ms"]
+BACKUPS = ["system", "backup method", "full backup, s", "size, MB", "backup after 1 % of the records changed, s", "size, MB",
+           "write p99 without backups, ms", "write p99 during backups, ms"]
 
 ABOUT = """\
 Each system runs three nodes on one machine. During a write load, all nodes are killed and their data is deleted. The system is then
 restored from its backup. Each system uses its own backup format, and only Mainstay compresses its backups.
 
-- **Data loss** is the length of the period before the failure whose writes were lost.
+- **Data loss** is the number of seconds of writes that were lost, counted back from the failure.
 - **First write** is the time from the start of the restore until the system acknowledges a new write.
 - **All nodes** is the time until all three nodes are running again. Mainstay restores its three nodes at the same time."""
 
@@ -42,7 +42,8 @@ def promises(systems: dict[str, Any]) -> str:
     drills = [one for of in systems.values() for one in of.get("drills", []) if "promise_kept" in one]
     if not drills:
         return ""
-    return (f"All writes before the reported recovery point (`restorable_until`) were restored in "
+    return ("Mainstay reports the time up to which its backup is complete (the recovery point, `restorable_until`). "
+            "All writes before that time were restored in "
             f"{sum(one['promise_kept'] for one in drills)} of {len(drills)} drills. "
             f"The reported recovery point was never more than {max(one['promise_behind_s'] for one in drills):.1f} s old.")
 

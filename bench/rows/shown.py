@@ -47,7 +47,9 @@ def report(path, facts, rows):
               "In the tables, a peer is the system that Mainstay is compared with. The spread shows how much the results vary "
               "between rounds. "
               "For example, a spread of ±5 % means that the best and worst rounds differ by 10 % of the median. "
-              "The ratio is Mainstay's throughput divided by the peer's throughput.", facts_table(facts))
+              "The ratio is Mainstay's throughput divided by the peer's throughput. The columns p50 and p99 show the median and the 99th "
+              "percentile of the latency. The column µs CPU shows the CPU time per request, including the load "
+              "generator.", facts_table(facts))
     _not_measured(page, facts)
     _headlines(page, rows)
     _rates(page, rows, "writes", "Writes", f"Clients write {facts.get('value_bytes', 256)}-byte values to {facts.get('keys', 0):,} "
@@ -71,8 +73,8 @@ def _not_measured(page, facts):
 
 
 def _headlines(page, rows):
-    page.text("## At a glance", "The benchmark measures Mainstay again for each system that it is compared with. "
-              "This table shows the worst of those Mainstay results. For failover times "
+    page.text("## At a glance", "The benchmark repeats Mainstay's measurements for each comparison with another system. For each "
+              "measurement, this table shows Mainstay's worst result. For failover times "
               "from a larger sample, see [Restarts and leader changes](restarts.md).")
     page.table(["measurement", "result", "conditions"],
                [(what, number(value, 0 if value >= 1000 else 2), "1 client" if case == "1 clients" else case)
@@ -103,7 +105,8 @@ def _rates(page, rows, name, title, words):
                  f"**{number(row['ratio'], 2)}**")
                 for row in sorted(found, key=lambda row: (row["clients"], row["peer"]))])
     if routed := sorted((row for row in found if "at_leader" in row), key=lambda row: (row["clients"], row["peer"])):
-        page.text("Above, Mainstay's clients are spread over all nodes. In the next table, they send their writes to the leader.")
+        page.text("In the previous table, Mainstay's clients are spread over all nodes. In the next table, they all send their writes to "
+                  "the leader.")
         page.table(["clients", "peer", "Mainstay /s", "p50 ms", "p99 ms", "µs CPU", "spread", "ratio"],
                    [(row["clients"], row["peer"], *_side_cells(row["at_leader"]), f"**{number(row['at_leader_ratio'], 2)}**")
                     for row in routed])
@@ -138,19 +141,19 @@ def _mixed(page, rows):
             if figures:
                 cells.append((row["case"], side, _answered(figures), number(figures["p50_ms"], 2), number(figures["p99_ms"], 2),
                               number(figures["over_1s"]), number(figures["cpu_us_per_op"])))
-    page.table(["offered load", "system", "completed /s", "p50 ms", "p99 ms", "over 1 s", "µs CPU"], cells)
+    page.table(["offered load", "system", "completed /s", "p50 ms", "p99 ms", "requests over 1 s", "µs CPU"], cells)
 
 
 def _state(page, rows):
     lag, memory, records = (_of(rows, name) for name in ("lag", "memory", "records"))
     if lag or memory or records:
         page.text("## Data on a node")
-    page.table(["follower lag", "writes/s", "probes", "p50 ms", "p99 ms", "max ms"],
+    page.table(["offered load", "writes/s", "lag samples", "follower lag, p50 ms", "p99 ms", "max ms"],
                [(row["case"], number(row["mainstay"]["ops_per_s"]), row["mainstay"]["lag_ms"]["runs"], row["mainstay"]["lag_ms"]["p50"],
                  row["mainstay"]["lag_ms"]["p99"], row["mainstay"]["lag_ms"]["max"]) for row in lag])
     page.table(["memory of an idle node, excluding the page cache", "largest node, MiB", "each node, MiB"],
                [(row["case"], row["mainstay"]["resident_mib"], row["mainstay"]["all"]) for row in memory])
-    page.table(["store size", "write p50 ms", "write p50 ms, empty store", "ratio", "restart time, s"],
+    page.table(["store size", "write p50 ms", "write p50 ms, empty store", "ratio of the two", "restart time, s"],
                [(row["case"], row["mainstay"]["write_p50_ms"], row["mainstay"]["empty_p50_ms"], row["mainstay"]["write_growth"],
                  row["mainstay"]["ready_s"]) for row in records])
 
@@ -170,7 +173,7 @@ def _faults(page, rows):
             cells.append((words, row["peer"] or OURS, figures["runs"], number(figures["gap_ms"]), number(figures["worst_ms"]),
                           f"{figures['failed']} of {figures['total']}" if "failed" in figures else
                           f"{figures['failed_attempts']} attempts"))
-    page.table(["failure", "system", "runs", "median gap ms", "worst ms", "failed"], cells)
+    page.table(["failure", "system", "runs", "median gap ms", "worst gap ms", "failed writes"], cells)
     groups = {}
     for row in found:
         groups.setdefault(FAULTS[row["row"]], {})[row["peer"] or OURS] = (row["mainstay"] or row["peer_figures"])["gap_ms"]

@@ -31,25 +31,30 @@ def tables(data: dict[str, Any]) -> Iterator[Table]:
     facts, found = data["facts"], data["found"]
     pauses = ["runs", "median", "maximum", "target", "result"]
     if runs := found["zone"]:
-        yield ("Loss of a zone", "The zone with the leader and the adapter stops responding. Each of the three zones has one node.",
+        yield ("Loss of a zone", "Each of the three zones has one node. The node that is the leader and runs the adapter stops "
+               "responding. The table shows how long writes and the adapter pause.",
                ["pause in ms", *pauses], [_pauses("writes", [run["writes_ms"] for run in runs], ZONE_WRITES_MS),
                                           _pauses("adapter", [run["adapter_ms"] for run in runs], ZONE_ADAPTER_MS)])
     if found["lag"]:
         target, rate = lag_target_ms(facts["region_rtt_ms"]), facts["writes_per_s"]
-        yield ("Replication lag", f"Both sites are asked to write {rate} records per second. The target for the 99th percentile is "
-               f"{target:.0f} ms.", ["system", "writes/s each way", "median, ms", "p99, ms", "maximum, ms", "result"],
+        yield ("Replication lag", f"Each site tries to write {rate} records per second. To meet the target, Mainstay must sustain "
+               f"that rate, and the 99th percentile of the lag must be at most {target:.0f} ms.",
+               ["system", "writes/s each way", "median, ms", "p99, ms", "maximum, ms", "result"],
                [[name, round(of["writes_per_s"]), of["p50_ms"], of["p99_ms"], of["max_ms"],
                  verdict(name, of["p99_ms"] <= target and of["writes_per_s"] >= RATE_REACHED * rate and not of["failures"])]
                 for name, of in found["lag"].items()])
     if found["catch_up"]:
-        yield ("Catching up", "One site writes while the link is cut. The time runs from the repair of the link until the other site has "
-               f"every record. The target is {CATCH_UP_PER_S} records per second.", ["system", "records", "seconds", "records/s", "result"],
+        yield ("Catching up", "One site writes while the link between the sites is cut. The table shows how long the other site needs "
+               f"to receive every record after the link is repaired. The target is {CATCH_UP_PER_S} records per second.",
+               ["system", "records", "seconds", "records/s", "result"],
                [[name, of["records"], of["seconds"], of["records_per_s"], verdict(name, of["records_per_s"] >= CATCH_UP_PER_S)]
                 for name, of in found["catch_up"].items()])
     if runs := found["region"]:
-        yield ("Loss of a region", "All nodes of the primary region are killed. With an arbiter, the other region takes over by itself.",
-               ["seconds until", *pauses], [_pauses("a write without a home", [run["writes_s"] for run in runs], None),
-                                            _pauses("a write to a home", [run["homes_s"] for run in runs], None),
+        yield ("Loss of a region", "All nodes of the primary region are killed. An arbiter lets the other region take over automatically. "
+               "The table shows how soon that region accepts writes and runs the adapter. An ordinary write goes to a collection that "
+               "both regions may write to. A home write goes to a collection that only the lost region could write to before.",
+               ["seconds until", *pauses], [_pauses("an ordinary write succeeds", [run["writes_s"] for run in runs], None),
+                                            _pauses("a home write succeeds", [run["homes_s"] for run in runs], None),
                                             _pauses("the adapter sends", [run["adapter_s"] for run in runs], REGION_ADAPTER_S)])
 
 
@@ -59,8 +64,8 @@ def text(data: dict[str, Any]) -> str:
 
 def write_report(path: str, data: dict[str, Any]) -> None:
     page = Report(path)
-    page.text("# Zones and regions", generated_by("sites"), "All nodes and the load generators share one machine. Relays add the "
-              "delay between sites.", facts_table(data["facts"]))
+    page.text("# Zones and regions", generated_by("sites"), "All nodes and the load generators share one machine. TCP relays simulate the "
+              "network delay between sites.", facts_table(data["facts"]))
     for heading, explanation, header, rows in tables(data):
         page.text(f"## {heading}", explanation)
         page.table(header, rows)

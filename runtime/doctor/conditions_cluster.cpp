@@ -450,7 +450,7 @@ constexpr std::array cluster_table{
               unreachable_node},
     Condition{"stuck-peer", Severity::warning,
               "a voter has no connection to the leader, or does not replicate new log entries",
-              "the node cannot acknowledge writes, so the cluster has less redundancy", stuck_peer},
+              "this voter stores no new writes, so the cluster has less redundancy", stuck_peer},
     Condition{"learner-stuck", Severity::warning,
               "a new member (learner) is not catching up with the leader",
               "the learner never becomes a voter and blocks the next membership change",

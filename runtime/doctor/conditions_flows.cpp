@@ -245,7 +245,8 @@ constexpr std::array flows_table{
               "a scheduled reconciliation is overdue or failing",
               "discrepancies with the external system are not detected", reconciliation_old},
     Condition{"adapter-in-doubt", Severity::note,
-              "an adapter has been verifying after a restore or a take-over for more than one day",
+              "an adapter has been verifying its outbound operations for more than one day. "
+              "Verification starts after a restore or a take-over",
               "delivery is slower because the adapter queries the external system before each "
               "outbound operation",
               adapter_in_doubt},

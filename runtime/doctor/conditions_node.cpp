@@ -409,8 +409,8 @@ constexpr std::array node_table{
               slow_disk},
     Condition{"disk-filling", Severity::warning,
               "less than 1 GiB or less than 5 % of a node's disk is free",
-              "if free space falls below storage.free_min on a majority of the nodes, all writes "
-              "except deletes fail",
+              "if a majority of the nodes have less free space than storage.free_min requires, all "
+              "writes except deletes fail",
               disk_filling},
     Condition{"queue-saturated", Severity::warning, "a node's request queue is almost full",
               "the node rejects requests with the error `busy`", queue_saturated},
@@ -430,9 +430,8 @@ constexpr std::array node_table{
     Condition{
         "strangers-at-the-door", Severity::warning,
         "a node is rejecting incoming connections on the port that other nodes use to reach it",
-        "a node with a wrong certificate or clock cannot join the cluster, or a clone of a node or "
-        "an unknown "
-        "program is trying to connect",
+        "another node may be unable to join because its certificate or clock is wrong. The "
+        "connections may also come from a clone of a node or from an unknown program",
         strangers},
     Condition{"not-ready", Severity::warning, "a node responds but is not ready to serve requests",
               "load balancers send no requests to this node", not_ready},

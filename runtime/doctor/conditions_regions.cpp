@@ -10,37 +10,51 @@ namespace {
 
 constexpr std::array region_descriptions{
     Condition{"region-link-stopped", Severity::critical,
-              "replication from the other region has stopped for a reason that needs an operator",
-              "the regions drift apart, and the loss of a region loses all its writes since then",
+              "replication from the other region has stopped, and an operator must fix the cause",
+              "the data in the two regions diverges. If a region is lost, you lose the writes that "
+              "it accepted after replication stopped",
               nullptr},
     Condition{"region-lease-expired", Severity::critical,
-              "this region holds homes, but its lease has expired",
-              "the region rejects writes to these homes, and its adapters and services do not run",
+              "this region holds homes (the rights to write to collections), but the lease that "
+              "lets it use these rights has expired",
+              "the region rejects writes to the collections whose homes it holds, and its adapters "
+              "and services do not run",
               nullptr},
     Condition{"region-link-down", Severity::critical,
               "no changes arrive from the other region, which may be stopped or unreachable",
-              "the regions drift apart, and writes to homes in the other region are not possible "
-              "here",
+              "the data in the two regions diverges. This region cannot write to collections whose "
+              "home (write right) is in the other region",
               nullptr},
     Condition{"region-link-paused", Severity::warning,
               "an operator has paused replication between the regions",
-              "the regions drift apart until the pause ends", nullptr},
+              "the data in the two regions diverges until the pause ends", nullptr},
     Condition{"region-not-joined", Severity::warning,
               "a second region was added, but it has not joined yet",
-              "no other region has the data, and this cluster keeps its changes on disk for longer",
+              "the second region has no copy of the data yet, and this cluster uses extra disk "
+              "space to keep its changes for that region",
               nullptr},
-    Condition{"region-lag", Severity::critical,
-              "the changes of the other region arrive more than a minute late",
-              "the loss of the other region would lose its writes of that period", nullptr},
+    Condition{
+        "region-lag", Severity::critical,
+        "the changes of the other region arrive more than a minute late",
+        "if the other region is lost, you lose those of its writes that have not arrived here yet",
+        nullptr},
     Condition{"region-unacknowledged", Severity::critical,
               "the other region has not acknowledged this region's changes for more than a minute",
-              "the loss of this region would lose its writes of that period", nullptr},
+              "if this region is lost, you may lose the writes that the other region has not "
+              "acknowledged",
+              nullptr},
     Condition{"region-hold-low", Severity::critical,
-              "the other region has not acknowledged changes for more than half of the hold time",
-              "when the hold time ends, one region must join again from a backup", nullptr},
+              "this region keeps its changes for the other region for a limited time (the hold). "
+              "Some changes have been unacknowledged for more than half of that time",
+              "when the hold ends, this region can discard the changes. One region must then join "
+              "again from a backup of the other",
+              nullptr},
     Condition{"region-conflicts", Severity::warning,
-              "writes of the two regions have conflicted, and a person must decide",
-              "an acknowledged write is not in effect, or a ledger rule is broken", nullptr},
+              "writes made in the two regions conflict with each other, and a person must settle "
+              "the conflicts",
+              "an acknowledged write has lost a conflict and is not in effect, or a ledger "
+              "violates one of its rules",
+              nullptr},
     Condition{"region-clock-offset", Severity::warning,
               "the clocks of the two regions differ by more than 500 ms",
               "an earlier write can win a conflict against a later one", nullptr},
@@ -50,11 +64,17 @@ constexpr std::array region_descriptions{
         "was ahead",
         "records show wrong times, and an earlier write can win a conflict against a later one",
         nullptr},
-    Condition{"region-arbiter", Severity::warning, "the arbiter is configured, but cannot be used",
-              "no region takes over automatically, and a cut link lets the lease expire", nullptr},
+    Condition{"region-arbiter", Severity::warning,
+              "an arbiter (a third cluster that allows automatic take-overs) is configured, but "
+              "this region cannot use it",
+              "no region takes over automatically. If the link between the regions also fails, "
+              "this region loses its lease and stops its adapters",
+              nullptr},
     Condition{"region-homes-away", Severity::warning,
-              "this region still holds homes that it took over from a region that has returned",
-              "the returned region rejects writes to its own homes", nullptr},
+              "the other region has returned after a take-over, but this region still holds that "
+              "region's homes (write rights)",
+              "the other region rejects writes to the collections whose homes it normally holds",
+              nullptr},
 };
 
 template <std::size_t index>

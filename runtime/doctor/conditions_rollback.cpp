@@ -42,8 +42,8 @@ constexpr std::array rollback_table{
     Condition{"lost-writes", Severity::critical,
               "the cluster has lost acknowledged writes because a node was rolled back to an older "
               "copy of its data, and one node still has these writes",
-              "the node serves no requests, and its data directory may be the only copy of the "
-              "writes",
+              "the node that still has the lost writes serves no requests, and its data directory "
+              "may be the only copy of them",
               lost_writes},
     Condition{"log-conflict", Severity::critical,
               "the logs of two nodes contradict each other, and no quorum has settled the conflict",

@@ -85,8 +85,8 @@ constexpr std::array service_table{
               "a service has skipped changes that it failed to process",
               "the results of the service are incomplete", service_dead_letters},
     Condition{"service-writes-rejected", Severity::warning,
-              "within the last hour, a service continued after the cluster had rejected one of its "
-              "writes",
+              "within the last hour, the cluster rejected a write from a service, and the service "
+              "continued its work",
               "the data that the service tried to write may be missing", service_writes_rejected},
 };
 

@@ -101,16 +101,19 @@ constexpr std::array time_table{
         stored_time_ahead},
     Condition{"clocks-jumped", Severity::warning,
               "the clocks of most nodes jumped by more than 10 seconds within the last 24 hours",
-              "writes before or after the jump have wrong timestamps", clocks_jumped},
-    Condition{
-        "time-unconfirmed", Severity::warning,
-        "the clocks of the running nodes disagree, and no majority has confirmed the time",
-        "writes may get wrong timestamps, and `restore --at` rejects times within this period",
-        time_unconfirmed},
+              "the clocks were wrong either before or after the jump, so the writes of that period "
+              "have wrong timestamps",
+              clocks_jumped},
+    Condition{"time-unconfirmed", Severity::warning,
+              "the clocks of the running nodes disagree, and no majority has confirmed the time",
+              "writes may get wrong timestamps, and `restore --at` rejects any time at which the "
+              "cluster time was unconfirmed",
+              time_unconfirmed},
     Condition{"time-differs", Severity::warning,
-              "the cluster time differs from this machine's clock by more than 5 minutes",
-              "if the nodes' clocks are wrong rather than this machine's clock, writes get wrong "
-              "timestamps",
+              "the cluster time differs by more than 5 minutes from the clock of the machine that "
+              "runs doctor",
+              "either this machine's clock or the nodes' clocks are wrong. If the nodes' clocks "
+              "are wrong, writes get wrong timestamps",
               time_differs},
 };
 

@@ -42,11 +42,13 @@ constexpr const char* introduction = R"(# Disk corruption tests
 
 constexpr const char* explanation = R"(
 Each case simulates a cluster under load with the real Raft core and storage code. The test damages
-a file on one of three nodes, or on two of five nodes. It does so after a kill, after a power
-failure, or while the node is running. In a `data.mdb` file, it damages a row that is in use.
+a file on one of three nodes, or on two of five nodes. The damage happens after the node is
+killed, after a power failure, or while the node is running. In a `data.mdb` file, the test damages
+a database row that is in use.
 
 A case passes if every node ends with all acknowledged writes and identical, intact data. All
-responses must also match the simulator's model. Each damaged node has one of these outcomes:
+responses must also match those of the simulator's reference implementation. Each damaged node,
+called a victim in the table, has one of these outcomes:
 
 - **started over**: The node detects the damage at startup and rejoins as a new member.
 - **scrubbed**: A background scan detects the damage, and the node rejoins as a new member.
@@ -67,8 +69,10 @@ constexpr const char* not_shown = R"(
 
 - The test scans a damaged node's data immediately. A real node starts this scan one minute after
   startup.
-- The test replaces a damaged data directory itself, without an operator.
-- LMDB's internal structures are damaged only if they are next to a row.
+- If a node needs an empty data directory, the test provides it. In production, an operator must
+  do that.
+- The test aims at database rows. It damages the internal structures of the LMDB database only if
+  they are stored next to such a row.
 - The test does not cover a disk that silently drops writes, or a file replaced by an older copy.
 )";
 
