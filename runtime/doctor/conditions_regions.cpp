@@ -17,13 +17,13 @@ constexpr std::array region_descriptions{
     Condition{"region-lease-expired", Severity::critical,
               "this region holds homes (the rights to write to collections), but the lease that "
               "lets it use these rights has expired",
-              "the region rejects writes to the collections whose homes it holds, and its adapters "
-              "and services do not run",
+              "the region rejects writes to `home_region` collections and to ledgers with "
+              "`never_below`. Its adapters and services do not run",
               nullptr},
     Condition{"region-link-down", Severity::critical,
               "no changes arrive from the other region, which may be stopped or unreachable",
-              "the data in the two regions diverges. This region cannot write to collections whose "
-              "home (write right) is in the other region",
+              "the data in the two regions diverges. This region cannot write to `home_region` "
+              "collections whose home (write right) is in the other region",
               nullptr},
     Condition{"region-link-paused", Severity::warning,
               "an operator has paused replication between the regions",
@@ -73,8 +73,7 @@ constexpr std::array region_descriptions{
     Condition{"region-homes-away", Severity::warning,
               "the other region has returned after a take-over, but this region still holds that "
               "region's homes (write rights)",
-              "the other region rejects writes to the collections whose homes it normally holds",
-              nullptr},
+              "the other region still rejects writes to its `home_region` collections", nullptr},
 };
 
 template <std::size_t index>

@@ -176,9 +176,8 @@ void add_failover_commands(Run& run, CLI::App& group, const RegionOptionsPtr& op
                     [](const RegionOptions& given) {
                       return json::Object{{"back", json::Value::boolean(given.back)}};
                     })
-      ->add_flag(
-          "--back", options->back,
-          "Return only the homes that this region received in an earlier hand-over or take-over.");
+      ->add_flag("--back", options->back,
+                 "Return only the homes that normally belong to the other region.");
 
   CLI::App* take = group.add_subcommand(
       "take-over",
