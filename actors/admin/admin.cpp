@@ -1,6 +1,5 @@
 #include "actors/admin/admin.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -76,18 +75,10 @@ void Admin::on_run_admin_request(RunAdminRequest& request) {
   if (request.request.kind == wire::AdminRequest::Kind::end_drain && node != node_)
     if (const auto good = check_can_end_drain(node); !good)
       return request.done(Failure{good.error()});
-  if (request.request.kind == wire::AdminRequest::Kind::set_version) {
-    const auto view = view_->get();
-    // The view can lag behind a change that has just finished, so the leader decides if it can.
-    const bool leader_can_decide =
-        replica::check_version(*view, std::max<record::ClusterVersion>(view->version, 2))
-            .has_value();
-    if (request.request.version == view->version && !leader_can_decide)
-      return request.done(sentence_of(request.request));
-    // Also because a leader of release 0.5.0 would end the link at such a request.
-    if (const auto good = replica::check_version(*view, request.request.version); !good)
+  // Also because a leader of release 0.5.0 would end the link at such a request.
+  if (request.request.kind == wire::AdminRequest::Kind::set_version)
+    if (const auto good = replica::check_version(*view_->get(), request.request.version); !good)
       return request.done(Failure{good.error()});
-  }
   requests_->add(std::move(request.request), request.deadline, std::move(request.done));
   pump();
 }

@@ -110,8 +110,8 @@ void Applier::on_reader_waits() {
 }
 
 void Applier::tell(store::ApplyResult result, bool jumped) {
+  shared_->version = records_.version();  // First: a reader that sees the index needs its version.
   shared_->applied = result.applied;
-  shared_->version = records_.version();
   OwnOutcomes own{result.applied, term_, {}, jumped};
   for (record::BatchOutcome& outcome : result.outcomes) {
     for (const record::Outcome& one : outcome.outcomes)

@@ -158,6 +158,20 @@ Result<void> check_no_upgrade(Backend& backend) {
               "automatically when you finalize the upgrade");
 }
 
+// The checks read this node's data, so the node first applies every change that has finished.
+void run_version_change(const CallPtr& call, const AdminCommand& command) {
+  const auto check_and_run = [call, command] {
+    if (const auto free = check_no_upgrade(call->backend()); !free)
+      return call->refuse(free.error());
+    run(call, command);
+  };
+  call->backend().read_barrier({ReadLevel::linearizable, 0}, call->deadline,
+                               [call, check_and_run](const Result<void>& ready) {
+                                 if (!ready) return call->refuse(ready.error());
+                                 call->responder.post(check_and_run);
+                               });
+}
+
 template <Reader reader>
 void administer(const CallPtr& call) {
   std::string wrong_at;
@@ -172,9 +186,7 @@ void administer(const CallPtr& call) {
   if (!command) return call->refuse(command.error(), {}, wrong_at);
   if (is_dry_run) return answer_with_plan(*call, *command);
   if (command->kind == AdminCommand::Kind::drain) return run_drain(call, *command);
-  if (command->kind == AdminCommand::Kind::set_version)
-    if (const auto free = check_no_upgrade(call->backend()); !free)
-      return call->refuse(free.error());
+  if (command->kind == AdminCommand::Kind::set_version) return run_version_change(call, *command);
   run(call, *command);
 }
 

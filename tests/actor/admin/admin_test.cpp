@@ -171,12 +171,8 @@ TEST_F(AdminTest, ANodeIsDrainedByItselfWhoeverLeads) {
 TEST_F(AdminTest, AVersionThatAMemberDoesNotKnowIsAskedForNowhere) {
   constexpr auto set_version = wire::AdminRequest::Kind::set_version;
   members.emplace_back().id = NodeId{2};
-  version = 1;
-  lead(2);
-  ask(10s, set_version);
-  EXPECT_EQ(ended, std::vector<std::string>{"the cluster has version 1"}) << "already";
   version = 2;
-  ended.clear();
+  lead(2);
   ask(10s, set_version);
   EXPECT_EQ(ended, std::vector<std::string>{"conflict"}) << "node 2 is not linked";
   linked[NodeId{2}] = 1;
@@ -190,7 +186,7 @@ TEST_F(AdminTest, AVersionThatAMemberDoesNotKnowIsAskedForNowhere) {
   EXPECT_EQ(remote.size(), 1u);
 }
 
-// This node may not know yet that the version has just been raised.
+// The view of this node may not show yet that the version has just been raised.
 TEST_F(AdminTest, TheLeaderDecidesWhetherTheClusterAlreadyHasAVersion) {
   members.emplace_back().id = NodeId{2};
   linked[NodeId{2}] = 2;

@@ -373,16 +373,16 @@ TEST_F(NodeBackendTest, WhatAnEarlierVersionCannotHoldNeedsConsent) {
     });
     return ended;
   };
-  EXPECT_EQ(ask(false), "done") << "it has version 1";
+  EXPECT_EQ(ask(false), "the cluster has version 1");
   storage->version = 2;
   const auto plan = backend->plan_version(1);
   ASSERT_TRUE(plan);
   EXPECT_EQ(plan->rows, 1u) << "the declaration";
   EXPECT_EQ(plan->lossy, 1u);
   EXPECT_THAT(ask(false), ::testing::HasSubstr("would lose data in 1 of the stored records"));
-  EXPECT_EQ(administered, 1);
+  EXPECT_EQ(administered, 0);
   EXPECT_EQ(ask(true), "done");
-  EXPECT_EQ(administered, 2);
+  EXPECT_EQ(administered, 1);
 }
 
 TEST_F(NodeBackendTest, OnlyAVoterThatHasCaughtUpIsReady) {

@@ -60,6 +60,14 @@ TEST_F(ClusterTest, TheVersionIsChanged) {
   EXPECT_TRUE(backend.admin[1].accept_loss);
 }
 
+TEST_F(ClusterTest, ANodeCatchesUpBeforeItChecksAVersionRequest) {
+  backend.on_barrier = [this] { EXPECT_TRUE(backend.admin.empty()); };
+  EXPECT_EQ(ask(Method::post, "/v1/cluster/version", R"({"to":1})").status, 200);
+  ASSERT_EQ(backend.needs.size(), 1U);
+  EXPECT_EQ(backend.needs[0].level, ReadLevel::linearizable);
+  EXPECT_EQ(backend.admin.size(), 1U);
+}
+
 TEST_F(ClusterTest, BadCommandsAreRefusedBeforeTheyRun) {
   const std::vector<std::pair<std::string, std::string>> posts{
       {"/v1/cluster/members", ""},

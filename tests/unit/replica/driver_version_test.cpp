@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include <gtest/gtest.h>
 
 #include "tests/unit/replica/driver_fixture.hpp"
@@ -59,6 +61,7 @@ TEST(DriverVersionTest, ARequestIsBusyUntilThePreviousChangeIsApplied) {
   const auto change = std::find_if(node.applied.rbegin(), node.applied.rend(), [](const auto& e) {
     return e.kind == consensus::EntryKind::version;
   });
+  ASSERT_NE(change, node.applied.rend());
   EXPECT_EQ(wire::decode_version_change(change->payload.view()).value(),
             (record::VersionChange{3, 1}));
 }
