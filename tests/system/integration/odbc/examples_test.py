@@ -72,6 +72,9 @@ class ExamplesTest(unittest.TestCase):
         self.assertEqual(("六角螺栓 M8", "active"), (item["description"], item["status"]))
         self.assertIn("not a valid read position", ask({"position": "yesterday"})["detail"])
         self.assertEqual('{"item":"40000"}', ask({"position": '{"item": 45000}'})["progress"]["previous"])
+        # The first poll from the new position records the rows below it. Only a later change can count as a restore.
+        self.sql("insert into dbo.Items values ('WASHER-8', '垫圈', 'C62', 1, 50001)")
+        self.node.wait_record("items/sqlserver/WASHER-8")
         self.sql("delete from dbo.Items")
         self.sql("insert into dbo.Items values ('NUT-8', '螺母', 'C62', 0, 1)")
         self.wait(lambda: any("flow position sqlserver --reset" in line for line in self.node.story()), "the adapter stops")
