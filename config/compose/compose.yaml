@@ -20,6 +20,8 @@ x-node: &node
 x-admin: &admin
   <<: *image
   user: "0:0"
+  # The image declares /var/lib/mainstay as a volume. Without this mount, each container would leave an anonymous volume behind.
+  tmpfs: [/tmp, /var/lib/mainstay]
   healthcheck: {disable: true}
   environment:
     MAINSTAY_ENDPOINTS: https://node1:7400,https://node2:7400,https://node3:7400
@@ -27,7 +29,7 @@ x-admin: &admin
     MAINSTAY_TOKEN_FILE: /admin/token
 
 services:
-  # Creates the certificates, the admin token and the configuration files at the first start.
+  # Creates the certificates, the admin token and the configuration files, unless they exist.
   setup:
     <<: *admin
     volumes: [admin:/admin, settings1:/settings/1, settings2:/settings/2, settings3:/settings/3]
@@ -36,16 +38,23 @@ services:
       - -euc
       - |
         cd /admin
-        [ ! -e complete ] || exit 0
         umask 077
-        rm -f ./*
-        mainstay certs init-ca --directory .
-        mainstay certs api api --directory . --days 825 --host localhost --host 127.0.0.1 --host node1 --host node2 --host node3
-        mainstay token bootstrap > /tmp/bootstrap
-        grep -o 'mst_.*' /tmp/bootstrap > token
+        if [ ! -e complete ]; then
+          echo "Creating a new CA and a new admin token. Clients need the new /admin/ca.pem and /admin/token."
+          rm -f ./*
+          mainstay certs init-ca --directory .
+          mainstay certs api api --directory . --days 825 --host localhost --host 127.0.0.1 --host node1 --host node2 --host node3
+          for n in 1 2 3; do mainstay certs node $$n --directory . --days 825 --host node$$n; done
+          mainstay token bootstrap > bootstrap
+          grep -o 'mst_.*' bootstrap > token
+          sync
+          touch complete
+        fi
         for n in 1 2 3; do
-          mainstay certs node $$n --directory . --days 825 --host node$$n
-          cp ca.pem api.pem api.key node-$$n.pem node-$$n.key /settings/$$n/
+          # ca.pem is written last, so it shows that the node's settings are complete and belong to this CA.
+          if cmp -s ca.pem /settings/$$n/ca.pem; then continue; fi
+          echo "Writing the settings of node $$n."
+          cp api.pem api.key node-$$n.pem node-$$n.key /settings/$$n/
           mkdir -p /settings/$$n/services /settings/$$n/adapters
           cat > /settings/$$n/mainstayd.toml <<END
         [node]
@@ -63,7 +72,7 @@ services:
         tls_key = "/etc/mainstay/api.key"
 
         [auth]
-        bootstrap_token_hash = "$$(grep -o 'sha256:[0-9a-f]*' /tmp/bootstrap)"
+        bootstrap_token_hash = "$$(grep -o 'sha256:[0-9a-f]*' bootstrap)"
 
         [tls]
         ca = "/etc/mainstay/ca.pem"
@@ -76,11 +85,11 @@ services:
         [adapters]
         directory = "/etc/mainstay/adapters"
         END
+          chown -R 0:7400 /settings/$$n
+          chmod -R u=rwX,g=rX,o= /settings/$$n
+          sync
+          install -m 644 ca.pem /settings/$$n/
         done
-        chown -R 0:7400 /settings/?
-        chmod -R u=rwX,g=rX,o= /settings/?
-        sync
-        touch complete
 
   node1:
     <<: *node

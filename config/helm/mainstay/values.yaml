@@ -2,12 +2,15 @@
 
 # The image that `release/make --image` builds, as pushed to your registry. Required.
 image: ""
+# The secrets for your registry, such as [{name: registry}].
 imagePullSecrets: []
 
 # The number of nodes. Before you change it in a running cluster, read "Add nodes" and "Remove nodes" in docs/kubernetes.md.
 replicas: 3
+# To lower `replicas`, list the nodes that you have removed with `mainstay member remove`, such as [4, 5].
+removedNodes: []
 
-# Each node's volume. Kubernetes does not let you change these two values after the installation.
+# Each node's volume. Kubernetes does not let you change these two values after the installation. Write the size as 20Gi or 20G.
 storage:
   className: ""
   size: 20Gi

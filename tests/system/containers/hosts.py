@@ -18,8 +18,11 @@ def enter_own_network() -> None:
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS | CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), "no namespaces of its own: run this as root")
     run("mount", "--make-rprivate", "/")
-    os.makedirs("/run/netns", exist_ok=True)
-    run("mount", "-t", "tmpfs", "none", "/run/netns")
+    # Every Podman of root records its DNS server in /run/containers/networks, whatever its --runroot. If another Podman's server
+    # were recorded there, none would start in this network, and containers could not resolve each other's names.
+    for folder in ("/run/netns", "/run/containers/networks"):
+        os.makedirs(folder, exist_ok=True)
+        run("mount", "-t", "tmpfs", "none", folder)
     run("ip", "link", "set", "lo", "up")
     run("ip", "link", "add", "switch", "type", "bridge")
     run("ip", "address", "add", f"{NETWORK[254]}/{NETWORK.prefixlen}", "dev", "switch")

@@ -3,6 +3,9 @@ kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}
   labels: {{ include "mainstay.labels" . }}
+  {{- if .Values.restore.enabled }}
+  annotations: {mainstay/restoring: "true"}
+  {{- end }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ ternary 0 .Values.replicas .Values.restore.enabled }}

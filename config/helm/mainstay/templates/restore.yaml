@@ -1,9 +1,4 @@
 {{- if .Values.restore.enabled }}
-{{- /* Turning the restore on must not stop a cluster that is still in use. */}}
-{{- $nodes := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
-{{- if and $nodes $nodes.spec.replicas }}
-{{- fail "The cluster is still running. Stop it and delete its volumes before you restore. See docs/kubernetes.md." }}
-{{- end }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

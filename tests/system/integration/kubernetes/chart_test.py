@@ -8,6 +8,7 @@ import tempfile
 import textwrap
 import tomllib
 import unittest
+import urllib.parse
 
 import yaml
 
@@ -18,6 +19,7 @@ from tests.system.lab.process import wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
 CHART = "config/helm/mainstay"
+RESTORE = ("--set", "restore.enabled=true", "--set", "restore.args={--from=s3://plant-backups/mainstay}")
 PODS = ["mainstay-1", "mainstay-2", "mainstay-3"]
 
 
@@ -39,10 +41,14 @@ class ChartTest(unittest.TestCase):
         self.namespace = self.api("POST", "/api/v1/namespaces", {"metadata": {
             "generateName": "plant-", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}})["metadata"]["name"]
         self.core = f"/api/v1/namespaces/{self.namespace}"
+        self.job = f"/apis/batch/v1/namespaces/{self.namespace}/jobs/mainstay-restore"
 
-    def helm(self, *words, succeeds=True):
-        done = subprocess.run(["helm", *words, "mainstay", CHART, "--namespace", self.namespace, "--values", self.place / "values.yaml",
-                               "--kubeconfig", self.api.kubeconfig], capture_output=True, text=True, timeout=180, check=False)
+    def helm(self, *words, succeeds=True, release="mainstay", chart=CHART):
+        return self.run_tool("helm", *words, release, chart, "--values", self.place / "values.yaml", succeeds=succeeds)
+
+    def run_tool(self, *words, succeeds=True):
+        done = subprocess.run([*words, "--namespace", self.namespace, "--kubeconfig", self.api.kubeconfig],
+                              capture_output=True, text=True, timeout=180, check=False)
         self.assertEqual(succeeds, done.returncode == 0, done.stderr)
         return done.stdout if succeeds else done.stderr
 
@@ -51,6 +57,21 @@ class ChartTest(unittest.TestCase):
 
     def pods(self):
         return {pod["metadata"]["name"]: pod for pod in self.api("GET", f"{self.core}/pods")["items"]}
+
+    def replicas(self):
+        return self.api("GET", f"/apis/apps/v1/namespaces/{self.namespace}/statefulsets/mainstay")["spec"]["replicas"]
+
+    def delete_all(self, kind, selector):
+        """Does what `kubectl delete KIND -l SELECTOR` does."""
+        path = f"{self.core}/{kind}?labelSelector={urllib.parse.quote(selector)}"
+        self.api("DELETE", path)
+        wait_until(lambda: not self.api("GET", path)["items"], 60, f"the {kind} are gone", pause=0.2)
+
+    def end_restore_job(self, phase, counter):
+        (pod,) = wait_until(self.pods, 60, "the pod of the job exists", pause=0.2)
+        self.assertRegex(pod, "^mainstay-restore-")
+        self.api("PATCH", f"{self.core}/pods/{pod}/status", {"status": {"phase": phase}})
+        wait_until(lambda: self.api("GET", self.job)["status"].get(counter), 60, f"the job has {counter}", pause=0.2)
 
     def make_ready(self, *names):
         for name in names:
@@ -121,23 +142,72 @@ class ChartTest(unittest.TestCase):
                                                       capture_output=True, text=True, check=True, timeout=30).stdout.strip())
 
     def test_a_restore_runs_alone_and_leaves_its_volume_to_the_first_pod(self):
-        restore = ("--set", "restore.enabled=true", "--set", "restore.args={--from=s3://plant-backups/mainstay}")
         claim = f"{self.core}/persistentvolumeclaims/data-mainstay-1"
-        self.install(*restore)
-        (job,) = wait_until(self.pods, 60, "the pod of the job exists", pause=0.2)
-        self.assertRegex(job, "^mainstay-restore-")
+        self.install(*RESTORE)
         restored = self.api("GET", claim)["metadata"]["uid"]
+        self.assertIn("has not succeeded", self.install(succeeds=False))
+        self.end_restore_job("Succeeded", "succeeded")
         self.install()
         wait_until(lambda: set(PODS) <= set(self.pods()), 60, "the nodes exist", pause=0.2)
         self.assertEqual(restored, self.api("GET", claim)["metadata"]["uid"])
         self.assertNotIn("deletionTimestamp", self.api("GET", claim)["metadata"])
+        self.delete_all("secrets", "owner=helm,name=mainstay,status!=deployed")
+        self.run_tool("helm", "rollback", "mainstay", succeeds=False)
+        self.install()
+        self.assertEqual(3, self.replicas())
+
+    def test_a_failed_restore_starts_no_pods_and_can_be_repeated(self):
+        self.install(*RESTORE)
+        self.end_restore_job("Failed", "failed")
+        self.assertIn("has not succeeded", self.install(succeeds=False))
+        self.api("DELETE", f"{self.job}?propagationPolicy=Background")
+        self.assertIn("has not succeeded", self.install(succeeds=False))
+        self.install(*RESTORE, "--set", "restore.args={--from=s3://other}")
+        self.assertEqual(["--from=s3://other"], self.api("GET", self.job)["spec"]["template"]["spec"]["containers"][0]["args"])
+        self.assertEqual(0, self.replicas())
+
+    def test_a_restore_needs_the_old_volumes_deleted(self):
+        self.install()
+        self.start_pods()
+        self.run_tool("helm", "uninstall", "mainstay")
+        wait_until(lambda: not self.pods(), 60, "the pods are gone", pause=0.2)
+        self.assertIn("data-mainstay-2 still exists", self.install(*RESTORE, succeeds=False))
+        self.delete_all("persistentvolumeclaims", "app.kubernetes.io/name=mainstay")
+        self.install(*RESTORE)
+
+    def test_only_removed_nodes_can_be_scaled_away(self):
+        self.install("--set", "replicas=5")
+        wait_until(lambda: len(self.pods()) == 5, 60, "five pods exist", pause=0.2)
+        self.assertIn("member remove 4", self.install(succeeds=False))
+        self.assertIn("member remove 5", self.install("--set", "removedNodes={4}", succeeds=False))
+        removed = self.place / "removed.yaml"
+        removed.write_text("removedNodes: [4, 5]\n", encoding="ascii")
+        self.install("--values", removed)
+        self.assertEqual(3, self.replicas())
+
+    def test_settings_that_the_chart_determines_are_rejected(self):
+        nodes = yaml.safe_load(self.helm("template", "--show-only", "templates/nodes.yaml"))
+        names = {variable["name"] for variable in nodes["spec"]["template"]["spec"]["containers"][0]["env"]} - {"NAMESPACE"}
+        for name in names | {"MAINSTAY_DATA_DIRECTORY", "MAINSTAY_API_LISTEN", "MAINSTAY_PEER_LISTEN", "MAINSTAY_PEER_ADVERTISE"}:
+            self.assertIn(f"Remove {name} from", self.helm("template", "--set", f"settings.{name}=x", succeeds=False))
+
+    def test_release_names_that_kubernetes_cannot_use_are_rejected(self):
+        for name in ("b" * 53, "123", "2026-plant", "plant.a", "true", "no", "y", "null"):
+            self.assertIn("Choose another release name", self.helm("template", release=name, succeeds=False))
+        self.helm("install", *RESTORE, release="b" * 52)
+
+    def test_a_copy_of_the_chart_loads(self):
+        subprocess.run(["cp", "-rL", CHART, self.place / "copy"], check=True, timeout=30)
+        self.assertIn("MainstayUpgradeWaits", self.helm("template", "--set", "prometheus.enabled=true", chart=self.place / "copy"))
 
     def test_a_restore_does_not_stop_a_running_cluster(self):
         self.install()
-        self.assertIn("The cluster is still running", self.install("--set", "restore.enabled=true", succeeds=False))
+        self.assertIn("The cluster is still running", self.install(*RESTORE, succeeds=False))
 
     def test_a_misspelled_value_is_rejected(self):
         self.assertIn("replicaCount", self.install("--set", "replicaCount=5", succeeds=False))
+        self.assertIn("/storage/size", self.install("--set", "storage.size=100GB", succeeds=False))
+        self.assertIn("/imagePullSecrets/0", self.install("--set", "imagePullSecrets={registry}", succeeds=False))
 
     def test_prometheus_accepts_the_rules(self):
         rendered = self.helm("template", "--set", "prometheus.enabled=true", "--show-only", "templates/prometheus.yaml")
