@@ -29,7 +29,7 @@
 
 namespace mainstay::node {
 
-struct Node::Impl : std::enable_shared_from_this<Node::Impl> {
+struct Node::Impl {
   Impl(caf::actor_system& actor_system, NodeParts node_parts);
   void wire_up();
   void make_backend();
@@ -57,7 +57,7 @@ struct Node::Impl : std::enable_shared_from_this<Node::Impl> {
   kit::SupervisorSpec children_of(Supervisor supervisor);
   Result<caf::actor> start_child(const Row& row, kit::StartContext& context);
   void start_replication(ClusterId cluster);
-  void watch(const caf::actor& actor, Supervisor supervisor);
+  void watch(const caf::actor& actor);
 
   // --- administration from the API ---
   void administer(api::AdminCommand command, MonotonicTime deadline,

@@ -229,24 +229,15 @@ void Node::Impl::start_replication(ClusterId cluster) {
              "serves requests, it compares its data with the data of the other nodes");
   replication_supervisor =
       kit::spawn_detached_supervisor(system, children_of(Supervisor::replication));
-  watch(replication_supervisor, Supervisor::replication);
+  watch(replication_supervisor);
   state->formed = true;
 }
 
 // A supervisor that gives up has done what it could: the process ends, and its service manager
 // decides.
-void Node::Impl::watch(const caf::actor& actor, Supervisor supervisor) {
-  const std::weak_ptr<Impl> weak = weak_from_this();
-  system.spawn([weak, actor, name = std::string{component_of(supervisor)}](
-                   caf::event_based_actor* watcher) -> caf::behavior {
-    watcher->monitor(actor);
-    watcher->set_down_handler([weak, name, watcher](const caf::down_msg& down) {
-      watcher->quit();
-      const auto impl = weak.lock();
-      if (impl && !impl->stopping)
-        impl->parts.end(exit_internal, name + " ended: " + kit::text_of(down.reason));
-    });
-    return {[](const peer_link::Subscribe&) {}};
+void Node::Impl::watch(const caf::actor& actor) {
+  actor->attach_functor([shared = storage, end = parts.end](const caf::error& reason) {
+    if (!shared->stopping) end(exit_internal, "the node cannot continue: " + kit::text_of(reason));
   });
 }
 

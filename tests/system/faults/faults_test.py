@@ -252,6 +252,16 @@ class FaultTest(ClusterTest):
         self.restart(3)
         self.agreed()
 
+    def test_a_node_exits_if_a_component_keeps_failing(self):
+        self.cluster.terminate(3)
+        with socket.create_server(("127.0.0.1", self.cluster.peer_port(3))):
+            self.cluster.start_node(3)
+            process = self.cluster.processes[3]
+            self.assertEqual(70, process.popen.wait(30 * SLOWNESS), process.log_tail())
+        self.assertIn("Address already in use", process.log_tail(1))
+        self.cluster.start_node(3)
+        self.cluster.wait_ready()
+
     def test_a_stranger_is_refused_and_counted(self):
         for node in self.cluster.ids:
             with socket.create_connection(("127.0.0.1", self.cluster._peer[node]), timeout=5) as stranger:
