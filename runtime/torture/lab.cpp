@@ -2,6 +2,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <system_error>
 
 #include <fcntl.h>
@@ -230,7 +231,12 @@ Result<void> Lab::start(std::uint32_t node, const fs::path& recording) {
   command.output = (home(node) / "mainstayd.log").string();
   if (switch_) command.network_namespace = hosts_.at(node - 1).network_namespace();
   if (!controls_.empty()) {
-    command.variables = {{"LD_PRELOAD", options_.hook.string()},
+    // LD_PRELOAD cannot hold a path with spaces, but LD_LIBRARY_PATH can.
+    std::string directories = options_.hook.parent_path().string();
+    if (const char* own = std::getenv("LD_LIBRARY_PATH"); own != nullptr && *own != '\0')
+      directories.append(":").append(own);
+    command.variables = {{"LD_PRELOAD", options_.hook.filename().string()},
+                         {"LD_LIBRARY_PATH", directories},
                          {control_variable, (home(node) / "control").string()},
                          {data_variable, data(node).string()}};
     if (!recording.empty()) command.variables[record_variable] = recording.string();

@@ -407,6 +407,18 @@ class Torture {
     return {*lab_, courier, evidence_, timeline, interrupted_, wanted};
   }
 
+  // A node that is ready has synced its files, and the hook counts each sync.
+  Result<void> check_hook_is_loaded() const {
+    for (std::uint32_t node = 1; node <= options_.nodes; ++node)
+      if (const Control* control = lab_->control(node); control != nullptr && control->syncs == 0)
+        return fail(Errc::unavailable,
+                    fmt::format("cannot inject disk and clock faults, because node {} did not load "
+                                "the library {}. Its path must not contain ':' or ';'. The nodes' "
+                                "logs are in {}",
+                                node, options_.hook.string(), options_.directory.string()));
+    return {};
+  }
+
   // Starts the nodes and waits until they are a cluster.
   Result<void> form() {
     tell_(fmt::format("starting {} nodes", options_.nodes));
@@ -418,6 +430,7 @@ class Torture {
     if (!nemesis.make_well(start_within))
       return fail(Errc::unavailable, "the nodes did not become ready. Their logs are in " +
                                          options_.directory.string());
+    TRY(check_hook_is_loaded());
     if (two_programs() && !options_.exercise && !nemesis.allow_first_release())
       return fail(Errc::unavailable,
                   "cannot start the test: the cluster did not change to cluster version 1, which "

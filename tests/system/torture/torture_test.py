@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import signal
 import subprocess
 import unittest
@@ -112,6 +113,25 @@ class TortureTest(unittest.TestCase):
         self.assertEqual((int(SEED), False), (first["seed"], first["passed"]))
         self.assertIn("ended before it could report", first["error"])
         self.assertTrue(second["passed"])
+
+    def install_in(self, name):
+        build, prefix = self.tool.parent.parent, pathlib.Path(self.home) / name
+        for file in ("bin/mainstay", "bin/mainstayd", "lib/mainstay/mainstay_torture_hook.so"):
+            (prefix / file).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(build / file, prefix / file)
+        self.tool = prefix / "bin" / "mainstay"
+
+    def test_the_fault_library_loads_from_a_path_with_a_space(self):
+        self.install_in("opt dir")
+        run = self.run_torture("--minutes", "0.1", "--seed", SEED, "--loopback")
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        self.assertNotIn("left out: disk faults", run.stdout)
+
+    def test_a_fault_library_that_is_not_loaded_fails_it(self):
+        self.install_in("opt;dir")
+        run = self.run_torture("--minutes", "0.1", "--seed", SEED, "--loopback")
+        self.assertNotEqual(run.returncode, 0, run.stdout + run.stderr)
+        self.assertIn("did not load the library", run.stdout + run.stderr)
 
     def test_a_lost_write_fails_it(self):
         run = self.run_torture("--minutes", "0.1", "--seed", SEED, "--plant-lost-write", "--loopback")
