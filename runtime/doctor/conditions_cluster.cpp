@@ -307,10 +307,11 @@ void unreachable_node(const Evidence& evidence, Found& found) {
 
 std::string reconnect_advice(const NodeSeen& leader, const NodeSeen& node,
                              const MemberView& member) {
+  const std::string& peer = member.peer_address;
   std::string check = fmt::format(
-      "ssh {} nc -vz {}   # then check the firewall, the address, the certificates and the node's "
-      "clock",
-      host_of(leader.address), member.peer_address);
+      "ssh {} nc -vz {} {}   # then check the firewall, the address, the certificates and the "
+      "node's clock",
+      host_of(leader.address), host_of(peer), peer.substr(peer.rfind(':') + 1));
   if (node.address == member.api_address) return check;
   return fmt::format(
       "the node responds at {0}, but the member list has {1}. If the node has moved, run `mainstay "

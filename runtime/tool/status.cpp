@@ -136,7 +136,9 @@ std::string failing_actors_of(const NodeStatus& node) {
 // A failing readiness check in words.
 std::string cause_of(const cluster::Check& check) {
   if (check.name == "formed")
-    return check.detail.empty() ? "the cluster has not formed yet" : "it is " + check.detail;
+    // Release 0.5 words the detail differently.
+    return check.detail.starts_with("waiting") ? "it is " + check.detail
+                                               : "the cluster has not formed yet";
   if (check.name == "member") return "it is not a member of the cluster yet";
   if (check.name == "leader") return "it has no contact with a leader";
   if (check.name == "applied") return "it has not caught up with the leader (" + check.detail + ")";

@@ -48,10 +48,12 @@ Result<ZonePtr> find_zone(std::string_view name) {
   absl::TimeZone zone;
   if (is_zone_name(name) && absl::LoadTimeZone(absl::string_view{name.data(), name.size()}, &zone))
     return std::make_shared<const DatabaseZone>(zone);
-  return fail(Errc::invalid_argument,
-              "there is no time zone '" + std::string{name.substr(0, 64)} +
-                  "' on this machine. Use a name such as \"Europe/Berlin\", and check that the "
-                  "package tzdata is installed");
+  return fail(
+      Errc::invalid_argument,
+      "there is no time zone '" + std::string{name.substr(0, 64)} +
+          "' on this machine. Use a name such as \"Europe/Berlin\", and check that the "
+          "package tzdata is installed. On Debian 13, old names such as \"PRC\" also need the "
+          "package tzdata-legacy");
 }
 
 }  // namespace mainstay::integration

@@ -27,7 +27,8 @@ TEST(Zones, OrAnOffsetForGood) {
 TEST(Zones, WhatIsNoneIsRefused) {
   EXPECT_EQ(find_zone("Europe/Berln").error().message,
             "there is no time zone 'Europe/Berln' on this machine. Use a name such as "
-            "\"Europe/Berlin\", and check that the package tzdata is installed");
+            "\"Europe/Berlin\", and check that the package tzdata is installed. On Debian 13, old "
+            "names such as \"PRC\" also need the package tzdata-legacy");
   // Files of the same folder that depend on the machine, or count leap seconds.
   for (const char* name :
        {"", "localtime", "right/Europe/Berlin", "posixrules", "../../../etc/localtime",

@@ -458,7 +458,7 @@ TEST(Findings, ANodeThatMovedNeedsMemberAdd) {
   Evidence evidence = healthy();
   evidence.nodes[0].view->members[2].connected = false;
   EXPECT_THAT(reports_of(evidence, "stuck-peer"),
-              testing::ElementsAre(HasSubstr("the node's clock")));
+              testing::ElementsAre(testing::ContainsRegex("nc -vz [0-9.]+ [0-9]+ .*node's clock")));
   evidence.nodes[2].address = "10.0.0.13:7400";
   EXPECT_THAT(reports_of(evidence, "stuck-peer"),
               testing::ElementsAre(HasSubstr("member add 3 PEER-ADDRESS 10.0.0.13:7400")));
