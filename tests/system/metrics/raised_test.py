@@ -81,7 +81,12 @@ class RaisedTest(unittest.TestCase):
                                     {"mainstay-alone": cls.alone.directory / "certs" / "ca.pem"})
         cls.addClassCleanup(cls.prometheus.process.end)
         wait_until(lambda: set(cls.prometheus.firing()) == STANDING, 90 * SLOWNESS,
-                   lambda: f"no alerts but the standing ones: {cls.prometheus.firing()}")
+                   lambda: f"no alerts but the standing ones: {cls.prometheus.firing()}\n{cls.logs()}")
+
+    @classmethod
+    def logs(cls) -> str:
+        return "".join(f"--- node {node}, exit code {process.popen.poll()}\n{process.log_tail()}"
+                       for node, process in cls.cluster.processes.items())
 
     @classmethod
     def start_alone(cls) -> None:
@@ -110,8 +115,7 @@ class RaisedTest(unittest.TestCase):
     def tearDown(self) -> None:
         result = self._outcome.result  # type: ignore[attr-defined]
         if any(test is self for test, _ in result.failures + result.errors):
-            for node, process in self.cluster.processes.items():
-                print(f"--- node {node}\n{process.log_tail()}", file=sys.stderr)
+            print(self.logs(), file=sys.stderr)
 
     @contextlib.contextmanager
     def raises(self, *alerts: str) -> Iterator[None]:
