@@ -75,7 +75,7 @@ void Admin::on_run_admin_request(RunAdminRequest& request) {
   if (request.request.kind == wire::AdminRequest::Kind::end_drain && node != node_)
     if (const auto good = check_can_end_drain(node); !good)
       return request.done(Failure{good.error()});
-  // Also because a leader of release 0.5.0 would end the link at such a request.
+  // The leader checks this too, but one of release 0.5.0 would end the link at such a request.
   if (request.request.kind == wire::AdminRequest::Kind::set_version)
     if (const auto good = replica::check_version(*view_->get(), request.request.version); !good)
       return request.done(Failure{good.error()});

@@ -231,7 +231,7 @@ void NodeBackend::administer(api::AdminCommand command, MonotonicTime deadline,
                              std::function<void(Result<std::string>)> done) {
   if (auto allowed = may_serve(); !allowed) return done(Failure{std::move(allowed).error()});
   if (command.kind == api::AdminCommand::Kind::set_version) {
-    // Such a request is never forwarded, because the checks below would let any version pass.
+    // A request for the current version is not forwarded, because it passes all checks below.
     if (command.version == parts_.storage->version)
       return done(fmt::format("the cluster has version {}", command.version));
     if (auto allowed = check_stored_settings(command.version); !allowed)

@@ -119,8 +119,7 @@ void Steward::on_steward_tick() {
 void Steward::become_formed(ClusterId cluster, const consensus::Membership& initial,
                             const char* how) {
   if (const auto formed = store_.form(cluster, initial); !formed) {
-    log_error("steward", "cannot form the cluster: {}", to_string(formed.error()));
-    return quit(kit::failure("cannot form the cluster"));
+    return quit(kit::failure("cannot form the cluster: " + to_string(formed.error())));
   }
   log_info("steward", "this node now belongs to cluster {} ({})", to_string(cluster), how);
   remember_offer();

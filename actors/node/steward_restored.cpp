@@ -94,8 +94,7 @@ void Steward::form_restored(const consensus::Membership& founders) {
   Result<void> written = log.write({&persist});
   if (written) written = log.settle();
   if (!written) {
-    log_error("steward", "cannot form the restored cluster: {}", to_string(written.error()));
-    return quit(kit::failure("cannot form the restored cluster"));
+    return quit(kit::failure("cannot form the restored cluster: " + to_string(written.error())));
   }
   for (const consensus::Member& member : founders.members)
     if (member.id != options_.self.id) ports_->send(member.id, restored_frame(fingerprint_));

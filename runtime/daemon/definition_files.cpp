@@ -40,8 +40,10 @@ std::optional<DefinitionFiles::Stamp> DefinitionFiles::stamp_of(const std::strin
 Result<DefinitionFiles::Stamps> DefinitionFiles::stamps() const {
   Stamps stamps;
   std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator{directory_, error})
-    if (entry.path().extension() == ".toml") stamps.emplace(entry.path().string(), std::nullopt);
+  // A range-based loop would throw if a network file system failed during the listing.
+  for (std::filesystem::directory_iterator entry{directory_, error}, end; !error && entry != end;
+       entry.increment(error))
+    if (entry->path().extension() == ".toml") stamps.emplace(entry->path().string(), std::nullopt);
   if (error)
     return fail(Errc::io_error,
                 option_ + " '" + directory_ + "' cannot be read: " + error.message());

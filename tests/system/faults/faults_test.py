@@ -258,7 +258,7 @@ class FaultTest(ClusterTest):
             self.cluster.start_node(3)
             process = self.cluster.processes[3]
             self.assertEqual(70, process.popen.wait(30 * SLOWNESS), process.log_tail())
-        self.assertIn("Address already in use", process.log_tail(1))
+        self.assertRegex(process.log_tail(), "Address already in use.*exiting with code 70")
         self.cluster.start_node(3)
         self.cluster.wait_ready()
 

@@ -29,6 +29,13 @@
 {{- end }}
 {{- end }}
 
+{{- /* An entry that stayed while its node was added again would let a later reduction pass. */}}
+{{- range .Values.removedNodes }}
+{{- if le (int .) (int $.Values.replicas) }}
+{{- fail (printf "`replicas` is %v, so node %v runs again. Delete it from `removedNodes`." $.Values.replicas .) }}
+{{- end }}
+{{- end }}
+
 {{- /* The claims show the size of a cluster even while it is stopped or uninstalled. */}}
 {{- range $node := untilStep 2 8 1 }}
 {{- $claim := printf "data-%s-%d" $name $node }}

@@ -184,6 +184,7 @@ class ChartTest(unittest.TestCase):
         removed.write_text("removedNodes: [4, 5]\n", encoding="ascii")
         self.install("--values", removed)
         self.assertEqual(3, self.replicas())
+        self.assertIn("node 4 runs again", self.install("--values", removed, "--set", "replicas=5", succeeds=False))
 
     def test_settings_that_the_chart_determines_are_rejected(self):
         nodes = yaml.safe_load(self.helm("template", "--show-only", "templates/nodes.yaml"))
