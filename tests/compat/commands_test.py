@@ -14,13 +14,14 @@ from tests.system.lab.cases import run_tests
 OPTIONS = argparse.Namespace(build="build/check")
 
 
-def check_transcript(case, release, name, tool, nodes):
+def check_transcript(case, release, name, tool, nodes, before_step=lambda scene, step: None):
     path = RELEASED / release / "commands" / f"{name}.txt"
     steps = parse(path.read_text(encoding="utf-8"))
     case.assertTrue(steps, path)
     with contextlib.ExitStack() as cleanups:
         scene = SCENES[name](release, tool, nodes, cleanups)
         for step in steps:
+            before_step(scene, step)
             with case.subTest(f"{path}:{step.line}"):
                 if run := scene.play(step):
                     expected = "\n".join(step.lines)

@@ -73,6 +73,22 @@ class MixedTransferTest(unittest.TestCase):
                 self.doCleanups()
 
 
+# The tool of 0.5.1 reads backups and describes upgrade plans by itself, and knows cluster versions only up to 2. The cluster is therefore
+# set to that version before the commands that start with these words. All other commands run at the newest cluster version.
+NEED_VERSION_2 = ("mainstay backup keygen --out recovery.key >", "mainstay upgrade check --to 9.0.1 >",
+                  "mainstay downgrade --to 9.0.0 --plan")
+
+
+def lower_version_if_needed(scene, step):
+    if scene.cluster is None or not step.command.startswith(NEED_VERSION_2):
+        return
+    cluster = scene.cluster
+    with closing(Client(cluster.endpoints)) as client:
+        wait_until(lambda: client.request("POST", "/v1/cluster/version", '{"to": 2}').status == 200, 60 * SLOWNESS, "cluster version 2")
+    wait_until(lambda: all((cluster.view(node) or {}).get("cluster_version_stored") == 2 for node in cluster.ids), 60 * SLOWNESS,
+               "all nodes store cluster version 2")
+
+
 class ReleasedToolTest(unittest.TestCase):
     def transcripts(self):
         return [(release, path.stem) for release in releases_with("commands") for path in sorted((RELEASED / release).glob("commands/*"))]
@@ -84,7 +100,7 @@ class ReleasedToolTest(unittest.TestCase):
 
     def test_the_released_tool_works_with_current_nodes(self):
         for release, name in self.transcripts():
-            check_transcript(self, release, name, build_of(release), harness.OPTIONS.build)
+            check_transcript(self, release, name, build_of(release), harness.OPTIONS.build, lower_version_if_needed)
 
 
 if __name__ == "__main__":

@@ -106,6 +106,7 @@ class Upgrade(Scene):
 
     def set_up(self):
         hosts = self.cleanups.enter_context(Hosts(str(self.place), self.nodes, dict.fromkeys(("9.0.0", "9.0.1"), GOOD)))
+        self.cluster = hosts.cluster
         self.environment["MAINSTAY_ENDPOINTS"] = ",".join(hosts.cluster.endpoints)
         hosts.start()
 
