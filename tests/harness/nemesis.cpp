@@ -100,7 +100,8 @@ void Simulation::strike_process(Fault fault) {
     return;
   }
   if (fault == Fault::power_in_write) {
-    node->die_in_write(random.between(0, 30), random.between(0, 2) != 0);
+    const bool loses_power = random.between(0, 2) != 0;
+    node->die_in_write(random.between(0, 30), loses_power);
     // The write in which it happens may be long in coming; whoever finds the node down starts it
     // again.
     scheduler_.after(random.between(50, 1'500) * sim_ms, [this, node] {

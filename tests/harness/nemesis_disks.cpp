@@ -48,10 +48,12 @@ void Simulation::strike_disk(Fault fault) {
     });
   } else if (fault == Fault::disk_error) {
     const std::uint64_t where = random.between(0, 7);
-    if (where < 3)
+    if (where < 3) {
       node->disk().fail_from_sync_of(where == 0 ? "log/checkpoint" : "records/checkpoint", EIO);
-    else
-      node->disk().fail_after(random.between(0, 20), random.between(0, 1) == 0 ? EIO : ENOSPC);
+    } else {
+      const int error = random.between(0, 1) == 0 ? EIO : ENOSPC;
+      node->disk().fail_after(random.between(0, 20), error);
+    }
     mend_disk_later(*node);
   } else if (disks_may_be_lost() && is_member(*node)) {
     if (fault == Fault::lost_disk) {

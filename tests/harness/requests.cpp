@@ -106,7 +106,8 @@ std::string Requests::order_value() {
   static const std::vector<std::string> states{R"("open")", R"("done")", "true", "null", "[1]"};
   static const std::vector<std::string> numbers{"0", "1", "1.0", "2", "10", "-1"};
   if (chance(10)) return fmt::format(R"({{"state":{},"by":{}}})", one_of(states), number_);
-  return fmt::format(R"({{"n":{},"state":{},"by":{}}})", one_of(numbers), one_of(states), number_);
+  const std::string& state = one_of(states);
+  return fmt::format(R"({{"n":{},"state":{},"by":{}}})", one_of(numbers), state, number_);
 }
 
 Condition Requests::condition_on(const std::string& collection, const std::string& key) {
@@ -230,8 +231,9 @@ Action Requests::post_action() {
   if (to == from) to = from == "R1" ? "R2" : "R1";
   const auto units = static_cast<std::int64_t>(random_.between(1, 1'000));
   const std::string reverses = chance(3) ? "never-posted" : "";
+  const std::string& item = one_of(items);
   return post_of("e" + std::to_string(++entries_),
-                 entry_text(spelled(units), one_of(items), from, to, reverses));
+                 entry_text(spelled(units), item, from, to, reverses));
 }
 
 BalanceCheck Requests::balance_check() {

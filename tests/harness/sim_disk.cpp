@@ -227,7 +227,8 @@ bool SimDisk::flip_any_bit(const std::string& suffix, Random& random) {
   auto [path, bytes] = read_one(directory_, suffix);
   const std::size_t last = bytes.find_last_not_of('\0');
   if (last == std::string::npos) return false;
-  return flip(path, bytes, random.between(0, last), random.between(0, 7));
+  const std::uint64_t bit = random.between(0, 7);
+  return flip(path, bytes, random.between(0, last), bit);
 }
 
 bool SimDisk::flip_bit_at(const std::string& suffix, std::uint64_t at, Random& random) {

@@ -24,12 +24,13 @@ TEST(Regions, KeepPromises) {
   for (const char* event : {"conflicts", "declarations", "effects", "hand-overs", "joins",
                             "retries", "reversals", "stops", "writes to homes"})
     EXPECT_GT(total[event], seeds / 2) << event;
+  // The rarest of these happen about 8 times in 1,000 seeds, so a shorter run may miss them.
   for (const char* event :
        {"broken bounds", "clock steps", "contested homes", "doubts ended", "effects found",
         "plain restores", "removals after an unseen take-over", "resumed leases",
         "returns with unsent writes", "runs with an automatic take-over", "settled conflicts",
         "take-overs", "ties"})
-    EXPECT_GT(total[event], seeds / 500) << event;
+    EXPECT_GE(total[event], 3 * seeds / 1'000) << event;
 }
 
 // In 5882 and 8327, the peer hands over without knowing of a take-over. In 19793, a clock steps
