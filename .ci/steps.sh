@@ -193,11 +193,12 @@ coverage_tests() {
 }
 
 # reaches DIR PERCENT: whether so many lines of the node and the tool were counted. The floors only go up.
+# Generated code does not count.
 reaches() {
   local profile=$1/profile report=$1/coverage.txt percent
   llvm-profdata merge -o "$profile/all.profdata" "$profile"/*.profraw &&
     llvm-cov report "$1/bin/mainstayd" -object "$1/bin/mainstay" -instr-profile "$profile/all.profdata" \
-      -ignore-filename-regex "^/usr/|/$1/[^.]" >"$report" || return 1
+      -ignore-filename-regex "^/usr/|/$1/[^.]|\.pb\.(h|cc)\$" >"$report" || return 1
   percent=$(awk '$1 == "TOTAL" { print int($10) }' "$report")
   say "the tests run $percent % of the lines, and must run $2 %; each file in $report"
   [ "$percent" -ge "$2" ]

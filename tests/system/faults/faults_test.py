@@ -73,7 +73,7 @@ class ClusterTest(unittest.TestCase):
     def progress(self, writes=100, seconds=30):
         """Waits until every writer was told `writes` more times that its write is done."""
         goals = [(writer, len(writer.acknowledged) + writes) for writer in self.writers]
-        wait_until(lambda: all(len(writer.acknowledged) >= goal for writer, goal in goals), seconds,
+        wait_until(lambda: all(len(writer.acknowledged) >= goal for writer, goal in goals), seconds * SLOWNESS,
                    f"{writes} more writes of each writer")
 
     def show_gaps(self, what, began):

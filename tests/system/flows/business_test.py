@@ -11,6 +11,7 @@ from decimal import Decimal
 from clients.demo.plant import reckoning
 from clients.demo.plant.erp import RAW
 from tests.system.lab import scratch
+from tests.system.lab.process import SLOWNESS
 
 from . import harness
 from .account import Account
@@ -35,7 +36,7 @@ class Business(FlowCase):
         cls.made.start()
         cls.made.wait_placed()
         cls.kills(cls.made)
-        cls.made.wait_settled(600 if FULL else 120)
+        cls.made.wait_settled((600 if FULL else 120) * SLOWNESS)
         tell(f"{cls.made.options.orders} orders from sale to delivery in {time.monotonic() - began:.1f} s, two nodes killed on the way")
         cls.store = cls.made.plant.store
 
