@@ -57,7 +57,7 @@ class Erp(Counterpart):
         changes = self.random.random() < self.options.changes and unit == "pcs"
         order = {"number": number, "revision": 1, "customer": customer or f"C-{self.random.randint(100, 199)}", "lines": lines,
                  "state": "confirmed", "change_at": self.ticks + self.random.randint(2, 20) if changes else 0, "shipments": [],
-                 "answer": ""}
+                 "answer": "", "faulty": unit != "pcs"}
         self.put("order", number, "open", order)
         self.send("order", number, self.order_document(order, unit))
         return number
@@ -131,7 +131,7 @@ class Erp(Counterpart):
             for one in order["lines"].values():
                 missing = max(0, one["ordered"] - one["cancelled"] - one["shipped"])
                 need[one["item"]] = need.get(one["item"], 0) + missing
-                if missing:
+                if missing and not order.get("faulty"):  # A faulty order waits for its repair, not for production.
                     first.setdefault(one["item"], sold)
         coming: dict[str, int] = {}
         for number, made in self.all("production", "open"):

@@ -11,6 +11,7 @@ import shutil
 import tempfile
 import unittest
 
+from clients.demo.plant.erp import SHORT_CHECKS
 from clients.demo.plant.options import Options
 from clients.demo.plant.plant import Plant
 from clients.demo.plant.reckoning import carried, quality, table
@@ -52,6 +53,18 @@ class PlantCase(unittest.TestCase):
 
 
 class Business(PlantCase):
+    def test_production_is_not_planned_for_an_order_that_waits_for_its_repair(self):
+        plant = self.plant(orders=0)
+        plant.erp.balances = dict
+        with plant.store.transaction():
+            faulty = [plant.erp.sell(unit="pieces") for _ in range(10)]
+            valid = [plant.erp.sell() for _ in range(10)]
+            for _ in range(SHORT_CHECKS):
+                plant.erp.plan()
+        planned_for = {made["sales_order"] for _, made in plant.erp.all("production", "open")}
+        self.assertTrue(planned_for & set(valid))
+        self.assertFalse(planned_for & set(faulty))
+
     def test_it_settles_and_everybody_agrees(self):
         for seed in (1, 2, 3):
             with self.subTest(seed=seed):
