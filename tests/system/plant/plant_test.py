@@ -55,7 +55,7 @@ class PlantCase(unittest.TestCase):
 class Business(PlantCase):
     def test_production_is_not_planned_for_an_order_that_waits_for_its_repair(self):
         plant = self.plant(orders=0)
-        plant.erp.balances = dict
+        plant.erp.balances = lambda: {}  # Nothing is in stock.
         with plant.store.transaction():
             faulty = [plant.erp.sell(unit="pieces") for _ in range(10)]
             valid = [plant.erp.sell() for _ in range(10)]
