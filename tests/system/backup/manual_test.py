@@ -29,6 +29,7 @@ SET_UP = "Set up backups"
 ALL_AT_ONCE = "Restore all nodes at once"
 MOMENT = "2036-05-04 14:05"
 GOOD, BAD = '{"bin":"A4"}', '{"bin":"X9"}'
+WITH_CREDENTIALS = '--cacert /etc/mainstay/ca.pem -H "Authorization: Bearer $(cat "$MAINSTAY_TOKEN_FILE")"'
 HOST = re.compile(r"/(etc|mnt|var)/|https://|sftp://")  # places of a real host, and other hosts
 
 
@@ -48,6 +49,7 @@ class ManualTest(unittest.TestCase):
         home = self.cluster.node_directory(1)
         self.repository = self.place / "backups"
         self.stands_for = {"/etc/mainstay/mainstayd.toml": str(home / "mainstayd.toml"),
+                           WITH_CREDENTIALS: "", "https://10.0.0.1:7400": "127.0.0.1:7400",
                            "/etc/mainstay/drill.key": str(self.place / "spare.key"), "/etc/mainstay": str(self.place),
                            "/var/lib/mainstay": str(home / "data"), "/mnt/backups": str(self.repository),
                            "127.0.0.1:7500": f"127.0.0.1:{free_ports(1)[0]}", "runuser -u mainstay -- ": "", "-o mainstay -g mainstay ": ""}
@@ -165,6 +167,7 @@ class ManualTest(unittest.TestCase):
         self.lose_two_nodes()
         self.follow(runbook.pop("Recover from the loss of two nodes"), {"runuser": self.bring_repository_back})
         self.follow(runbook.pop("Restore the cluster"), {"mainstay member list": self.start_others})
+        self.follow(runbook.pop("What changes after a restore"))
         self.follow(runbook.pop("Issue certificates for new addresses"))
         runbook.pop(ALL_AT_ONCE)
         runbook.pop("Restore after a ransomware attack")  # tests/system/s3/real_servers_test.py follows it
