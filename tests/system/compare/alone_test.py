@@ -65,10 +65,13 @@ class AloneTest(unittest.TestCase):
         self.assertEqual(6, len(figures["rows"]))
         with tempfile.NamedTemporaryFile("w", encoding="utf-8", suffix=".json") as earlier:
             figures["facts"]["failures"] = [["500 to 1000 records", "no room"]]
+            figures["facts"]["processor"] = "2 × Other"
+            del figures["rows"][-1]["processor"]  # This row is like one from an older report.
             json.dump(figures, earlier)
             earlier.flush()
             anew, whole = self.run_quick("capacity", ["clients-ops", "sizes-ops"], "--curves", "sizes", "--keep", earlier.name)
         self.assertEqual(["sizes", "sizes"], [row["curve"] for row in anew])
+        figures["rows"][-1]["processor"] = "2 × Other"
         self.assertEqual([row for row in figures["rows"] if row["curve"] != "sizes"], whole["rows"][:4])
         self.assertEqual(figures["facts"]["failures"], whole["facts"]["failures"])
 
