@@ -110,10 +110,11 @@ class Walk:
             subprocess.run(["nft", "delete table ip cut"], check=True)
 
     def meanwhile(self, fault: Callable[[], None], within: float, work: Callable[[], None]) -> None:
-        timer = threading.Timer(self.chance.uniform(0, within), fault)
-        timer.start()
-        work()
-        timer.join()
+        with ThreadPoolExecutor(1) as pool:
+            pool.submit(threading.Event().wait, self.chance.uniform(0, within))
+            injected = pool.submit(fault)
+            work()
+            injected.result()  # A fault that could not be injected must fail the walk.
 
     # --- moves ---
 
