@@ -110,7 +110,7 @@ class Walk:
             subprocess.run(["nft", "delete table ip cut"], check=True)
 
     def meanwhile(self, fault: Callable[[], None], within: float, work: Callable[[], None]) -> None:
-        with ThreadPoolExecutor(1) as pool:
+        with ThreadPoolExecutor(1) as pool:  # There is only one worker, so the fault follows the delay.
             pool.submit(threading.Event().wait, self.chance.uniform(0, within))
             injected = pool.submit(fault)
             work()
