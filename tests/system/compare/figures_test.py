@@ -121,28 +121,34 @@ class SoakTest(unittest.TestCase):
         plan = itertools.islice(planned_faults(1, [1, 2, 3], spared=1, apart=0, turn_seconds=4), 10)
         self.assertLess(max(at for at, *_ in plan), 1)
 
-    def failed_report(self, p99):
+    def report_of(self, p99, memory_growth=1, ops=20_000, over_1s=3, exit_code=1):
         with tempfile.TemporaryDirectory() as folder:
             report = pathlib.Path(folder) / "soak.md"
             kept = {"facts": {"minutes": 1}, "faults": [[5, "kill, node 2"]],
-                    "series": {"memory": [[t, 100 + t] for t in range(60)], "p99": p99}, "longest": p99,
+                    "series": {"memory": [[t, 100 + memory_growth * t] for t in range(60)], "p99": p99}, "longest": p99,
                     "turns": [[0, SAVED], [15, UNSAVED], [30, SAVED], [45, UNSAVED]],
-                    "figures": {"ops": 20_000, "over_1s": 3, "failures": 1, "client_gap_ms": 300}}
+                    "figures": {"ops": ops, "over_1s": over_1s, "failures": 1, "client_gap_ms": 300}}
             report.with_suffix(".json").write_text(json.dumps(kept), encoding="utf-8")
             run = subprocess.run([sys.executable, "bench/soak", "--from", report.with_suffix(".json"), "--report", report],
                                  capture_output=True, text=True, timeout=60)
             page = report.read_text(encoding="utf-8")
             self.assertEqual(kept, json.loads(report.with_suffix(".json").read_text(encoding="utf-8")))
-        self.assertEqual(1, run.returncode, run.stderr)
+        self.assertEqual(exit_code, run.returncode, run.stderr)
         return page
 
+    def test_a_flat_run_passes_only_if_it_meets_the_service_level(self):
+        flat = {"p99": [[t, 5] for t in range(60)], "memory_growth": 0}
+        self.assertIn("Verdict: **flat**", self.report_of(**flat, over_1s=2, exit_code=0))
+        self.assertIn("Verdict: **flat; too slow: fewer than 99.99 %", self.report_of(**flat, over_1s=3))
+        self.assertIn("too slow", self.report_of(**flat, ops=0, over_1s=0))
+
     def test_a_report_says_what_had_no_samples(self):
-        page = self.failed_report(p99=[])
+        page = self.report_of(p99=[])
         self.assertIn("p99 latency between faults (too few samples), p99 latency beside backups (too few samples)", page)
         self.assertEqual(2, page.count("not judged: too few samples"))
 
     def test_a_report_is_written_again_from_its_figures(self):
-        page = self.failed_report(p99=[[t, 4 if t // 15 % 2 else 5] for t in range(60)])
+        page = self.report_of(p99=[[t, 4 if t // 15 % 2 else 5] for t in range(60)])
         for part in ("not flat: resident memory", "99.9850 %", "soak-memory.svg", "+25.0 %. The limit of 10 % or 0.5 ms is **missed**"):
             self.assertIn(part, page)
 
