@@ -27,6 +27,11 @@ TRIES_A_CLUSTER = 2
 PATIENCE = 900 * SLOWNESS  # for three nodes that are each watched four times as long
 # What follows happens only when a node runs the release.
 AS_A_NODE = 'for last; do :; done; case "$last" in --check-config | --rehearse) ' + GOOD + ";; esac; "
+# Kills the node three seconds after its first start on trial has become ready. A node that has rolled back by then is left alone.
+CRASH_WHEN_READY = """choice=$(dirname "$2")/data/release.json
+(until grep -qs '"ready":true' "$choice"; do kill -0 $$ || exit; sleep 0.1; done
+ sleep 3; grep -qs '"starts":1,' "$choice" && kill -KILL $$) &
+"""
 
 
 def forgets_after(seconds: float) -> str:
@@ -54,7 +59,7 @@ BAD = {
     "leak": Bad("LAB_LEAK_MIB_S=16 " + GOOD, r"^node \d uses [\d.]+ times as much memory as the other nodes$", MEASURED),
     "configuration": Bad("echo 'line 3: no such option'; exit 2", r"^node \d: line 3: no such option"),
     "crash": Bad(AS_A_NODE + "kill -SEGV $$", NOT_READY),
-    "later-crash": Bad(AS_A_NODE + "(sleep 3; kill -KILL $$) & " + GOOD, r"^node \d: .*stopped unexpectedly"),
+    "later-crash": Bad(AS_A_NODE + CRASH_WHEN_READY + GOOD, r"^node \d: .*stopped unexpectedly"),
     "wrong-apply": Bad(forgets_after(1),
                        r"^the nodes' records have diverged$|^node \d: .*(stopped|exited)|^node \d and .* return different results"),
     "rare-command": Bad("LAB_WRONG=patch " + GOOD, r"^node \d: release 0.6.2 failed the upgrade rehearsal: after applying log entries"),
