@@ -3,7 +3,8 @@ mainstay_system_test(bench_figures_test MODULE tests.system.compare.figures_test
 if(MAINSTAY_BENCH)  # whose targets are made after the tests
   mainstay_system_test(system_compare_test MODULE tests.system.compare.compare_test EACH_CASE
                        TIMED_CASES the_report_has_every_row_of_mainstay_alone LABELS system)
-  mainstay_system_test(system_compare_alone_test MODULE tests.system.compare.alone_test EACH_CASE LABELS system)
+  mainstay_system_test(system_compare_alone_test MODULE tests.system.compare.alone_test EACH_CASE
+                       TIMED_CASES restarts_are_distributions LABELS system)
   mainstay_system_test(system_compare_recovery_test MODULE tests.system.compare.recovery_test LABELS system)
   mainstay_system_test(integration_compare_test MODULE tests.system.compare.compare_test ARGS --peers postgres galera
                        LABELS integration)
