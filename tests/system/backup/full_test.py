@@ -57,7 +57,9 @@ class FullTest(unittest.TestCase):
     def test_a_full_repository(self) -> None:
         self.repository.leave(0)
         full = time.time()
-        problem = wait_until(lambda: self.backups.status().get("problem"), 30 * SLOWNESS, "status tells the problem")
+        problem = wait_until(lambda: self.backups.status().get("problem"), 30 * SLOWNESS,
+                             lambda: f"a problem in {self.backups.status()}, with {self.repository.free()} bytes free; "
+                                     f"refused writes: {[book.refused for book in self.books]}")
         self.assertIn("storage_full", problem)
         self.assertIn(str(self.backups.repository), problem)
         steps = [len(book.acknowledged) for book in self.books]
