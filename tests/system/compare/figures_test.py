@@ -127,7 +127,7 @@ class SoakTest(unittest.TestCase):
             kept = {"facts": {"minutes": 1}, "faults": [[5, "kill, node 2"]],
                     "series": {"memory": [[t, 100 + memory_growth * t] for t in range(60)], "p99": p99}, "longest": p99,
                     "turns": [[0, SAVED], [15, UNSAVED], [30, SAVED], [45, UNSAVED]],
-                    "figures": {"ops": ops, "over_1s": over_1s, "failures": 1, "client_gap_ms": 300}}
+                    "figures": {"rate": 1000, "seconds": 20, "ops": ops, "over_1s": over_1s, "failures": 1, "client_gap_ms": 300}}
             report.with_suffix(".json").write_text(json.dumps(kept), encoding="utf-8")
             run = subprocess.run([sys.executable, "bench/soak", "--from", report.with_suffix(".json"), "--report", report],
                                  capture_output=True, text=True, timeout=60)
@@ -140,7 +140,7 @@ class SoakTest(unittest.TestCase):
         flat = {"p99": [[t, 5] for t in range(60)], "memory_growth": 0}
         self.assertIn("Verdict: **flat**", self.report_of(**flat, over_1s=2, exit_code=0))
         self.assertIn("Verdict: **flat; too slow: fewer than 99.99 %", self.report_of(**flat, over_1s=3))
-        self.assertIn("too slow", self.report_of(**flat, ops=0, over_1s=0))
+        self.assertIn("too slow", self.report_of(**flat, ops=19_000, over_1s=0))
 
     def test_a_report_says_what_had_no_samples(self):
         page = self.report_of(p99=[])
