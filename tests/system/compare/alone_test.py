@@ -22,7 +22,7 @@ class AloneTest(unittest.TestCase):
             run = subprocess.run([f"bench/{command}", "--quick", "--json", "--build", OPTIONS.build, "--report", report, *more],
                                  capture_output=True, text=True, timeout=180)
             self.assertEqual(0, run.returncode, run.stderr)
-            page = report.read_text(encoding="utf-8")
+            page = self.page = report.read_text(encoding="utf-8")
             for plot in plots:
                 self.assertIn(f"report-{plot}.svg", page)
                 self.assertTrue((report.parent / f"report-{plot}.svg").read_text(encoding="utf-8").startswith("<svg"))
@@ -66,14 +66,17 @@ class AloneTest(unittest.TestCase):
         with tempfile.NamedTemporaryFile("w", encoding="utf-8", suffix=".json") as earlier:
             figures["facts"]["failures"] = [["500 to 1000 records", "no room"]]
             figures["facts"]["processor"] = "2 × Other"
-            del figures["rows"][-1]["processor"]  # This row is like one from an older report.
+            for row in figures["rows"][-2:]:  # The last curve is like one from an older report.
+                del row["processor"]
             json.dump(figures, earlier)
             earlier.flush()
             anew, whole = self.run_quick("capacity", ["clients-ops", "sizes-ops"], "--curves", "sizes", "--keep", earlier.name)
         self.assertEqual(["sizes", "sizes"], [row["curve"] for row in anew])
-        figures["rows"][-1]["processor"] = "2 × Other"
+        for row in figures["rows"][-2:]:
+            row["processor"] = "2 × Other"
         self.assertEqual([row for row in figures["rows"] if row["curve"] != "sizes"], whole["rows"][:4])
         self.assertEqual(figures["facts"]["failures"], whole["facts"]["failures"])
+        self.assertEqual(1, self.page.count("The machine had 2 × Other."))
 
     def test_restarts_are_distributions(self):
         (found,), figures = self.run_quick("restarts", ["distributions"])
