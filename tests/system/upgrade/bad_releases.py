@@ -27,7 +27,7 @@ TRIES_A_CLUSTER = 2
 PATIENCE = 900 * SLOWNESS  # for three nodes that are each watched four times as long
 # What follows happens only when a node runs the release.
 AS_A_NODE = 'for last; do :; done; case "$last" in --check-config | --rehearse) ' + GOOD + ";; esac; "
-# Kills the node three seconds after its first start on trial has become ready. A node that has rolled back by then is left alone.
+# Kills the node three seconds after it first becomes ready with the new release, unless it has rolled back by then.
 CRASH_WHEN_READY = """choice=$(dirname "$2")/data/release.json
 (until grep -qs '"ready":true' "$choice"; do kill -0 $$ || exit; sleep 0.1; done
  sleep 3; grep -qs '"starts":1,' "$choice" && kill -KILL $$) &
