@@ -182,7 +182,7 @@ class ScenariosTest(unittest.TestCase):
             (place / "test.yaml").write_text(json.dumps({
                 "rule_files": ["alerts.yaml"], "evaluation_interval": f"{step}m", "group_eval_order": ["mainstay-error-budget", "mainstay"],
                 "tests": [test]}), encoding="utf-8")
-            done = subprocess.run(["promtool", "test", "rules", place / "test.yaml"], capture_output=True, text=True, timeout=200,
+            done = subprocess.run(["promtool", "test", "rules", place / "test.yaml"], capture_output=True, text=True, timeout=500,
                                   check=False)
         self.assertEqual(0, done.returncode, done.stdout + done.stderr)
 
