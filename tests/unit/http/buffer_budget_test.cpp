@@ -52,9 +52,11 @@ class BufferedServerTest : public ServerTest {
     take_held().answer(json_response(200, std::string(bytes, '1')));
   }
 
-  // The client does not read a response that is larger than the kernel's buffers.
+  // The client reads only the start of a response that is larger than the kernel's buffers. Once
+  // that has arrived, the server has set its deadline, so a test can advance the clock past it.
   void stall(Socket& client) {
     respond(client, "GET", 32 * mib);
+    ASSERT_THAT(client.hear("\r\n\r\n"), StartsWith("HTTP/1.1 200"));
     ASSERT_TRUE(buffered(32 * mib));
   }
 
