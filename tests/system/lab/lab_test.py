@@ -3,12 +3,14 @@
     python3 -m tests.system.lab.lab_test --build DIR [-k name]
 """
 import argparse
+import fcntl
 import os
 import pathlib
 import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
@@ -52,6 +54,18 @@ class LabTest(unittest.TestCase):
         finally:
             tempfile.tempdir = before
         self.assertEqual([os.path.basename(places[1])], self.left(), "what is in use stays")
+
+    def test_a_new_directory_survives_a_sweep_just_before_it_is_locked(self):
+        flock = fcntl.flock
+
+        def sweep_then_lock(file, operation):
+            if not operation & fcntl.LOCK_NB:
+                scratch.sweep()
+            flock(file, operation)
+
+        with mock.patch.object(tempfile, "tempdir", str(self.temporary)), mock.patch.object(fcntl, "flock", sweep_then_lock):
+            with scratch.directory("new") as place:
+                self.assertEqual([os.path.basename(place)], self.left())
 
 
 if __name__ == "__main__":

@@ -14,8 +14,10 @@ def make(purpose):
     """A new directory `mainstay-<purpose>-…` in the temporary folder; give it to `remove` at the end."""
     sweep()
     place = tempfile.mkdtemp(prefix=f"mainstay-{purpose}-")
-    lock = open(os.path.join(place, LOCK), "wb")
+    # The file gets its name only once it is locked. Otherwise another test's sweep could take the directory for an abandoned one.
+    lock = open(os.path.join(place, LOCK + ".new"), "wb")
     fcntl.flock(lock, fcntl.LOCK_EX)
+    os.rename(lock.name, os.path.join(place, LOCK))
     _held[place] = lock
     return place
 
