@@ -167,13 +167,15 @@ TEST_F(SessionTest, ANodesOwnTroubleIsAnAnswerUnlessItIsToBeOutlasted) {
 }
 
 TEST_F(SessionTest, SurelyNotDoneAndPerhapsDoneAreToldApart) {
-  const Terms brief{Millis{100}};
+  const Terms terms{Millis{10'000}};  // Most of it passes in pauses, which take no real time.
   first_.say(Errc::busy);
   second_.say(Errc::busy);
-  EXPECT_EQ(error_of(write_, brief), Errc::busy);
+  EXPECT_EQ(error_of(write_, terms), Errc::busy);
   second_.say(Errc::deadline_exceeded);
-  EXPECT_EQ(error_of(write_, brief), Errc::outcome_unknown);
-  EXPECT_EQ(error_of({http::Method::get, "/v1/cluster"}, brief), Errc::deadline_exceeded);
+  EXPECT_EQ(error_of(write_, terms), Errc::outcome_unknown);
+  // A read fails with the last response, and the deadline may pass after either node's turn.
+  first_.say(Errc::deadline_exceeded);
+  EXPECT_EQ(error_of({http::Method::get, "/v1/cluster"}, terms), Errc::deadline_exceeded);
 }
 
 TEST_F(SessionTest, AHungNodeLeavesTimeForTheOthers) {

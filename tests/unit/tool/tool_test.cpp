@@ -1,4 +1,6 @@
 // The tool's records, members and status, against real HTTP servers over the API's fake backend.
+#include <thread>
+
 #include "runtime/tls/certificates.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
@@ -72,12 +74,22 @@ TEST_F(ToolTest, OptionsMayStandAnywhere) {
   EXPECT_EQ(tool({"put", "c", "k", "--", "-3"}).code, 0) << "a negative number";
 }
 
+// Runs a command whose deadline passes in the pause after its second attempt. If it passed during
+// an attempt, the outcome would be unknown whatever the node responds.
+Ran run_two_attempts(const FakeNode& node, std::vector<std::string> arguments) {
+  arguments.insert(arguments.end(), {"--endpoint", node.address(), "--deadline", "2s"});
+  int pauses = 0;
+  return run_tool(arguments, {}, "", false, [&pauses](Millis) {
+    if (++pauses == 2) std::this_thread::sleep_for(Millis{2000});
+  });
+}
+
 TEST_F(ToolTest, AnUnknownOutcomeNamesTheOperation) {
   node_.backend.refusal = Error{Errc::outcome_unknown, "planted"};
-  const Ran put = tool({"put", "c", "k", "1", "--operation", "op-5", "--deadline", "60ms"});
+  const Ran put = run_two_attempts(node_, {"put", "c", "k", "1", "--operation", "op-5"});
   EXPECT_EQ(put.code, 6);
   EXPECT_THAT(put.err, HasSubstr("mainstay op status op-5"));
-  EXPECT_GE(node_.backend.commands.size(), 2U) << "repeated until the deadline";
+  EXPECT_EQ(node_.backend.commands.size(), 2U) << "repeated until the deadline";
 }
 
 TEST_F(ToolTest, NobodyThereAndNotReadyAreToldApartFromRefusals) {
@@ -86,7 +98,7 @@ TEST_F(ToolTest, NobodyThereAndNotReadyAreToldApartFromRefusals) {
   EXPECT_EQ(nobody.code, 5);
   EXPECT_THAT(nobody.err, HasSubstr("cannot be reached"));
   node_.backend.refusal = Error{Errc::not_ready, "no leader yet"};
-  const Ran waiting = tool({"put", "c", "k", "1", "--deadline", "50ms", "--json"});
+  const Ran waiting = run_two_attempts(node_, {"put", "c", "k", "1", "--json"});
   EXPECT_EQ(waiting.code, 5);
   EXPECT_EQ(waiting.out, "");
   EXPECT_EQ(boost::json::parse(waiting.err).at("error"), "not_ready");

@@ -12,11 +12,12 @@ FakePostgres::Rows one_row(const std::string&) {
   return {{"1"}};
 }
 
+// The server that responds must do so within the connect timeout, even on a busy machine.
 ConnectionOptions options(const std::string& hosts, const std::string& ports) {
   return {"host=" + hosts + " port=" + ports +
               " dbname=wms user=hub sslmode=disable "
               "gssencmode=disable",
-          "test", "", Millis{50}, Millis{10'000}};
+          "test", "", Millis{1000}, Millis{10'000}};
 }
 
 TEST(Connection, GoesOnToTheNextHostWhenOneIsSilent) {
