@@ -160,8 +160,8 @@ class RetentionTest(ClusterCase):
         self.orders.declare()
         self.client().collection("clock").declare()
 
-    def fill(self):
-        for first in range(0, self.RECORDS, 100):
+    def fill(self, start=0, end=RECORDS):
+        for first in range(start, end, 100):
             transaction = Transaction()
             for number in range(first, first + 100):
                 transaction.put("orders", f"k{number:05}", {"n": number})
@@ -190,11 +190,12 @@ class RetentionTest(ClusterCase):
         return wait_until(look, 30 * SLOWNESS, f"revision {after} compacted")
 
     def test_a_reader_that_was_away_is_handed_over_and_ends_with_the_right_state(self):
-        self.fill()
-        # Has read a part before it went away.
+        # The reader gets a part before it goes away. Writing all records first may take longer than the feed keeps changes.
+        self.fill(end=300)
         copy, after = {}, 0
         for change in itertools.islice(self.client().changes(0, collection="orders"), 250):
             copy[change.key], after = (change.value, change.version), change.resume
+        self.fill(start=300)
         compacted = self.wait_compacted(after)
         self.assertGreater(compacted.floor, after)
         self.assertGreaterEqual(compacted.snapshot_revision, compacted.floor)
