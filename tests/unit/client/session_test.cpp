@@ -10,18 +10,10 @@
 
 #include "runtime/http/problem.hpp"
 #include "runtime/http/server.hpp"
+#include "tests/unit/client/paused_clock.hpp"
 
 namespace mainstay::client {
 namespace {
-
-// Pauses take no time, and pass all the same.
-class PausedClock final : public sys::Clock {
- public:
-  MonotonicTime monotonic() const override { return sys::monotonic_now() + paused; }
-  WallTime wall() const override { return sys::system_clock().wall() + paused; }
-
-  Millis paused{};
-};
 
 // Answers everything alike, from one moment to the next as it is told.
 class Node {

@@ -76,13 +76,13 @@ struct Ran {
 inline Ran run_tool(
     const std::vector<std::string>& arguments, const config::Settings& environment = {},
     const std::string& input = "", bool err_terminal = false,
-    const std::function<void(Millis)>& pause = [](Millis) {}) {
+    const std::function<void(Millis)>& pause = [](Millis) {},
+    const sys::Clock& clock = sys::system_clock()) {
   std::istringstream in{input};
   std::ostringstream out, err;
   static std::uint64_t seed = 0;  // every run draws other operation ids
   SeededRandom random{++seed};
-  const World world{in,     out,   err,          environment, sys::system_clock(),
-                    random, false, err_terminal, pause};
+  const World world{in, out, err, environment, clock, random, false, err_terminal, pause};
   const int code = run(arguments, world, "1.2.3");
   return {code, out.str(), err.str()};
 }

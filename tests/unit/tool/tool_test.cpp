@@ -1,7 +1,6 @@
 // The tool's records, members and status, against real HTTP servers over the API's fake backend.
-#include <thread>
-
 #include "runtime/tls/certificates.hpp"
+#include "tests/unit/client/paused_clock.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -75,13 +74,12 @@ TEST_F(ToolTest, OptionsMayStandAnywhere) {
 }
 
 // Runs a command whose deadline passes in the pause after its second attempt. If it passed during
-// an attempt, the outcome would be unknown whatever the node responds.
+// an attempt, the outcome could be unknown whatever the node responds.
 Ran run_two_attempts(const FakeNode& node, std::vector<std::string> arguments) {
-  arguments.insert(arguments.end(), {"--endpoint", node.address(), "--deadline", "2s"});
-  int pauses = 0;
-  return run_tool(arguments, {}, "", false, [&pauses](Millis) {
-    if (++pauses == 2) std::this_thread::sleep_for(Millis{2000});
-  });
+  arguments.insert(arguments.end(), {"--endpoint", node.address(), "--deadline", "30s"});
+  client::PausedClock clock;
+  const auto pause = [&clock](Millis) { clock.paused += Millis{15'000}; };
+  return run_tool(arguments, {}, "", false, pause, clock);
 }
 
 TEST_F(ToolTest, AnUnknownOutcomeNamesTheOperation) {
