@@ -56,16 +56,18 @@ class LabTest(unittest.TestCase):
         self.assertEqual([os.path.basename(places[1])], self.left(), "what is in use stays")
 
     def test_a_new_directory_survives_a_sweep_just_before_it_is_locked(self):
-        flock = fcntl.flock
+        flock, sweeps = fcntl.flock, []
 
         def sweep_then_lock(file, operation):
             if not operation & fcntl.LOCK_NB:
                 scratch.sweep()
+                sweeps.append(file.name)
             flock(file, operation)
 
         with mock.patch.object(tempfile, "tempdir", str(self.temporary)), mock.patch.object(fcntl, "flock", sweep_then_lock):
             with scratch.directory("new") as place:
                 self.assertEqual([os.path.basename(place)], self.left())
+        self.assertEqual(1, len(sweeps))
 
 
 if __name__ == "__main__":

@@ -190,7 +190,7 @@ class RetentionTest(ClusterCase):
         return wait_until(look, 30 * SLOWNESS, f"revision {after} compacted")
 
     def test_a_reader_that_was_away_is_handed_over_and_ends_with_the_right_state(self):
-        # The reader gets a part before it goes away. Writing all records first may take longer than the feed keeps changes.
+        # The reader starts after 300 records, because writing all of them may take longer than the feed keeps changes.
         self.fill(end=300)
         copy, after = {}, 0
         for change in itertools.islice(self.client().changes(0, collection="orders"), 250):

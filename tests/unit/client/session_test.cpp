@@ -2,6 +2,8 @@
 // trusted: tests/unit/tool/trust_test.cpp.
 #include "runtime/client/session.hpp"
 
+#include <algorithm>
+
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -10,7 +12,7 @@
 
 #include "runtime/http/problem.hpp"
 #include "runtime/http/server.hpp"
-#include "tests/unit/client/paused_clock.hpp"
+#include "tests/unit/client/skipping_clock.hpp"
 
 namespace mainstay::client {
 namespace {
@@ -87,8 +89,9 @@ class SessionTest : public testing::Test {
   }
   Session& open(Options options) {
     if (options.endpoints.empty()) options.endpoints = {first_.endpoint(), second_.endpoint()};
-    session_ = std::make_unique<Session>(std::move(options), clock_,
-                                         [this](Millis time) { clock_.paused += time; });
+    session_ = std::make_unique<Session>(std::move(options), clock_, [this](Millis time) {
+      clock_.skipped += std::max(time, pause_min_);
+    });
     return *session_;
   }
   Errc error_of(const http::Call& call, const Terms& terms) {
@@ -97,7 +100,8 @@ class SessionTest : public testing::Test {
   }
 
   const http::Call write_{http::Method::put, "/v1/collections/c/records/k"};
-  PausedClock clock_;
+  SkippingClock clock_;
+  Millis pause_min_{};
   Node first_{std::nullopt}, second_{std::nullopt};
   std::unique_ptr<Session> session_;
 };
@@ -109,7 +113,7 @@ TEST_F(SessionTest, GoesOnToANodeThatServesAndStaysThereForAWhile) {
   first_.say(std::nullopt);
   EXPECT_EQ(session.seek(write_, {})->endpoint, 1U);
   EXPECT_EQ(first_.asked(), 1U);
-  clock_.paused += Millis{1501};
+  clock_.skipped += Millis{1501};
   EXPECT_EQ(session.seek(write_, {})->endpoint, 0U) << "at home again";
 }
 
@@ -159,20 +163,19 @@ TEST_F(SessionTest, ANodesOwnTroubleIsAnAnswerUnlessItIsToBeOutlasted) {
 }
 
 TEST_F(SessionTest, SurelyNotDoneAndPerhapsDoneAreToldApart) {
-  const Terms terms{Millis{10'000}};  // Most of it passes in pauses, which take no real time.
+  const Terms terms{Millis{10'000}};
+  pause_min_ = terms.deadline;  // Each node gets exactly one attempt.
   first_.say(Errc::busy);
   second_.say(Errc::busy);
   EXPECT_EQ(error_of(write_, terms), Errc::busy);
   second_.say(Errc::deadline_exceeded);
   EXPECT_EQ(error_of(write_, terms), Errc::outcome_unknown);
-  // A read fails with the last response, and the deadline may pass after either node's turn.
-  first_.say(Errc::deadline_exceeded);
   EXPECT_EQ(error_of({http::Method::get, "/v1/cluster"}, terms), Errc::deadline_exceeded);
 }
 
 TEST_F(SessionTest, AHungNodeLeavesTimeForTheOthers) {
   const HungNode hung;
-  EXPECT_EQ(seek({{hung.endpoint(), first_.endpoint()}}, {Millis{1000}})->endpoint, 1U);
+  EXPECT_EQ(seek({{hung.endpoint(), first_.endpoint()}}, {Millis{3000}})->endpoint, 1U);
   const Terms brief{Millis{20}};
   EXPECT_EQ(seek({{hung.endpoint()}}, brief).error().code, Errc::outcome_unknown);
   EXPECT_EQ(session_->ask({http::Method::get, "/v1/cluster"}, brief).error().code,

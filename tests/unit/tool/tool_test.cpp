@@ -1,6 +1,6 @@
 // The tool's records, members and status, against real HTTP servers over the API's fake backend.
 #include "runtime/tls/certificates.hpp"
-#include "tests/unit/client/paused_clock.hpp"
+#include "tests/unit/client/skipping_clock.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -75,28 +75,27 @@ TEST_F(ToolTest, OptionsMayStandAnywhere) {
 
 // Runs a command whose deadline passes in the pause after its second attempt. If it passed during
 // an attempt, the outcome could be unknown whatever the node responds.
-Ran run_two_attempts(const FakeNode& node, std::vector<std::string> arguments) {
-  arguments.insert(arguments.end(), {"--endpoint", node.address(), "--deadline", "30s"});
-  client::PausedClock clock;
-  const auto pause = [&clock](Millis) { clock.paused += Millis{15'000}; };
+Ran run_two_attempts(const std::string& address, std::vector<std::string> arguments) {
+  arguments.insert(arguments.end(), {"--endpoint", address, "--deadline", "30s"});
+  client::SkippingClock clock;
+  const auto pause = [&clock](Millis) { clock.skipped += Millis{15'000}; };
   return run_tool(arguments, {}, "", false, pause, clock);
 }
 
 TEST_F(ToolTest, AnUnknownOutcomeNamesTheOperation) {
   node_.backend.refusal = Error{Errc::outcome_unknown, "planted"};
-  const Ran put = run_two_attempts(node_, {"put", "c", "k", "1", "--operation", "op-5"});
+  const Ran put = run_two_attempts(node_.address(), {"put", "c", "k", "1", "--operation", "op-5"});
   EXPECT_EQ(put.code, 6);
   EXPECT_THAT(put.err, HasSubstr("mainstay op status op-5"));
   EXPECT_EQ(node_.backend.commands.size(), 2U) << "repeated until the deadline";
 }
 
 TEST_F(ToolTest, NobodyThereAndNotReadyAreToldApartFromRefusals) {
-  const Ran nobody =
-      run_tool({"get", "c", "k", "--endpoint", closed_address(), "--deadline", "50ms"});
+  const Ran nobody = run_two_attempts(closed_address(), {"get", "c", "k"});
   EXPECT_EQ(nobody.code, 5);
   EXPECT_THAT(nobody.err, HasSubstr("cannot be reached"));
   node_.backend.refusal = Error{Errc::not_ready, "no leader yet"};
-  const Ran waiting = run_two_attempts(node_, {"put", "c", "k", "1", "--json"});
+  const Ran waiting = run_two_attempts(node_.address(), {"put", "c", "k", "1", "--json"});
   EXPECT_EQ(waiting.code, 5);
   EXPECT_EQ(waiting.out, "");
   EXPECT_EQ(boost::json::parse(waiting.err).at("error"), "not_ready");

@@ -12,20 +12,22 @@ FakePostgres::Rows one_row(const std::string&) {
   return {{"1"}};
 }
 
-// The server that responds must do so within the connect timeout, even on a busy machine.
-ConnectionOptions options(const std::string& hosts, const std::string& ports) {
+ConnectionOptions options(const std::string& hosts, const std::string& ports,
+                          Millis connect_timeout) {
   return {"host=" + hosts + " port=" + ports +
               " dbname=wms user=hub sslmode=disable "
               "gssencmode=disable",
-          "test", "", Millis{1000}, Millis{10'000}};
+          "test", "", connect_timeout, Millis{10'000}};
 }
 
 TEST(Connection, GoesOnToTheNextHostWhenOneIsSilent) {
   const Listener silent;
   const Listener silent_too;
   FakePostgres server{one_row};
+  // The third host must respond within the connect timeout, even on a busy machine.
   Connection connection{options("127.0.0.1,127.0.0.1,127.0.0.1",
-                                silent.port() + "," + silent_too.port() + "," + server.port())};
+                                silent.port() + "," + silent_too.port() + "," + server.port(),
+                                Millis{1000})};
   const Answer answer = connection.run("select 1");
   ASSERT_TRUE(answer) << answer.error().message;
   EXPECT_EQ(answer->rows.at(0).at(0), "1");
@@ -33,7 +35,7 @@ TEST(Connection, GoesOnToTheNextHostWhenOneIsSilent) {
 
 TEST(Connection, SaysThatNobodyAnswersWhenAllAreSilent) {
   const Listener silent;
-  Connection connection{options("127.0.0.1", silent.port())};
+  Connection connection{options("127.0.0.1", silent.port(), Millis{50})};
   const Answer answer = connection.run("select 1");
   ASSERT_FALSE(answer);
   EXPECT_TRUE(answer.error().timed_out);
