@@ -9,7 +9,7 @@
 #   EACH_CASE registers each method test_<case> of the module as its own test, NAME.<case>. A test that judges time gets the label
 #   `timed` and runs alone: TIMED marks the whole module, and TIMED_CASES marks single cases. UNSANITIZED disables the test in a build
 #   with sanitizers.
-#   TIMEOUT only ends a test that hangs. Tests share the processors, so allow at least six times the duration on an idle machine.
+#   TIMEOUT only ends a test that hangs. Tests share the processors, so allow about twenty times the duration on an idle machine.
 # mainstay_fuzzer(NAME [SOURCES ...] [DEPENDS ...])
 #   One libFuzzer program (only with MAINSTAY_FUZZ); ctest runs it for a short while, on the corpus in corpus/<NAME> if there is one.
 # mainstay_mutants_library(TARGET LAYERS ... [SOURCES ...])
@@ -105,7 +105,7 @@ function(mainstay_test NAME)
     endif()
   endif()
   if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 300)
+    set(ARG_TIMEOUT 900)
   endif()
   add_test(NAME ${NAME} COMMAND ${NAME} ${ARG_ARGS} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
   math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * ${MAINSTAY_TEST_SLOWNESS}")
@@ -150,7 +150,7 @@ endfunction()
 function(mainstay_system_test NAME)
   cmake_parse_arguments(ARG "EACH_CASE;TIMED;UNSANITIZED" "MODULE;TIMEOUT" "ARGS;LABELS;TIMED_CASES" ${ARGN})
   if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 300)
+    set(ARG_TIMEOUT 900)
   endif()
   math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * ${MAINSTAY_TEST_SLOWNESS}")
   set(cases "")

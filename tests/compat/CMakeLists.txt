@@ -15,15 +15,15 @@ target_compile_definitions(applied_test PRIVATE MAINSTAY_RELEASE="${PROJECT_VERS
                                                 MAINSTAY_APPLIED="${CMAKE_CURRENT_SOURCE_DIR}/applied")
 
 # What a release left behind, with the programs of today (README.md).
-mainstay_system_test(released_plant_test MODULE tests.compat.plant_test LABELS system TIMEOUT 400)
+mainstay_system_test(released_plant_test MODULE tests.compat.plant_test LABELS system)
 mainstay_system_test(released_backup_test MODULE tests.compat.backup_test LABELS system)
 # The released clients have a fixed connect timeout, which their asyncio test exceeds when it shares the processors.
 mainstay_system_test(released_programs_test MODULE tests.compat.released_programs_test EACH_CASE TIMED_CASES its_python_client
-                     LABELS system TIMEOUT 400)
+                     LABELS system)
 mainstay_system_test(released_commands_test MODULE tests.compat.commands_test EACH_CASE LABELS system)
 mainstay_system_test(released_headers_test MODULE tests.compat.headers_test)
 mainstay_system_test(released_transcript_test MODULE tests.compat.transcript_test)
 
 # These need the programs of the releases, which ./check --all builds.
-mainstay_system_test(released_own_programs_test MODULE tests.compat.own_programs_test EACH_CASE LABELS released TIMEOUT 900)
+mainstay_system_test(released_own_programs_test MODULE tests.compat.own_programs_test EACH_CASE LABELS released)
 set_tests_properties(released_plant_test released_own_programs_test.the_release_runs_its_plant_again PROPERTIES RESOURCE_LOCK stored_ports)

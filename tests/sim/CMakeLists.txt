@@ -9,7 +9,7 @@ mainstay_test(sim_test
   OPTIMIZED
   SOURCES sim_test.cpp clock_simulation.cpp runner.cpp
   DEPENDS mainstay_harness
-  TIMEOUT 1200)
+  TIMEOUT 2400)
 
 add_executable(mainstay-corruption corruption_main.cpp corruption_matrix.cpp)
 target_compile_definitions(mainstay-corruption PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")

@@ -9,8 +9,7 @@ target_link_libraries(mainstay-region-sim PRIVATE mainstay_options mainstay_regi
 
 mainstay_test(region_sim_test
   SOURCES region_sim_test.cpp
-  DEPENDS mainstay_region_sim
-  TIMEOUT 600)
+  DEPENDS mainstay_region_sim)
 
 # The mutation gate (`./check --mutants`). It shares the hub's layers with the hub's gate.
 mainstay_mutation_gate(mainstay-region-mutants

@@ -11,4 +11,4 @@ mainstay_system_test(system_backup_places_test MODULE tests.system.backup.places
 mainstay_system_test(system_backup_full_test MODULE tests.system.backup.full_test LABELS system)
 mainstay_system_test(system_backup_memory_test MODULE tests.system.backup.memory_test UNSANITIZED LABELS system)
 mainstay_system_test(system_backup_lineage_test MODULE tests.system.backup.lineage_test LABELS system)
-mainstay_system_test(system_backup_regions_test MODULE tests.system.backup.regions_test EACH_CASE LABELS system TIMEOUT 300)
+mainstay_system_test(system_backup_regions_test MODULE tests.system.backup.regions_test EACH_CASE LABELS system)

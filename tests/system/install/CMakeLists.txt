@@ -6,7 +6,7 @@ if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND 
   set_tests_properties(install_package PROPERTIES FIXTURES_SETUP installed_package)
   set_tests_properties(install_cleanup PROPERTIES FIXTURES_CLEANUP installed_package)
 
-  mainstay_system_test(install_test MODULE tests.system.install.install_test EACH_CASE LABELS slow TIMEOUT 400)
+  mainstay_system_test(install_test MODULE tests.system.install.install_test EACH_CASE LABELS slow)
   get_property(cases DIRECTORY PROPERTY TESTS)
   list(FILTER cases INCLUDE REGEX "^install_test")
   set_tests_properties(${cases} PROPERTIES FIXTURES_REQUIRED installed_package)

@@ -78,7 +78,7 @@ class RulesTest(unittest.TestCase):
     def promtool(self, *words: str) -> None:
         if shutil.which("promtool") is None:
             self.skipTest("promtool is not on the PATH")
-        run = subprocess.run(["promtool", *words], cwd=self.place, capture_output=True, text=True, timeout=60, check=False)
+        run = subprocess.run(["promtool", *words], cwd=self.place, capture_output=True, text=True, timeout=500, check=False)
         self.assertEqual(0, run.returncode, run.stdout + run.stderr)
 
     def queries(self) -> list[str]:

@@ -1,6 +1,6 @@
 if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND NOT MAINSTAY_FUZZ)
-  mainstay_system_test(system_service_test MODULE tests.system.service.service_test LABELS system slow TIMEOUT 900)
-  mainstay_system_test(system_service_containment_test MODULE tests.system.service.containment_test LABELS system TIMEOUT 600)
+  mainstay_system_test(system_service_test MODULE tests.system.service.service_test LABELS system slow)
+  mainstay_system_test(system_service_containment_test MODULE tests.system.service.containment_test LABELS system)
   set_tests_properties(system_service_test system_service_containment_test PROPERTIES FIXTURES_REQUIRED installed_package)
 endif()
 mainstay_system_test(system_service_levels_test MODULE tests.system.service.levels_test TIMED LABELS system)

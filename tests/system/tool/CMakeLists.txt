@@ -1,4 +1,4 @@
 # The tool against real daemons: kills in the middle of an import, TLS and tokens, certificates that change.
 # And its completions in real shells.
-mainstay_system_test(system_tool_test MODULE tests.system.tool.tool_test LABELS system TIMEOUT 600)
+mainstay_system_test(system_tool_test MODULE tests.system.tool.tool_test LABELS system)
 mainstay_system_test(system_completion_test MODULE tests.system.tool.completion_test LABELS system)

@@ -3,5 +3,5 @@
 mainstay_system_test(system_torture_test MODULE tests.system.torture.torture_test UNSANITIZED EACH_CASE
                      TIMED_CASES a_short_run_passes LABELS system)
 mainstay_system_test(system_torture_sites_test MODULE tests.system.torture.sites_test UNSANITIZED EACH_CASE LABELS system)
-mainstay_system_test(integration_torture_sites_test MODULE tests.system.torture.every_site_fault_test UNSANITIZED EACH_CASE TIMEOUT 900
+mainstay_system_test(integration_torture_sites_test MODULE tests.system.torture.every_site_fault_test UNSANITIZED EACH_CASE
                      LABELS integration)

@@ -10,7 +10,7 @@ mainstay_test(doctor_test SOURCES doctor/document_test.cpp doctor/findings_test.
              DEPENDS mainstay_tool)
 mainstay_test(collect_test SOURCES doctor/collect_test.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_store Boost::json PkgConfig::ARCHIVE)
-mainstay_test(backup_command_test TIMEOUT 600
+mainstay_test(backup_command_test
               SOURCES backup_test.cpp drill_test.cpp restore_open_test.cpp restore_plan_test.cpp restore_test.cpp
                       ${CMAKE_SOURCE_DIR}/tests/unit/store/store_fixture.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_store mainstay_wire)

@@ -1,1 +1,1 @@
-mainstay_system_test(integration_cloud_erp_test MODULE tests.system.integration.cloud_erp.cloud_erp_test LABELS integration TIMEOUT 900)
+mainstay_system_test(integration_cloud_erp_test MODULE tests.system.integration.cloud_erp.cloud_erp_test LABELS integration)

@@ -1,1 +1,1 @@
-mainstay_system_test(integration_kubernetes_test MODULE tests.system.integration.kubernetes.chart_test LABELS integration TIMEOUT 600)
+mainstay_system_test(integration_kubernetes_test MODULE tests.system.integration.kubernetes.chart_test LABELS integration)

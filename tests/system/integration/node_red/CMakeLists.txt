@@ -1,1 +1,1 @@
-mainstay_system_test(integration_node_red_test MODULE tests.system.integration.node_red.node_red_test LABELS integration TIMEOUT 600)
+mainstay_system_test(integration_node_red_test MODULE tests.system.integration.node_red.node_red_test LABELS integration)

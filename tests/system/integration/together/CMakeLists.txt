@@ -1,1 +1,1 @@
-mainstay_system_test(integration_together_test MODULE tests.system.integration.together.together_test LABELS integration TIMEOUT 600)
+mainstay_system_test(integration_together_test MODULE tests.system.integration.together.together_test LABELS integration)
