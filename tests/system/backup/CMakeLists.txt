@@ -2,7 +2,7 @@ mainstay_system_test(system_backup_test MODULE tests.system.backup.backup_test L
 mainstay_system_test(system_backup_service_test MODULE tests.system.backup.service_test EACH_CASE
                      TIMED_CASES a_site_is_gone_and_comes_back a_repository_that_is_away_holds_up_nobody
                      LABELS system)
-mainstay_system_test(system_backup_plan_test MODULE tests.system.backup.plan_test LABELS system TIMEOUT 180)
+mainstay_system_test(system_backup_plan_test MODULE tests.system.backup.plan_test LABELS system)
 mainstay_system_test(system_backup_damage_test MODULE tests.system.backup.damage_test LABELS system)
 mainstay_system_test(system_backup_take_over_test MODULE tests.system.backup.take_over_test LABELS system)
 mainstay_system_test(system_backup_manual_test MODULE tests.system.backup.manual_test LABELS system)

@@ -2,4 +2,4 @@ mainstay_system_test(integration_postgres_test MODULE tests.system.integration.p
 mainstay_system_test(integration_postgres_examples_test
   MODULE tests.system.integration.postgres.examples_test
   LABELS integration)
-mainstay_system_test(integration_postgres_history_test MODULE tests.system.integration.postgres.history_test LABELS integration TIMEOUT 280)
+mainstay_system_test(integration_postgres_history_test MODULE tests.system.integration.postgres.history_test LABELS integration)
