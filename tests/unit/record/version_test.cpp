@@ -68,7 +68,7 @@ TEST_F(VersionTest, ConvertingTwiceIsConvertingOnce) {
 }
 
 TEST(KnownForms, ThisReleaseLosesNothingOnItsWayBackToTheFirstOne) {
-  EXPECT_EQ(newest_version(), majority_time_version);
+  EXPECT_EQ(newest_version(), 4U);
   Record record;
   EXPECT_FALSE(convert(record, known_forms(), 1, newest_version()));
   EXPECT_FALSE(convert(record, known_forms(), newest_version(), 1));
