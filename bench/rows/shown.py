@@ -75,7 +75,7 @@ def _not_measured(page, facts):
 def _headlines(page, rows):
     page.text("## At a glance", "The benchmark repeats Mainstay's measurements for each comparison with another system. For each "
               "measurement, this table shows Mainstay's worst result. For failover times "
-              "from a larger sample, see [Restarts and leader changes](restarts.md).")
+              "from a larger sample, run `bench/restarts`.")
     page.table(["measurement", "result", "conditions"],
                [(what, number(value, 0 if value >= 1000 else 2), "1 client" if case == "1 clients" else case)
                 for what, value, case in headlines(rows)])

@@ -15,7 +15,7 @@ add_executable(mainstay-corruption corruption_main.cpp corruption_matrix.cpp)
 target_compile_definitions(mainstay-corruption PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mainstay-corruption PRIVATE mainstay_options mainstay_harness CLI11::CLI11)
 
-# One in seven of its cases, fewer in instrumented builds; docs/reports/corruption.md has them all.
+# One in seven of its cases, fewer in instrumented builds.
 math(EXPR one_in "7 * ${MAINSTAY_TEST_SLOWNESS}")
 add_test(NAME corruption_test COMMAND mainstay-corruption --one-in ${one_in} --report ${CMAKE_CURRENT_BINARY_DIR}/corruption.md)
 math(EXPR timeout "300 * ${MAINSTAY_TEST_SLOWNESS}")

@@ -1,5 +1,5 @@
 // mainstay-corruption: the corruption matrix, printed as a table, and written as
-// docs/reports/corruption.md.
+// a report in Markdown.
 #include <cstdio>
 #include <ctime>
 #include <fstream>
@@ -36,7 +36,7 @@ std::string machine() {
 constexpr const char* introduction = R"(# Disk corruption tests
 
 `mainstay-corruption` generated this report. For the test setup, see the
-[testing guide](../testing.md).
+testing guide, `docs/testing.md`.
 
 )";
 
@@ -56,7 +56,7 @@ called a victim in the table, has one of these outcomes:
   member.
 - **quarantined**: The other nodes detect that the node has diverged, and it rejoins as a new member.
 - **refused**: The node reports the damage and does not start. An operator must start it with an
-  empty [data directory](../formats/data-directory.md).
+  empty data directory.
 - **died**: The process is terminated by a signal. An operator must start the node with an empty
   data directory.
 - **harmless**: The damaged data was overwritten or discarded before anything used it.

@@ -34,7 +34,7 @@ struct MatrixOptions {
 // `progress`: a line for each failure as it is found; may be null.
 std::vector<MatrixResult> run_matrix(const MatrixOptions& options, std::ostream* progress);
 
-// As a table of docs/reports/corruption.md: file × damage, with how often each outcome was met.
+// As a table of the report: file × damage, with how often each outcome was met.
 std::string table_of(const std::vector<MatrixResult>& results);
 // One line: cases, victims, outcomes, acknowledged writes, failures.
 std::string summary_of(const std::vector<MatrixResult>& results);

@@ -138,8 +138,8 @@ class SoakTest(unittest.TestCase):
 
     def test_a_flat_run_passes_only_if_it_meets_the_service_level(self):
         flat = {"p99": [[t, 5] for t in range(60)], "memory_growth": 0}
-        self.assertIn("Verdict: **flat**", self.report_of(**flat, over_1s=2, exit_code=0))
-        self.assertIn("Verdict: **flat; too slow: fewer than 99.99 %", self.report_of(**flat, over_1s=3))
+        self.assertIn("Verdict: **within limits**", self.report_of(**flat, over_1s=2, exit_code=0))
+        self.assertIn("Verdict: **within limits; too slow: fewer than 99.99 %", self.report_of(**flat, over_1s=3))
         self.assertIn("too slow", self.report_of(**flat, ops=19_000, over_1s=0))
 
     def test_a_report_says_what_had_no_samples(self):
@@ -149,7 +149,8 @@ class SoakTest(unittest.TestCase):
 
     def test_a_report_is_written_again_from_its_figures(self):
         page = self.report_of(p99=[[t, 4 if t // 15 % 2 else 5] for t in range(60)])
-        for part in ("not flat: resident memory", "99.9850 %", "soak-memory.svg", "+25.0 %. The limit of 10 % or 0.5 ms is **missed**"):
+        for part in ("over the limit: resident memory", "99.9850 %", "soak-memory.svg",
+                     "+25.0 %. The limit of 10 % or 0.5 ms is **missed**"):
             self.assertIn(part, page)
 
 
