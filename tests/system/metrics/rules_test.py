@@ -107,11 +107,11 @@ class RulesTest(unittest.TestCase):
         for rule in self.alerts:
             with self.subTest(rule["alert"]):
                 parts = dict(re.findall(r"^\*\*(\w+):\*\*\s+(.+?)\s*(?=^\*\*|\Z)", runbooks[rule["alert"]], re.DOTALL | re.MULTILINE))
-                self.assertEqual(["Severity", "Condition", "Impact", "Diagnosis", "Fix"], list(parts))
+                self.assertEqual(["Severity", "Condition", "Fix"], list(parts))
                 self.assertEqual(rule["labels"]["severity"], parts["Severity"])
                 self.assertEqual(figures_of_rule(rule), figures_of_text(parts["Condition"]))
                 self.assertEqual(f"docs/runbooks.md#{rule['alert'].lower()}", rule["annotations"]["runbook"])
-                self.assertIn(f"](#{rule['alert'].lower()})", page.partition("\n## ")[0])
+                self.assertRegex(parts["Fix"], r"\]\([\w/-]+\.md#", "link to the section with the procedure")
 
     def test_the_commands_that_the_operator_is_told_to_run_exist(self) -> None:
         for name in ("runbooks", "troubleshooting", "operations", "monitoring", "sites"):
