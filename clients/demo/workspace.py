@@ -29,9 +29,12 @@ class Workspace:
     def spawn(self, command: list[str], output: int | IO[bytes]) -> "subprocess.Popen[bytes]":
         """Only the main thread may call this, because the kernel kills the child when the calling thread ends."""
         prctl = ctypes.CDLL(None).prctl
+
+        def prepare() -> None:
+            os.setpgid(0, 0)  # Ctrl-C must reach only the demo, which then stops its children.
+            prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
         child = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=self._environment,
-                                 pass_fds=[self._alive], start_new_session=True,
-                                 preexec_fn=lambda: prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL)))
+                                 pass_fds=[self._alive], preexec_fn=prepare)
         self._children = [*(other for other in self._children if other.poll() is None), child]
         return child
 

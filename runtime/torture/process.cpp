@@ -59,7 +59,8 @@ std::vector<std::string> variables_of(const Command& command) {
   ::dup2(nothing, STDIN_FILENO);
   ::dup2(output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
-  ::setsid();
+  // A new session would get as much processor time as all of the caller's processes together.
+  ::setpgid(0, 0);
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);

@@ -30,7 +30,7 @@ class Adapter:
         self.log = tempfile.TemporaryFile()
         self.popen = subprocess.Popen(
             [pathlib.Path(build) / "tests/harness/adapter_driver", kind, file.name, str(call_timeout_ms)],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log, start_new_session=True)
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log, process_group=0)
         self.unread = b""
 
     def __enter__(self):

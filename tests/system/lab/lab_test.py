@@ -14,6 +14,7 @@ from unittest import mock
 
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
+from tests.system.lab.process import Process
 
 OPTIONS = argparse.Namespace(build="build/check")
 
@@ -39,6 +40,11 @@ class LabTest(unittest.TestCase):
 
     def left(self):
         return sorted(path.name for path in self.temporary.iterdir())
+
+    def test_a_child_has_its_own_process_group_in_the_session_of_the_test(self):
+        child = Process(["sleep", "300"], self.temporary / "log")
+        self.addCleanup(child.end)
+        self.assertEqual((child.pid, os.getsid(0)), (os.getpgid(child.pid), os.getsid(child.pid)))
 
     def test_what_a_killed_test_left_is_removed_by_the_next_one(self):
         code = "import sys, time; from tests.system.lab import scratch; print(scratch.make('first'), flush=True); sys.stdin.read()"

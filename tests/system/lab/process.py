@@ -85,7 +85,10 @@ def can_trace():
         return False
 
 
-def _die_with_parent():
+def _prepare_child():
+    """Gives the child a process group of its own, and ends it with its parent. A session of its own would be unfair, because Linux
+    divides processor time equally among sessions."""
+    os.setpgid(0, 0)
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
@@ -98,7 +101,7 @@ class Process:
         with open(self.log_path, "ab") as log:
             self.popen = subprocess.Popen(
                 self.command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=env,
-                start_new_session=True, preexec_fn=_die_with_parent)
+                preexec_fn=_prepare_child)
         self.pid = self.popen.pid
 
     def running(self):

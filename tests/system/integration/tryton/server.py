@@ -101,7 +101,7 @@ class Erp:
     def start(self):
         with open(self.log / "trytond.log", "a") as log:
             self.trytond = subprocess.Popen([*MORTAL, "--", "trytond", "-c", self.config, "-d", DATABASE], stdout=log, stderr=log,
-                                            stdin=subprocess.DEVNULL, start_new_session=True)
+                                            stdin=subprocess.DEVNULL, process_group=0)
         wait_until("trytond", self.answers, 120, lambda: self.trytond.poll() is None)
 
     def stop(self):
@@ -140,7 +140,7 @@ class Erp:
                    "-c synchronous_commit=off -c full_page_writes=off -c max_connections=60")
         with open(self.log / "postgres.log", "a") as log:
             self.postgres = subprocess.Popen(as_postgres([self.bin / "postgres", "-D", self.cluster, *options.split()]),
-                                             stdout=log, stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
+                                             stdout=log, stderr=log, stdin=subprocess.DEVNULL, process_group=0)
         ready = [self.bin / "pg_isready", "-q", "-h", "127.0.0.1", "-p", str(self.database_port)]
         wait_until("postgres", lambda: subprocess.run(ready).returncode == 0, 60, lambda: self.postgres.poll() is None)
 
