@@ -34,8 +34,8 @@ peer_link::PeerUp up(std::uint64_t id, std::uint64_t incarnation, ClusterId clus
 class StewardTest : public testing::ActorTest {
  protected:
   StewardTest() {
-    char pattern[] = "/tmp/mainstay-steward-XXXXXX";
-    directory = ::mkdtemp(pattern);
+    std::string pattern = std::filesystem::temp_directory_path() / "mainstay-steward-XXXXXX";
+    directory = ::mkdtemp(pattern.data());
     ports->send = [this](NodeId to, wire::Body body) { sent.emplace_back(to, std::move(body)); };
     ports->set_peers = [this](peer_link::SetPeers peers) { linked = std::move(peers.peers); };
     ports->administer = [this](const admin::RunAdminRequest& run) {

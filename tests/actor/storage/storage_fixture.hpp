@@ -29,8 +29,8 @@ class TestStore {
  public:
   explicit TestStore(std::uint64_t node, std::uint64_t view_wait_ms = limits::view_wait_ms_max)
       : random_{node} {
-    char pattern[] = "/tmp/mainstay-storage-XXXXXX";
-    directory_ = ::mkdtemp(pattern);
+    std::string pattern = std::filesystem::temp_directory_path() / "mainstay-storage-XXXXXX";
+    directory_ = ::mkdtemp(pattern.data());
     store::StoreOptions options;
     options.directory = directory_;
     options.node = NodeId{node};

@@ -29,11 +29,11 @@ bool becomes_mapped(const char* address) {
 
 TEST(PageLoaderTest, MapsTheFileAndWhatIsAppendedLater) {
   constexpr std::size_t part = 6 << 20, map_bytes = 4 * part;
-  char name[] = "/tmp/mainstay-page-loader-XXXXXX";
-  ::close(::mkstemp(name));
+  std::string name = std::filesystem::temp_directory_path() / "mainstay-page-loader-XXXXXX";
+  ::close(::mkstemp(name.data()));
   File file = *File::open(name, File::Mode::write);
   File reader = *File::open(name, File::Mode::read);
-  ::unlink(name);
+  ::unlink(name.c_str());
   ASSERT_TRUE(file.write_at(0, std::string(part, 'x')));
   void* const map = ::mmap(nullptr, map_bytes, PROT_READ, MAP_SHARED, reader.descriptor(), 0);
   ASSERT_NE(map, MAP_FAILED);

@@ -24,8 +24,8 @@ std::size_t resident(const File& file, std::size_t bytes) {
 }
 
 TEST(ReadAheadTest, TheWholeFileIsInTheMemoryAfterwards) {
-  char name[] = "/tmp/mainstay-read-ahead-XXXXXX";
-  ::close(::mkstemp(name));
+  std::string name = std::filesystem::temp_directory_path() / "mainstay-read-ahead-XXXXXX";
+  ::close(::mkstemp(name.data()));
   constexpr std::size_t bytes = 8 << 20;
   File file = *File::open(name, File::Mode::write);
   ASSERT_TRUE(file.write_at(0, std::string(bytes, 'x')));
@@ -40,7 +40,7 @@ TEST(ReadAheadTest, TheWholeFileIsInTheMemoryAfterwards) {
   while (resident(file, bytes) < all && std::chrono::steady_clock::now() < until)
     std::this_thread::yield();
   EXPECT_EQ(resident(file, bytes), all);
-  ::unlink(name);
+  ::unlink(name.c_str());
 }
 
 TEST(ReadAheadTest, AMissingFileIsNoMistake) {

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/text/encoding.hpp"
+#include "tests/harness/growth.hpp"
 
 namespace mainstay::text {
 namespace {
@@ -137,14 +138,17 @@ TEST(Table, EmptyLinesAreCounted) {
 }
 
 TEST(Table, ManyColumnsTakeTimeInProportion) {
-  std::string header = "c0", row = "0";
-  for (int i = 1; i < 200'000; ++i) {
-    header += ",c" + std::to_string(i);
-    row += ",1";
-  }
-  const auto rows = read_table(header + "\n" + row + "\n");
-  ASSERT_EQ(rows.size(), 1u);
-  EXPECT_THAT(rows[0], HasSubstr("\"c199999\":\"1\""));
+  EXPECT_TRUE(harness::grows_linearly(200'000, [](int columns) {
+    std::string header = "c0", row = "0";
+    for (int i = 1; i < columns; ++i) {
+      header += ",c" + std::to_string(i);
+      row += ",1";
+    }
+    return harness::processor_time([&] {
+      EXPECT_THAT(read_table(header + "\n" + row + "\n"),
+                  ElementsAre(HasSubstr("\"c" + std::to_string(columns - 1) + R"(":"1")")));
+    });
+  }));
 }
 
 TEST(Table, ColumnsWithoutAName) {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/actor/adapters/file/parts_of.hpp"
+#include "tests/harness/growth.hpp"
 
 namespace mainstay::adapters {
 namespace {
@@ -87,13 +88,16 @@ TEST(Xml, WhatIsNoXmlIsSaid) {
 }
 
 TEST(Xml, ManyNamesInOneElementTakeTimeInProportion) {
-  std::string text = "<orders><order";
-  for (int i = 0; i < 100'000; ++i) text += " a" + std::to_string(i) + "='1'";
-  text += ">";
-  for (int i = 0; i < 100'000; ++i) text += "<e" + std::to_string(i) + "/>";
-  const auto messages = messages_of(text + "</order></orders>", form_of(orders));
-  ASSERT_EQ(messages.size(), 1u);
-  EXPECT_THAT(messages[0], HasSubstr(R"("@a99999":"1","e0":"")"));
+  EXPECT_TRUE(harness::grows_linearly(100'000, [](int names) {
+    std::string text = "<orders><order";
+    for (int i = 1; i <= names; ++i) text += " a" + std::to_string(i) + "='1'";
+    text += ">";
+    for (int i = 1; i <= names; ++i) text += "<e" + std::to_string(i) + "/>";
+    return harness::processor_time([&] {
+      EXPECT_THAT(messages_of(text + "</order></orders>", form_of(orders)),
+                  ElementsAre(HasSubstr("\"@a" + std::to_string(names) + R"(":"1","e1":"")")));
+    });
+  }));
 }
 
 TEST(Xml, AnElementWithMoreThanAMessageMayHoldIsRefusedAtOnce) {

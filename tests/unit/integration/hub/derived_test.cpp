@@ -1,14 +1,13 @@
 // What follows from facts is in the records, whoever came first.
 #include "runtime/integration/hub/derived.hpp"
 
-#include <chrono>
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/hub/exporter.hpp"
 #include "runtime/integration/hub/letters.hpp"
+#include "tests/harness/growth.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
 namespace mainstay::integration {
@@ -205,19 +204,20 @@ TEST_F(DerivedTest, ADispositionDecidesTheEarlierRunsOfItsTestOnly) {
   EXPECT_EQ(lot(), "rejected");
 }
 
-// Each looked at with each, they take a hundred times as long.
 TEST_F(DerivedTest, ALotMayHaveThousandsOfResults) {
-  for (int i = 0; i < 10'000; ++i) {
-    const std::string number = std::to_string(i);
-    cluster.put("quality_results", "mes/" + number,
-                R"({"result":"Q","lot":"L","characteristic":"length","run":)" + number +
-                    R"(,"verdict":"hold","disposition":"released"})");
-  }
-  json::Value lot = json::parse(R"({"lot":"L"})").value();
-  const auto begin = std::chrono::steady_clock::now();
-  ASSERT_TRUE(fill_derived(cluster.state, "lot_status", "L", lot).empty());
-  EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds{5});
-  EXPECT_EQ(text_of(lot, "status"), "released");
+  EXPECT_TRUE(harness::grows_linearly(10'000, [this](int results) {
+    for (int i = 0; i < results; ++i) {
+      const std::string number = std::to_string(i);
+      cluster.put("quality_results", "mes/" + number,
+                  R"({"result":"Q","lot":"L","characteristic":"length","run":)" + number +
+                      R"(,"verdict":"hold","disposition":"released"})");
+    }
+    json::Value lot = json::parse(R"({"lot":"L"})").value();
+    return harness::processor_time([&] {
+      EXPECT_TRUE(fill_derived(cluster.state, "lot_status", "L", lot).empty());
+      EXPECT_EQ(text_of(lot, "status"), "released");
+    });
+  }));
 }
 
 TEST_F(DerivedTest, ShipmentsFillTheLinesOfTheirOrder) {
