@@ -44,6 +44,7 @@ class FullTest(unittest.TestCase):
 
     def assert_saved(self) -> None:
         """All that was written can be restored."""
+        self.wait_for_writes(1)
         promised = self.backups.wait_restorable(time.time(), 60)
         wait_until(lambda: not self.backups.status().get("problem"), 30 * SLOWNESS, "the problem is over")
         close_books(self.books)
@@ -54,17 +55,28 @@ class FullTest(unittest.TestCase):
         self.assertEqual([], verdict.wrong)
         self.assertGreater(verdict.missing_from or promised + 1, promised)
 
+    def wait_while_writing(self, check, seconds, what):
+        """Fails as soon as a writer ends, because a backup with nothing to archive rightly reports no problem."""
+        def checked():
+            self.assertEqual({}, {book.name: book.refused for book in self.books if not book.is_alive()}, "writers have stopped")
+            return check()
+        return wait_until(checked, seconds * SLOWNESS,
+                          lambda: f"{what}, with {self.repository.free()} bytes free in the repository and {self.node.free()} on the node: "
+                                  f"{self.backups.status()}")
+
+    def wait_for_writes(self, count):
+        """Waits until each writer has begun and finished so many further writes."""
+        begun = {book: len(book.begun) for book in self.books}
+        self.wait_while_writing(lambda: all(len(book.acknowledged) >= begun[book] + count for book in self.books), 60, f"{count} writes")
+
     def test_a_full_repository(self) -> None:
         self.repository.leave(0)
         full = time.time()
-        problem = wait_until(lambda: self.backups.status().get("problem"), 30 * SLOWNESS,
-                             lambda: f"a problem in {self.backups.status()}, with {self.repository.free()} bytes free; "
-                                     f"refused writes: {[book.refused for book in self.books]}")
+        self.wait_for_writes(1)
+        problem = self.wait_while_writing(lambda: self.backups.status().get("problem"), 30, "a problem")
         self.assertIn("storage_full", problem)
         self.assertIn(str(self.backups.repository), problem)
-        steps = [len(book.acknowledged) for book in self.books]
-        wait_until(lambda: all(len(book.acknowledged) > before + 100 for book, before in zip(self.books, steps)), 60 * SLOWNESS,
-                   "writers go on")
+        self.wait_for_writes(100)
         self.assertLess(self.backups.restorable_until(), full + 2 * SLOWNESS)
         self.repository.make_room()
         self.assert_saved()
