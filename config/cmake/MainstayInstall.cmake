@@ -12,6 +12,10 @@ endif()
 set(MAINSTAY_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/mainstay)
 set(MAINSTAY_HEADER_DIR ${CMAKE_INSTALL_INCLUDEDIR}/mainstay)
 
+# Everything that `cmake --install` copies. ./quickstart builds this target.
+add_custom_target(mainstay_product)
+add_dependencies(mainstay_product mainstayd mainstay ${MAINSTAY_INSTALL_TARGETS})
+
 # The programs install themselves, beside where they are made.
 install(TARGETS ${MAINSTAY_INSTALL_TARGETS} EXPORT mainstay-targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
 # Headers keep their path from the top of the tree: "runtime/base/result.hpp" reads the same inside and outside.
