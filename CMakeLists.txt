@@ -19,10 +19,11 @@ endif()
 
 include(MainstaySettings)     # language level, warnings, sanitizers, ccache, linker
 include(MainstayDependencies) # one target per outside library
-include(MainstayTargets)      # mainstay_library(), mainstay_test(), precompiled headers
+include(MainstayTargets)      # mainstay_library(), precompiled headers
 
 if(MAINSTAY_TESTS)
   enable_testing()
+  include(MainstayTests) # mainstay_test(), mainstay_system_test()
   # Debian's mypy belongs to Debian's Python, whichever else is first on the PATH.
   find_program(MAINSTAY_DEBIAN_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
 endif()

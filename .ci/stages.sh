@@ -3,8 +3,11 @@
 
 # The stages of --all, in their order, with their descriptions. The stage NAME is the function stage_NAME.
 all_stages=(
-  "tests        format, build with gcc, clang-tidy of changed files, and the tests (plain ./check)"
-  "seeds        more simulator seeds, and a million ledger entries"
+  "tests        linters, in-process tests, and the system tests in tests/smoke.txt (plain ./check)"
+  "system       the other tests with real processes"
+  "timed        tests that check time limits, one at a time (needs an idle machine)"
+  "seeds        more simulator seeds"
+  "full         the tests of flows, backups and records at their full size"
   "tidy         clang-tidy of every file"
   "integration  adapters and backups against a real database, broker, ERP, S3 and SFTP server"
   "asan         clang with ASan and UBSan, coverage by unit tests, and the fuzzers"
@@ -15,6 +18,7 @@ all_stages=(
   "upgrades     upgrades from each release, and back"
 )
 stages=("${all_stages[@]}" "mutants      every planted bug must be caught (not part of --all)")
+stages_run=()
 
 names_of() { printf '%s\n' "$@" | cut -d ' ' -f 1; }
 
@@ -50,8 +54,29 @@ run_stage() {
   fi
   mkdir -p "$top/build/stages" && rm -f "$top/build/stages/$1"
   build_once
+  stages_run+=("$1")
   "stage_$1"
   if [ -z "$pattern" ] && [ "$(tree_hash)" = "$tree" ]; then say "$tree" >"$top/build/stages/$1"; fi
+}
+
+# Prints the stages that have a test whose name matches the pattern. Stages that install servers or take hours count only if no other does.
+stages_with_pattern() {
+  local group found=()
+  [ -z "$(tests_of in-process && tests_of smoke)" ] || found=(tests)
+  for group in system timed; do [ -z "$(tests_of $group)" ] || found+=("$group"); done
+  for group in "${special_groups[@]}"; do
+    if [ ${#found[@]} = 0 ] && [ -n "$(tests_of "$group")" ]; then found=("$group"); fi
+  done
+  say "${found[*]}"
+}
+
+# The closing lines of every run, whether it passed or not.
+summarize() {
+  local others
+  .ci/results slowest "$test_results"
+  others=$(names_of "${stages[@]}" | grep -vxF -f <(printf '%s\n' "${stages_run[@]}") | paste -sd ' ') || true
+  [ -z "$others" ] || say "Stages that did not run: $others. Run one with: ./check --stage NAME"
+  .ci/results counts "$test_results"
 }
 
 built=false
@@ -67,19 +92,30 @@ build_once() {
 quick_check() {
   build_once
   step "format" check_format
-  step "fast tests" run_tests build/check -LE 'slow|system|integration|released'
+  step "fast tests" run_tests build/check -LE "slow|system|timed|$special_labels"
 }
 
 stage_tests() {
-  step "format" check_format
-  step "clang-tidy of changed files" tidy_changed
-  step "tests" run_tests build/check
+  if [ -z "$pattern" ]; then
+    step "format" check_format
+    step "clang-tidy of changed files" tidy_changed
+  fi
+  step "linters and in-process tests" run_group in-process
+  step "smoke tests" run_group smoke
+}
+
+stage_system() { step "system tests" run_group system; }
+
+stage_timed() {
+  step "timed tests" run_group timed
   show_gaps build/check
 }
 
-stage_seeds() {
-  step "more seeds" more_seeds
-  step "a million ledger entries" million_entries
+stage_seeds() { step "more seeds" more_seeds; }
+
+stage_full() {
+  if [[ $(tests_of full) == *counterparts* ]]; then step "external systems" ensure_counterparts; fi
+  MAINSTAY_COUNTERPARTS=required step "tests at full size" run_group full
 }
 
 stage_tidy() { step "clang-tidy of all files" tidy_all; }
@@ -128,7 +164,9 @@ stage_platforms() {
 stage_upgrades() {
   step "packages of --all" ensure_packages all
   step "the test release" next_daemon
-  step "upgrade from each release and back" upgrade_exercises
+  step "the earlier releases" released_daemons
+  step "tests with the programs of other releases" run_group upgrades
+  [ -n "$pattern" ] || step "upgrade from each release and back" upgrade_exercises
 }
 
 stage_mutants() { step "mutation gate" mutation_gate; }

@@ -20,24 +20,6 @@ check_format() {
   [ -z "$bad" ] || { say "not formatted; run: clang-format -i" $bad && return 1; }
 }
 
-# run_tests DIR [ctest options]: fails if a test fails, or is skipped for a reason that tests/skips.txt does not list. Most tests wait more
-# than they compute, so three run on each processor; one in an instrumented build.
-run_tests() {
-  local dir=$1 each=3 status=0 results
-  shift
-  [ "$dir" = build/check ] || each=1
-  results=$(mktemp "$test_results/XXXXXX.xml")
-  # These tests need what only another stage installs or builds.
-  [[ " $* " == *" -L"* ]] || set -- "$@" -LE 'integration|released'
-  ctest --test-dir "$dir" --output-on-failure --no-tests=error --timeout 300 -j $((each * $(jobs))) \
-    --output-junit "$results" --test-output-truncation head ${pattern:+-R "$pattern"} "$@" || status=1
-  .ci/results skips "$results" || status=1
-  return $status
-}
-
-# What the clients of real clusters noticed in the last run while nodes were killed, frozen and replaced.
-show_gaps() { sed -nE 's/^(.*\.\.\.)? *(.* waited .* ms at most)$/  \2/p' "$1/Testing/Temporary/LastTest.log"; }
-
 # Installs the counterparts of the integration tests. The tests start what they need; no service of a package starts, now or with the
 # machine. What was installed before is left as it is.
 ensure_counterparts() {
@@ -176,7 +158,7 @@ sanitized_system_tests=(system_faults_test records_feed_test flows_business_test
 # The fuzzers do what the smoke tests do, later.
 address_sanitizer_tests() {
   rm -rf build/asan/profile
-  sanitized build/asan run_tests build/asan -LE 'fuzz|system|integration|released' -E smoke_test
+  sanitized build/asan run_tests build/asan -LE "fuzz|system|$special_labels" -E smoke_test
 }
 
 address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R "$(one_of "${sanitized_system_tests[@]}")"; }
@@ -220,7 +202,7 @@ thread_sanitizer_tests() {
   # Thousands of frames are thousands of reports from inside CAF, each looked up before it is suppressed. Churn takes minutes.
   local -x GTEST_FILTER='-*thousands_of_frames*:*holds_the_sender_to_its_credit:Churn.*'
   if setarch -R true 2>/dev/null; then
-    setarch -R bash -c 'top=$1 test_results=$3 && . "$top/.ci/setup.sh" && . "$top/.ci/steps.sh" &&
+    setarch -R bash -c 'top=$1 test_results=$3 && . "$top/.ci/setup.sh" && . "$top/.ci/steps.sh" && . "$top/.ci/tests.sh" &&
       sanitized build/tsan run_tests build/tsan -R "$2"' - "$top" "$tests" "$test_results"
   else
     sanitized build/tsan run_tests build/tsan -R "$tests"
@@ -258,23 +240,23 @@ exercise() {
   rm -rf "build/exercise-$3" && build/check/bin/mainstay upgrade exercise --from "$1" --to "$2" --directory "build/exercise-$3"
 }
 
-upgrade_exercises() {
+released_daemons() {
   local release commit
   for release in tests/compat/released/*; do
     commit=$(<"$release/commit") release=${release##*/}
     git -C "$top" cat-file -e "$commit" 2>/dev/null || { say "This stage needs the git history back to release $release." && return 1; }
-    released_daemon "$release" "$commit" &&
-      exercise "build/released/$release/build/check/bin/mainstayd" this "$release" || return 1
+    released_daemon "$release" "$commit" || return 1
   done
-  exercise build/check/bin/mainstayd build/next/bin/mainstayd next || return 1
-  MAINSTAY_EXERCISE=full run_tests build/check -R "$(one_of system_versions_test)" || return 1
-  run_tests build/check -L released &&
-    as_root /usr/bin/python3 -B -m tests.system.upgrade.walks --walks 8 --clusters "$(jobs)"
 }
 
-million_entries() {
-  local -x MAINSTAY_RECORDS=full
-  run_tests build/check -R "$(one_of records_ledger_test)"
+upgrade_exercises() {
+  local release
+  for release in tests/compat/released/*; do
+    release=${release##*/}
+    exercise "build/released/$release/build/check/bin/mainstayd" this "$release" || return 1
+  done
+  exercise build/check/bin/mainstayd build/next/bin/mainstayd next &&
+    as_root /usr/bin/python3 -B -m tests.system.upgrade.walks --walks 8 --clusters "$(jobs)"
 }
 
 # --- the simulator ---

@@ -3,6 +3,5 @@ add_executable(mainstay-micro core_bench.cpp hub_bench.cpp record_bench.cpp stor
 target_link_libraries(mainstay-micro PRIVATE mainstay_options mainstay_api mainstay_consensus mainstay_integration
                                              mainstay_store mainstay_wire benchmark::benchmark benchmark::benchmark_main)
 if(MAINSTAY_TESTS)
-  add_test(NAME bench_micro COMMAND mainstay-micro --benchmark_min_time=0.001 WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(bench_micro PROPERTIES TIMEOUT 300 LABELS bench)
+  mainstay_add_test(bench_micro COMMAND $<TARGET_FILE:mainstay-micro> --benchmark_min_time=0.001 LABELS bench)
 endif()

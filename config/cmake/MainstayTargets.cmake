@@ -1,15 +1,6 @@
 # mainstay_library(NAME [SOURCES ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
 #   One static library per folder. NAME is the folder's layer name (base, consensus, actors_kit ...), the target mainstay_<NAME>,
 #   for users of the package mainstay::<NAME>. Includes are written from the top of the tree: "runtime/base/result.hpp".
-# mainstay_test(NAME [OPTIMIZED] [SOURCES ...] [DEPENDS ...] [LABELS ...] [TIMEOUT s])
-#   One GoogleTest program, registered with ctest as one test. Its own sources are compiled without optimization, which halves their
-#   compile time. Use OPTIMIZED for a test that spends more time running than that saves.
-# mainstay_system_test(NAME MODULE python.module [EACH_CASE] [TIMED] [TIMED_CASES ...] [UNSANITIZED] [ARGS ...] [LABELS ...] [TIMEOUT s])
-#   A Python module that tests the programs of this build. It receives --build DIR, and exits with 77 if it skipped anything.
-#   EACH_CASE registers each method test_<case> of the module as its own test, NAME.<case>. A test that judges time gets the label
-#   `timed` and runs alone: TIMED marks the whole module, and TIMED_CASES marks single cases. UNSANITIZED disables the test in a build
-#   with sanitizers.
-#   TIMEOUT only ends a test that hangs. Tests share the processors, so allow about twenty times the duration on an idle machine.
 # mainstay_fuzzer(NAME [SOURCES ...] [DEPENDS ...])
 #   One libFuzzer program (only with MAINSTAY_FUZZ); ctest runs it for a short while, on the corpus in corpus/<NAME> if there is one.
 # mainstay_mutants_library(TARGET LAYERS ... [SOURCES ...])
@@ -86,91 +77,6 @@ function(mainstay_library NAME)
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${NAME})
   add_library(mainstay::${NAME} ALIAS ${target})
   set(MAINSTAY_INSTALL_TARGETS "${MAINSTAY_INSTALL_TARGETS};${target}" CACHE INTERNAL "")
-endfunction()
-
-function(mainstay_test NAME)
-  cmake_parse_arguments(ARG "NO_MAIN;OPTIMIZED" "TIMEOUT" "SOURCES;DEPENDS;LABELS;ARGS" ${ARGN})
-  add_executable(${NAME} ${ARG_SOURCES})
-  target_include_directories(${NAME} PRIVATE ${CMAKE_SOURCE_DIR})
-  target_link_libraries(${NAME} PRIVATE mainstay_options ${ARG_DEPENDS} GTest::gmock)
-  if(NOT ARG_NO_MAIN)
-    target_link_libraries(${NAME} PRIVATE GTest::gtest_main)
-  endif()
-  if(NOT ARG_OPTIMIZED)
-    target_compile_options(${NAME} PRIVATE ${MAINSTAY_TEST_OPTIMIZATION})
-    if(ARG_DEPENDS MATCHES "mainstay_actors_" AND NOT ARG_DEPENDS MATCHES "mainstay_actors_adapters_")
-      mainstay_use_pch(${NAME} actors_test)
-    else()
-      mainstay_use_pch(${NAME} runtime_test)
-    endif()
-  endif()
-  if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 900)
-  endif()
-  add_test(NAME ${NAME} COMMAND ${NAME} ${ARG_ARGS} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * ${MAINSTAY_TEST_SLOWNESS}")
-  # The same cases each time; the program started by hand draws new ones.
-  math(EXPR cases "100 / ${MAINSTAY_TEST_SLOWNESS}")
-  set_tests_properties(${NAME} PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}"
-                       ENVIRONMENT "RC_PARAMS=seed=1 max_success=${cases};MAINSTAY_TEST_SLOWNESS=${MAINSTAY_TEST_SLOWNESS}")
-endfunction()
-
-# Sets OUT to the names of the test methods in a Python module, without their prefix test_.
-function(mainstay_cases_of MODULE OUT)
-  string(REPLACE . / path ${MODULE})
-  set(path ${CMAKE_SOURCE_DIR}/${path}.py)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
-  file(READ ${path} source)
-  string(REGEX MATCHALL "\n    def test_[A-Za-z0-9_]+" cases "${source}")
-  list(TRANSFORM cases REPLACE "\n    def test_" "")
-  if(NOT cases)
-    message(FATAL_ERROR "${MODULE} defines no test method")
-  endif()
-  set(${OUT} ${cases} PARENT_SCOPE)
-endfunction()
-
-# Registers one test for mainstay_system_test, whose ARG_ variables it reads. Further arguments are passed to the module.
-function(mainstay_add_system_test NAME TIMED)
-  set(python python3)
-  if("integration" IN_LIST ARG_LABELS)
-    set(python /usr/bin/python3) # Debian's modules (drivers of databases and brokers) are there for Debian's Python only
-  endif()
-  add_test(NAME ${NAME} COMMAND ${python} -B -m ${ARG_MODULE} --build ${CMAKE_BINARY_DIR} ${ARG_ARGS} ${ARGN}
-           WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(${NAME} PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}" SKIP_RETURN_CODE 77
-                       ENVIRONMENT "MAINSTAY_TEST_SLOWNESS=${MAINSTAY_TEST_SLOWNESS}")
-  if(TIMED)
-    set_tests_properties(${NAME} PROPERTIES RUN_SERIAL TRUE LABELS "${ARG_LABELS};timed")
-  endif()
-  if(ARG_UNSANITIZED AND MAINSTAY_SANITIZE)
-    set_tests_properties(${NAME} PROPERTIES DISABLED TRUE)
-  endif()
-endfunction()
-
-function(mainstay_system_test NAME)
-  cmake_parse_arguments(ARG "EACH_CASE;TIMED;UNSANITIZED" "MODULE;TIMEOUT" "ARGS;LABELS;TIMED_CASES" ${ARGN})
-  if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 900)
-  endif()
-  math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * ${MAINSTAY_TEST_SLOWNESS}")
-  set(cases "")
-  if(ARG_EACH_CASE)
-    mainstay_cases_of(${ARG_MODULE} cases)
-  else()
-    mainstay_add_system_test(${NAME} ${ARG_TIMED})
-  endif()
-  foreach(case IN LISTS ARG_TIMED_CASES)
-    if(NOT case IN_LIST cases)
-      message(FATAL_ERROR "${NAME} has no case ${case}. TIMED_CASES needs EACH_CASE and a method test_${case}.")
-    endif()
-  endforeach()
-  foreach(case IN LISTS cases)
-    set(timed ${ARG_TIMED})
-    if(case IN_LIST ARG_TIMED_CASES)
-      set(timed TRUE)
-    endif()
-    mainstay_add_system_test(${NAME}.${case} ${timed} -k *.test_${case})
-  endforeach()
 endfunction()
 
 function(mainstay_fuzzer NAME)

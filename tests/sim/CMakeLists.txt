@@ -8,8 +8,8 @@ target_link_libraries(mainstay-sim-mutants PRIVATE mainstay_options mainstay_har
 mainstay_test(sim_test
   OPTIMIZED
   SOURCES sim_test.cpp clock_simulation.cpp runner.cpp
-  DEPENDS mainstay_harness
-  TIMEOUT 2400)
+  DEPENDS mainstay_harness)
+set_tests_properties(sim_test PROPERTIES PROCESSORS 2)
 
 add_executable(mainstay-corruption corruption_main.cpp corruption_matrix.cpp)
 target_compile_definitions(mainstay-corruption PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")
@@ -17,8 +17,7 @@ target_link_libraries(mainstay-corruption PRIVATE mainstay_options mainstay_harn
 
 # One in seven of its cases, fewer in instrumented builds.
 math(EXPR one_in "7 * ${MAINSTAY_TEST_SLOWNESS}")
-add_test(NAME corruption_test COMMAND mainstay-corruption --one-in ${one_in} --report ${CMAKE_CURRENT_BINARY_DIR}/corruption.md)
-math(EXPR timeout "300 * ${MAINSTAY_TEST_SLOWNESS}")
-set_tests_properties(corruption_test PROPERTIES TIMEOUT ${timeout} LABELS slow)
+mainstay_add_test(corruption_test LABELS slow
+                  COMMAND $<TARGET_FILE:mainstay-corruption> --one-in ${one_in} --report ${CMAKE_CURRENT_BINARY_DIR}/corruption.md)
 
 add_subdirectory(regions)

@@ -3,6 +3,7 @@
     python3 -m tests.tidy.check_scripts_test
 """
 import argparse
+import json
 import os
 import pathlib
 import subprocess
@@ -12,6 +13,7 @@ import unittest
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 
+OPTIONS = argparse.Namespace()
 TOP = pathlib.Path.cwd()
 MODULE = """
 import unittest
@@ -19,7 +21,7 @@ from tests.system.lab.cases import run_cases
 class Cases(unittest.TestCase):
     def test_passes(self): pass
     def test_fails(self): self.fail()
-    def test_skips_as_listed(self): self.skipTest("needs the daemons of other releases")
+    def test_skips_as_listed(self): self.skipTest("strace may not trace here")
     def test_skips_otherwise(self): self.skipTest("no wish to run")
 run_cases(__import__("sys").argv[1:])
 """
@@ -56,14 +58,14 @@ class ScriptTest(unittest.TestCase):
 
     def test_a_skip_is_counted_and_needs_its_name_and_reason_in_the_list(self):
         skipped = "0 passed, 0 failed, 1 skipped"
-        self.assertEqual(self.judge("system_versions_test", "passes"), (0, "1 passed, 0 failed, 0 skipped"))
-        self.assertEqual(self.judge("system_versions_test", "passes", "as_listed"), (0, skipped))
-        self.assertEqual(self.judge("system_versions_test", "as_listed", "otherwise"), (1, skipped))
+        self.assertEqual(self.judge("system_balancer_test", "passes"), (0, "1 passed, 0 failed, 0 skipped"))
+        self.assertEqual(self.judge("system_balancer_test", "passes", "as_listed"), (0, skipped))
+        self.assertEqual(self.judge("system_balancer_test", "as_listed", "otherwise"), (1, skipped))
         self.assertEqual(self.judge("another_test", "as_listed"), (1, skipped))
 
     def test_a_failure_beside_a_skip_and_a_run_without_cases_fail(self):
         for cases in (("fails", "as_listed"), ("no_such_case",)):
-            self.assertEqual(self.judge("system_versions_test", *cases)[1], "0 passed, 1 failed, 0 skipped")
+            self.assertEqual(self.judge("system_balancer_test", *cases)[1], "0 passed, 1 failed, 0 skipped")
 
     def test_linters_read_new_files_only(self):
         bad = {"flake8": ("tests/a.py", "import os\n"), "shellcheck": ("tests/a", "#!/bin/sh\nrm $1\n"),
@@ -77,7 +79,7 @@ class ScriptTest(unittest.TestCase):
             self.assertEqual(self.run_here("/usr/bin/python3", TOP / ".ci/lint", linter, "--since", second)[0], 0)
 
     def shell(self, script):
-        sources = "".join(f". '{TOP}/.ci/{name}.sh'; " for name in ("setup", "steps", "stages"))
+        sources = "".join(f". '{TOP}/.ci/{name}.sh'; " for name in ("setup", "steps", "tests", "stages"))
         return self.run_here("bash", "-euc", f"top=$PWD again=false pattern=; {sources}built=true; {script}")[1]
 
     def test_clang_tidy_gets_the_files_of_every_commit_since_its_base(self):
@@ -86,6 +88,26 @@ class ScriptTest(unittest.TestCase):
         self.commit(**{"second.cpp": ""})
         self.write("untracked.cpp", "")
         self.assertEqual(self.shell("changed_files").split(), ["first.hpp", "second.cpp", "untracked.cpp"])
+
+    def test_every_test_is_in_exactly_one_group(self):
+        # A ctest in the build directory itself would replace the log of the ctest that runs this test.
+        self.write("CTestTestfile.cmake", f'subdirs("{pathlib.Path(OPTIONS.build).resolve()}")')
+        names = [test["name"] for test in json.loads(self.run_here("ctest", "--show-only=json-v1")[1])["tests"]]
+        grouped = self.shell('for group in in-process smoke system timed "${special_groups[@]}"; do tests_of $group .; done')
+        self.assertCountEqual(names, grouped.split())
+        listed = [line for line in (TOP / "tests/smoke.txt").read_text(encoding="utf-8").splitlines() if line[:1].isalpha()]
+        self.assertCountEqual(listed, self.shell("tests_of smoke .").split())
+
+    def test_a_pattern_reaches_a_special_stage_only_if_no_other_test_matches(self):
+        tests = {"a_unit": "", "a_nodes": "system", "a_limit": "system;timed", "a_server": "integration"}
+        self.write("build/check/CTestTestfile.cmake", "".join(
+            f'add_test({name} true)\nset_tests_properties({name} PROPERTIES LABELS "{labels}")\n' for name, labels in tests.items()))
+        for pattern, stages in ("a_", "tests system timed"), ("limit", "timed"), ("server", "integration"), ("typo", ""):
+            self.assertEqual(self.shell(f"pattern={pattern}; stages_with_pattern").strip(), stages)
+
+    def test_a_test_has_its_own_directory_and_keeps_its_exit_code(self):
+        code, directory = self.run_here(TOP / ".ci/isolate", "sh", "-c", 'touch "$TMPDIR/left" && printf %s "$TMPDIR" && exit 77')
+        self.assertEqual((code, os.path.dirname(directory), os.path.exists(directory)), (77, str(self.place.parent), False))
 
     def test_a_stage_is_remembered_only_for_the_tree_that_it_passed_on(self):
         self.commit(**{".gitignore": "/build/\n"})
@@ -98,4 +120,4 @@ class ScriptTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    run_tests(argparse.Namespace())
+    run_tests(OPTIONS)

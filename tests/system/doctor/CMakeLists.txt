@@ -1,6 +1,6 @@
 # What doctor says about real daemons in trouble, and the bundle for debugging.
 mainstay_system_test(system_doctor_test MODULE tests.system.doctor.doctor_test EACH_CASE
-                     TIMED_CASES bundles_beside_running_and_dead_nodes LABELS system)
+                     TIMED_CASES silent_about_a_healthy_cluster bundles_beside_running_and_dead_nodes LABELS system)
 # The same for the integration hub, and that a node whose adapters hang stops in time.
 mainstay_system_test(system_doctor_flows_test MODULE tests.system.doctor.flows_test EACH_CASE
                      TIMED_CASES a_worker_that_hangs_shows_and_does_not_hold_its_node_up a_node_without_a_quorum_stops_cleanly

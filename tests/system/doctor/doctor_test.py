@@ -17,8 +17,9 @@ import unittest
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.client import Client
-from tests.system.lab.cluster import BUSY_FINDINGS, Cluster
+from tests.system.lab.cluster import Cluster
 from tests.system.lab.damage import damage
+from tests.system.lab.findings import MACHINE_FINDINGS, is_settled
 from tests.system.lab.process import can_trace, wait_until
 
 OPTIONS = argparse.Namespace(build="build")
@@ -62,55 +63,46 @@ class DoctorCase(unittest.TestCase):
         self.assertEqual(code, 1 if worst else 0, document)
         return found
 
-    def healthy(self):
-        document, code = self.run_doctor()
-        return code == 0 and not document["findings"]
+    def wait_settled(self):
+        self.cluster.wait_ready()
+        wait_until(lambda: is_settled([self.cluster.view(node) for node in self.cluster.ids]), 30, "three voters with one leader")
 
-    def wait_healthy(self):
-        wait_until(self.healthy, 30, "a healthy cluster")
+    def assert_healthy(self):
+        self.wait_settled()
+        self.expect([])
 
     def expect(self, expected, *words):
-        """Exactly these findings. Asks again only after a finding that an election or a busy machine explains."""
-        found = {}
-
-        def is_exact():
-            found.clear()
-            found.update(self.conditions(*words))
-            others = set(found) - set(expected)
-            if others and others <= BUSY_FINDINGS:
-                return False
-            self.assertEqual(set(expected), set(found), found)
-            return True
-        wait_until(is_exact, 30, lambda: f"{expected} in {found}")
+        """One run of doctor reports exactly these findings."""
+        found = self.conditions(*words)
+        self.assertEqual(set(expected), set(found) - MACHINE_FINDINGS, found)
         return found
 
 
 class DoctorTest(DoctorCase):
     def test_silent_about_a_healthy_cluster(self):
-        self.wait_healthy()
+        self.assert_healthy()
         words = [word for node in self.cluster.ids for word in ("--config", self.configuration(node))]
-        self.expect([], *words)
-
-        def doctor():
-            run = self.cluster.run_tool("doctor", *words, check=False)
-            return run.stdout, run.stderr, run.returncode
-        wait_until(lambda: doctor() == ("", "", 0), 30, doctor)
+        run = self.cluster.run_tool("doctor", *words, check=False)
+        self.assertEqual(("", "", 0), (run.stdout, run.stderr, run.returncode))
 
     def test_nodes_that_are_down(self):
-        self.wait_healthy()
-        self.cluster.kill(3)
-        wait_until(lambda: self.conditions(), 20, "a finding")
-        found = self.expect(["one-failure-from-no-quorum", "unreachable-node", "not-running"], "--config", self.configuration(3))
+        self.assert_healthy()
+        leader = self.cluster.leader()
+        first, last = (node for node in self.cluster.ids if node != leader)
+        self.cluster.kill(first)
+        wait_until(lambda: not any(member["connected"] for node in (leader, last) for member in self.cluster.view(node)["members"]
+                                   if member["id"] == first), 20, "the others have lost their connections")
+        found = self.expect(["one-failure-from-no-quorum", "unreachable-node", "not-running"], "--config", self.configuration(first))
         self.assertIn("2 of 3 voters are up", found["one-failure-from-no-quorum"])
-        self.cluster.kill(2)
-        wait_until(lambda: self.cluster.view(1)["leader"] is None, 10, "no leader")
+        self.cluster.kill(leader)
+        wait_until(lambda: self.cluster.view(last)["leader"] is None, 10, "no leader")
         found = self.conditions()
-        self.assertEqual({"no-quorum", "unreachable-node"}, set(found) - {"leader-flapping", "not-ready"}, found)
-        self.cluster.kill(1)
+        self.assertEqual({"no-quorum", "unreachable-node"}, set(found) - {"leader-flapping", "not-ready"} - MACHINE_FINDINGS, found)
+        self.cluster.kill(last)
         self.expect(["nobody-answers"])
 
     def test_a_node_that_hangs(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.hang(2)
         wanted = {"one-failure-from-no-quorum", "unreachable-node", "directory-locked"}
         wait_until(lambda: wanted <= set(self.conditions("--config", self.configuration(2))), 30, wanted)
@@ -119,21 +111,21 @@ class DoctorTest(DoctorCase):
         self.cluster.resume(2)
 
     def test_a_drain_that_nobody_ended_and_a_learner_that_never_comes(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.run_tool("drain", 2)
         wait_until(lambda: set(self.conditions()) == {"forgotten-drain"}, 30, "the drain alone")
         self.cluster.terminate(2)
         self.cluster.start_node(2)
         self.cluster.wait_ready()
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.run_tool("member", "add", 4, "127.0.0.1:9", "127.0.0.1:9", "--incarnation", 7)
         found = self.expect(["learner-stuck", "unreachable-node"])
         self.assertIn("the leader has no connection to 127.0.0.1:9", found["learner-stuck"])
         self.cluster.run_tool("member", "remove", 4)
-        self.wait_healthy()
+        self.assert_healthy()
 
     def test_a_disk_below_its_reserve(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.terminate(3)
         self.cluster.write_configuration(3, {"storage.free_min": "10000TiB"})
         self.cluster.start_node(3)
@@ -141,7 +133,7 @@ class DoctorTest(DoctorCase):
         wait_until(lambda: set(self.conditions()) == {"disk-low"}, 20, "disk-low alone")
 
     def test_two_clusters_mixed_up(self):
-        self.wait_healthy()
+        self.assert_healthy()
         other = Cluster(f"{self.directory}/other", nodes=1, build=OPTIONS.build, options={"auth.enabled": False})
         self.others.append(other)
         other.start()
@@ -160,14 +152,14 @@ class DoctorTest(DoctorCase):
         wait_until(lambda: "not-formed" in self.conditions("--endpoint", other.endpoint(1)), 20, "a node that waits for the others")
 
     def test_a_node_that_was_removed_and_runs_on(self):
-        self.wait_healthy()
+        self.assert_healthy()
         endpoints = [word for endpoint in self.cluster.endpoints for word in ("--endpoint", endpoint)]
         self.cluster.run_tool("member", "remove", 3)
         wanted = {"not-a-member", "even-voters", "one-failure-from-no-quorum"}
         wait_until(lambda: wanted <= set(self.conditions(*endpoints)), 20, wanted)
 
     def test_a_node_whose_certificates_are_of_another_authority(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.terminate(3)
         home = self.cluster.directory / "strangers"
         self.cluster.run_tool("certs", "init-ca", "--directory", home, "--cluster", "lab")
@@ -196,11 +188,11 @@ class DoctorTest(DoctorCase):
             disturber.join()
 
     def test_leadership_that_does_not_stay(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.wait_condition_while(lambda client: client.request("POST", "/v1/cluster/transfer", "{}"), "leader-flapping")
 
     def test_writes_whose_outcome_nobody_knows(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.declare("orders")
         leader = self.cluster.leader()
 
@@ -215,7 +207,7 @@ class DoctorTest(DoctorCase):
         self.wait_condition_while(write_while_the_others_are_frozen, "writes-unknown")
 
     def test_more_writes_than_a_node_can_hold_back(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.declare("orders")
         for node in (2, 3):
             self.cluster.hang(node)
@@ -230,7 +222,7 @@ class DoctorTest(DoctorCase):
             writer.join()
 
     def test_hosts_whose_node_cannot_start(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.assertEqual(0, self.cluster.terminate(3))
         file = pathlib.Path(self.configuration(3))
         text = file.read_text(encoding="utf-8")
@@ -268,7 +260,7 @@ class DoctorTest(DoctorCase):
         return file
 
     def test_a_node_that_may_open_few_files(self):
-        self.wait_healthy()
+        self.assert_healthy()
         words = ("--config", self.configuration(1))
         self.expect([], *words)
         pid = self.cluster.processes[1].pid
@@ -276,7 +268,7 @@ class DoctorTest(DoctorCase):
         self.expect(["open-file-limit"], *words)
 
     def test_certificates_are_rotated_while_nodes_run(self):
-        self.wait_healthy()
+        self.assert_healthy()
         certificates = self.cluster.directory / "certs"
 
         def rotate(days):
@@ -287,7 +279,7 @@ class DoctorTest(DoctorCase):
         rotate(5)
         wait_until(lambda: "certificate-expiring" in self.conditions(), 30, "certificates that end soon")
         rotate(300)
-        self.wait_healthy()
+        self.assert_healthy()
         self.assertEqual(processes, {node: process.pid for node, process in self.cluster.processes.items()})
 
     def bundle(self, name, *words):
@@ -301,7 +293,7 @@ class DoctorTest(DoctorCase):
         return {str(path.relative_to(home / "mainstay-debug")): path for path in home.rglob("*") if path.is_file()}
 
     def test_bundles_beside_running_and_dead_nodes(self):
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.run_tool("collection", "declare", "orders")
         self.cluster.run_tool("put", "orders", "A-1", '"a secret record"')
         files = self.bundle("running.tar.zst", "--config", self.configuration(1))
@@ -320,7 +312,7 @@ class DoctorTest(DoctorCase):
     def test_a_disk_that_flushes_slowly(self):
         if not can_trace():
             self.skipTest("strace may not trace here")
-        self.wait_healthy()
+        self.assert_healthy()
         self.cluster.terminate(3)
         self.cluster.slow_flushes[3] = 150
         self.cluster.start_node(3)
@@ -359,7 +351,7 @@ class SurroundingsTest(DoctorCase):
     environment = {}
 
     def test_a_clock_that_is_ahead_and_a_release_that_is_older(self):
-        self.wait_healthy()
+        self.assert_healthy()
         follower = next(node for node in self.cluster.ids if node != self.cluster.leader())
         self.cluster.terminate(follower)
         self.cluster.node_environment[follower] = {"LAB_CLOCK_AHEAD_MS": "3000", "LAB_RELEASE": "0.4.9"}

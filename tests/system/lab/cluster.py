@@ -12,13 +12,9 @@ from .client import Client
 from .process import SLOWNESS, Process, free_ports, wait_until
 
 
-# A leadership transfer fails if it takes longer than raft.election_min. These options suit tests that transfer it and do not judge time.
+# ctest sets this variable for tests that do not judge time, so that a stall of the machine starts no election and ends no lease.
+PATIENT = os.environ.get("LAB_PATIENT") == "1"
 PATIENT_ELECTIONS = {"raft.election_min": "1s", "raft.election_max": "1500ms"}
-# What `mainstay doctor` may rightly report for a moment on a busy machine, or during an election.
-BUSY_FINDINGS = frozenset({
-    "actor-restarting", "apply-lag", "directory-locked", "leader-flapping", "no-leader", "no-quorum", "nobody-answers", "not-ready",
-    "not-seen", "one-failure-from-no-quorum", "queue-saturated", "slow-disk", "starved-host", "stuck-peer", "unreachable-node",
-    "writes-unknown"})
 
 
 class Cluster:
@@ -42,7 +38,7 @@ class Cluster:
         self._peer = dict(zip(self.ids, ports[nodes:]))
         self.token = token
         # "section.option": value, for every node
-        self.options = {"auth.enabled": token is not None, **(options or {})}
+        self.options = {"auth.enabled": token is not None, **(PATIENT_ELECTIONS if PATIENT and nodes > 1 else {}), **(options or {})}
         if token:
             self.options["auth.bootstrap_token_hash"] = "sha256:" + hashlib.sha256(token.encode()).hexdigest()
         self.ca = None  # verifies the API, after use_https()

@@ -11,13 +11,14 @@ from typing import Any
 
 from .backups import RESTORE_SECONDS_MAX, Backups
 from .client import Answer
-from .cluster import PATIENT_ELECTIONS, Cluster
+from .cluster import PATIENT, PATIENT_ELECTIONS, Cluster
 from .process import SLOWNESS, wait_until
 from .relay import Relay
 
 PATIENCE_SECONDS = 60 * SLOWNESS
 # A stall of a busy machine can let this lease expire, so a test that uses it must wait for the renewal.
 SHORT_LEASE = ("--lease", "6s", "--silence", "12s")
+PATIENT_LEASE = ("--lease", "30s", "--silence", "1m")
 MARKERS, ARBITER_COLLECTION = "lab-markers", "region-arbiter"
 
 
@@ -133,7 +134,7 @@ class Regions:
                  environment: dict[str, str] | None = None, arbiter: bool = False, short_times: bool = True,
                  short_lease: bool = False) -> None:
         self.directory = pathlib.Path(directory).resolve()
-        self.times = SHORT_LEASE if short_lease else ()
+        self.times = SHORT_LEASE if short_lease else PATIENT_LEASE if PATIENT and short_times else ()
         token = f"mst_bootstrp_{secrets.token_urlsafe(32)}"
         options = {**(PATIENT_ELECTIONS if short_times and nodes > 1 else {}), **(options or {})}
         if short_times and environment is None:

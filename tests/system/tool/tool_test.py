@@ -13,7 +13,8 @@ import unittest
 
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
-from tests.system.lab.cluster import BUSY_FINDINGS, Cluster
+from tests.system.lab.cluster import Cluster
+from tests.system.lab.findings import is_settled
 from tests.system.lab.process import wait_until
 
 # Nothing that would tell the tool of a cluster, but where a build that counts lines writes them.
@@ -155,12 +156,11 @@ class SecureTest(ToolTest):
         self.assertNotEqual(0, plain.returncode, "no plain HTTP")
 
     def test_doctor_is_silent_about_a_secure_cluster(self):
-        def doctor(*words):
-            run = self.tool("doctor", "--config", self.cluster.node_directory(1) / "mainstayd.toml", *words, token=self.admin["token"])
-            return run.stdout, run.returncode
-        findings = json.loads(doctor("--json")[0])["findings"]
-        self.assertEqual([], [finding for finding in findings if finding["condition"] not in BUSY_FINDINGS])
-        wait_until(lambda: doctor() == ("", 0), 30, doctor)  # A busy machine causes true findings for a moment.
+        self.cluster.use_https()
+        self.cluster.token = self.admin["token"]
+        wait_until(lambda: is_settled([self.cluster.view(node) for node in self.cluster.ids]), 30, "three voters with one leader")
+        run = self.tool("doctor", "--config", self.cluster.node_directory(1) / "mainstayd.toml", token=self.admin["token"])
+        self.assertEqual(("", 0), (run.stdout, run.returncode))
 
     def test_the_apis_certificate_is_renewed_while_nodes_run(self):
         certificates = self.cluster.directory / "certs"

@@ -1,4 +1,4 @@
-"""Short runs of `mainstay torture --zones` and `--regions`. They share the machine with other tests, so they do not judge time.
+"""Short runs of `mainstay torture --zones` and `--regions`.
 
     python3 -m tests.system.torture.sites_test --build DIR [-k name]
 """
@@ -12,17 +12,16 @@ from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 
 OPTIONS = argparse.Namespace(build="build/check")
-TIMED_CHECKS = {"answered within 1 s", "no long gap without a write"}
 
 
 def torture(build, *words, seconds=280):
-    """Returns the verdict, and the names of the checks that failed for another reason than time."""
+    """Returns the verdict, and the names of the checks that failed."""
     with scratch.directory("torture") as home:
         run = subprocess.run([pathlib.Path(build).resolve() / "bin" / "mainstay", "torture", "--json", "--seed", "9", *words],
                              capture_output=True, text=True, timeout=seconds, cwd=home)
     print(run.stderr, flush=True)
     verdict = json.loads(run.stdout)
-    failed = [check for check in verdict["checks"] if not check["passed"] and check["name"] not in TIMED_CHECKS]
+    failed = [check for check in verdict["checks"] if not check["passed"]]
     print(*failed, sep="\n", flush=True)
     return verdict, [check["name"] for check in failed]
 
@@ -31,25 +30,16 @@ def injected(verdict):
     return {fault["kind"] for fault in verdict["faults"] if "left_out" not in fault}
 
 
-def conclusive_torture(minutes, planted, *words):
-    """A stall can use up a short run, so that a check finds nothing to look at. Only then is the run repeated, for longer."""
-    verdict, failed = torture(OPTIONS.build, "--minutes", str(minutes), *words)
-    wrong = [check["name"] for check in verdict["checks"] if check["name"] in failed and check["wrong"]]
-    if wrong == planted and (failed != planted or not injected(verdict)):
-        return torture(OPTIONS.build, "--minutes", f"{3 * minutes:.2f}", *words)
-    return verdict, failed
-
-
 class SitesTest(unittest.TestCase):
     def test_a_cluster_survives_the_loss_of_a_zone(self):
-        verdict, failed = conclusive_torture(0.28, [], "--zones", "--nodes", "3", "--fault", "zone-kill")
+        verdict, failed = torture(OPTIONS.build, "--minutes", "0.4", "--zones", "--nodes", "3", "--fault", "zone-kill")
         self.assertEqual(([], {"zone kill"}), (failed, injected(verdict)))
         self.assertIn(verdict["faults"][0]["who"], ("east", "west", "third"))
         self.assertIn("--nodes 3 --zones", verdict["replay"])
 
     def test_regions_report_a_lost_write_and_nothing_else(self):
         planted = ["no acknowledged write missing"]
-        verdict, failed = conclusive_torture(0.16, planted, "--regions", "--fault", "hand-over", "--plant-lost-write")
+        verdict, failed = torture(OPTIONS.build, "--minutes", "0.3", "--regions", "--fault", "hand-over", "--plant-lost-write")
         self.assertEqual((planted, {"hand-over"}), (failed, injected(verdict)))
         self.assertFalse(verdict["passed"])
 

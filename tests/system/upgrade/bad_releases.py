@@ -22,6 +22,7 @@ from .hosts import GOOD, Hosts
 
 OLD, NEW = "0.6.1", "0.6.2"
 MEASURED = "12s"  # the shortest watch with which reads and writes are measured
+CONCLUSIVE = "36s"  # On an idle machine, this watch has enough probes for a verdict.
 PRECISE = "1m"  # a watch that sees a third more, on a machine that has time left
 TRIES_A_CLUSTER = 2
 PATIENCE = 900 * SLOWNESS  # for three nodes that are each watched four times as long
@@ -55,7 +56,7 @@ SLOWER = r"^node \d is slower: "
 RATIOS = r"reads take ([\d.]+) times as long and writes take ([\d.]+)"
 BAD = {
     "hang": Bad(AS_A_NODE + "exec sleep 1000", NOT_READY),
-    "slower": Bad(slower_by(200), SLOWER, MEASURED),
+    "slower": Bad(slower_by(50), SLOWER, CONCLUSIVE),
     "leak": Bad("LAB_LEAK_MIB_S=16 " + GOOD, r"^node \d uses [\d.]+ times as much memory as the other nodes$", MEASURED),
     "configuration": Bad("echo 'line 3: no such option'; exit 2", r"^node \d: line 3: no such option"),
     "crash": Bad(AS_A_NODE + "kill -SEGV $$", NOT_READY),

@@ -21,7 +21,7 @@ from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.lab.stalls import Stalls
 from tests.system.lab.writers import verify
 
-from .bad_releases import AS_A_NODE, BAD, MEASURED, NEW, OLD, Bad, forgets_after, try_release
+from .bad_releases import AS_A_NODE, BAD, CONCLUSIVE, NEW, OLD, Bad, forgets_after, try_release
 from .hosts import GOOD, Hosts
 
 OPTIONS = argparse.Namespace(build="build/check")
@@ -217,29 +217,21 @@ class UpgradeTest(unittest.TestCase):
         self.check_returns(BAD["leak"])
 
     def test_a_release_that_is_slower_goes_back(self):
-        """By so much that a busy machine does not hide it."""
         self.check_returns(BAD["slower"])
 
-    def verdict_on_the_first_node(self) -> str:
-        """Upgrades to the same build until the first node has been measured. That must not cause a rollback."""
+    def test_a_release_that_is_as_fast_is_not_taken_for_slower(self):
         hosts = self.hosts(GOOD)
-        hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", MEASURED)
+        hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", CONCLUSIVE)
 
         def decided():
             plan = hosts.status()["upgrade"]
             return plan if plan["moved"] > 1 or plan["paused"] or plan["state"] in ("returning", "ended") else None
-        plan = wait_until(decided, 120 * SLOWNESS, "a verdict on the first node")
+        plan = wait_until(decided, 240 * SLOWNESS, "a verdict on the first node")
         figures = [json.loads(line) for line in hosts.cluster.run_tool("upgrade", "report", "--json").splitlines()]
         print(figures, file=sys.stderr)
         self.assertEqual(plan["state"], "moving", plan)
         self.assertEqual([row["node"] for row in figures], plan["order"][:1])
-        self.doCleanups()
-        return "unclear" if plan["paused"] else figures[0]["verdict"]
-
-    def test_a_release_that_is_as_fast_is_not_taken_for_slower(self):
-        """The comparison is statistical, and the shortest watch can end without a result. One of three upgrades must reach one."""
-        verdicts = (self.verdict_on_the_first_node() for _ in range(3))
-        self.assertEqual(next((verdict for verdict in verdicts if verdict != "unclear"), "unclear"), "as good")
+        self.assertEqual((figures[0]["verdict"], plan["paused"]), ("as good", False), plan)
 
 
 if __name__ == "__main__":

@@ -1,12 +1,11 @@
 """The cluster's version goes up with the test release "next", which keeps earlier releases out, and down again, which lets them in.
 
-    MAINSTAY_EXERCISE=full python3 -m tests.system.upgrade.versions_test --build DIR
+    python3 -m tests.system.upgrade.versions_test --build DIR
 
 ./check --stage upgrades builds the other releases and runs it.
 """
 import argparse
 import json
-import os
 import pathlib
 import subprocess
 import typing
@@ -26,7 +25,6 @@ LATER_RELEASE_NEEDED = 76
 RECORDS = 600  # more than one entry of the log converts
 
 
-@unittest.skipUnless(os.environ.get("MAINSTAY_EXERCISE") == "full", "needs the daemons of other releases")
 class VersionsTest(unittest.TestCase):
     def setUp(self) -> None:
         place = scratch.make("versions")
