@@ -210,7 +210,7 @@ class Kinds {
 
 // All of the above is C++ and CAF, whose layouts change from release to release: a library is made
 // for one of them, and refused by every other.
-inline constexpr char interface_release[] = "0.6.0";
+inline constexpr char interface_release[] = "0.7.0";
 using AddServices = void (*)(Kinds& kinds);
 
 }  // namespace mainstay::service

@@ -17,6 +17,7 @@ from tests.system.lab.cases import run_tests
 from tests.system.lab.client import Client
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
+from tests.system.upgrade.release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
 DAY = 86400
@@ -38,10 +39,11 @@ class ClocksTest(unittest.TestCase):
             page.write_bytes(bytes(4096))
             self.cluster.node_environment[node] = {"LD_PRELOAD": str(hook), "TORTURE_CONTROL": str(page), "TORTURE_DATA": f"{page}.none"}
 
-    def start(self, version=3):
+    def start(self, version=THIS_VERSION):
         self.cluster.start()
-        wait_until(lambda: all(self.cluster.view(node)["cluster_version"] == 3 for node in self.cluster.ids), PATIENCE, "version 3")
-        if version != 3:
+        wait_until(lambda: all(self.cluster.view(node)["cluster_version"] == THIS_VERSION for node in self.cluster.ids), PATIENCE,
+                   "the newest cluster version")
+        if version != THIS_VERSION:
             self.assertEqual(200, self.ask("POST", "/v1/cluster/version", {"to": version}).status)
         self.cluster.declare("orders")
 

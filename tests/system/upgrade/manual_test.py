@@ -19,9 +19,10 @@ from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.lab.writers import verify
 
 from .hosts import GOOD, Hosts
+from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD, NEW = "0.5.1", "0.6.0"
+OLD, NEW = "0.6.0", "0.7.0"
 
 
 class ManualTest(unittest.TestCase):
@@ -69,14 +70,15 @@ class ManualTest(unittest.TestCase):
         self.check_all_show("release", NEW)
         self.follow(page.pop("Downgrade after finalization"))
         self.check_all_show("release", OLD)
+        self.check_all_show("cluster_version", 3)
         self.assertEqual({}, page, "procedures that were not followed")
         self.check_writes()
 
     def test_the_cluster_version_goes_down_and_up(self) -> None:
-        """A new cluster begins with version 3, so the way back comes first."""
+        """A new cluster begins with the newest version, so the way back comes first."""
         page = procedures("docs/upgrade-from-0.5.0.md")
         self.start()
-        self.check_all_show("cluster_version", 3)
+        self.check_all_show("cluster_version", THIS_VERSION)
         self.follow(page.pop("Return to 0.5.0"))
         self.check_all_show("cluster_version_stored", 1)
         self.follow(page.pop("Upgrade the nodes"))

@@ -18,6 +18,8 @@ from tests.system.lab.cases import run_tests
 from tests.system.lab.client import Answer, Client
 from tests.system.lab.process import wait_until
 
+from .release_numbers import NEXT_VERSION, THIS_VERSION
+
 OPTIONS = argparse.Namespace(build="build/check")
 NEXT = pathlib.Path("build/next/bin/mainstayd").resolve()
 RELEASED = [path.resolve() for path in sorted(pathlib.Path("build/released").glob("*/build/check/bin/mainstayd"))]
@@ -72,11 +74,11 @@ class VersionsTest(unittest.TestCase):
         return run.returncode
 
     def test_earlier_releases_stay_out_until_the_version_is_down(self) -> None:
-        self.write("of version 3")
-        self.refuse(4, "supports cluster versions only up to 3")
+        self.write("of this version")
+        self.refuse(NEXT_VERSION, f"supports cluster versions only up to {THIS_VERSION}")
         self.run_all(NEXT)
-        self.go_to(4)
-        self.write("of version 4")
+        self.go_to(NEXT_VERSION)
+        self.write("of the next version")
 
         self.cluster.terminate(3)
         self.assertEqual(self.start_alone(3, self.this), LATER_RELEASE_NEEDED)
@@ -91,9 +93,9 @@ class VersionsTest(unittest.TestCase):
             self.run_all(program)
             for node in self.cluster.ids:
                 answers = [self.ask(node, "GET", f"/v1/collections/notes/records/A-{number}") for number in range(0, RECORDS, 50)]
-                self.assertEqual({answer.body for answer in answers}, {b'"of version 4"'})
+                self.assertEqual({answer.body for answer in answers}, {b'"of the next version"'})
                 history = json.loads(self.ask(node, "GET", "/v1/collections/notes/records/A-0/history").body)["versions"]
-                self.assertEqual([version["value"] for version in history], ["of version 4", "of version 3"])
+                self.assertEqual([version["value"] for version in history], ["of the next version", "of this version"])
                 wait_until(lambda node=node: (self.cluster.view(node) or {}).get("hashes_agree"), 20, f"node {node} agrees")
 
 

@@ -28,9 +28,10 @@ from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.lab.writers import verify
 
 from .hosts import Hosts
+from .release_numbers import NEXT_RELEASE, NEXT_VERSION, THIS_RELEASE, THIS_VERSION
 
-FIRST, THIS, NEXT = "0.5.0", "0.6.0", "0.7.0"
-VERSION_OF = {FIRST: 1, THIS: 3, NEXT: 4}
+FIRST, THIS, NEXT = "0.5.0", THIS_RELEASE, NEXT_RELEASE
+VERSION_OF = {FIRST: 1, THIS: THIS_VERSION, NEXT: NEXT_VERSION}
 MOVES = 5
 PATIENCE = 120 * SLOWNESS
 # Each as this release says it, and as 0.5.1 does.

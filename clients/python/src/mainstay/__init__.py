@@ -17,7 +17,7 @@ from .model import (ActionResult, Balance, BatchOutcome, Change, Cluster, Commit
                     Member, OperationState, Posted, Posting, Record, Region, RegionConflict, Reset,
                     Token, Transaction, Version, Written)
 
-__version__ = "0.6.0"
+__version__ = "0.7.0"
 __all__ = ["ActionResult", "AsyncClient", "AsyncCollection", "AsyncLedger", "Balance",
            "BatchOutcome", "Change", "ChangePage", "Client", "Cluster", "Collection", "Committed",
            "Entry", "Ledger", "Level", "Member", "OperationState", "Page", "Policy", "Posted",
