@@ -15,8 +15,15 @@ target_compile_definitions(applied_test PRIVATE MAINSTAY_RELEASE="${PROJECT_VERS
                                                 MAINSTAY_APPLIED="${CMAKE_CURRENT_SOURCE_DIR}/applied")
 
 # What a release left behind, with the programs of today (README.md).
-mainstay_system_test(released_plant_test MODULE tests.compat.plant_test LABELS system)
-mainstay_system_test(released_backup_test MODULE tests.compat.backup_test LABELS system)
+# Each stored archive is a test of its own, such as released_plant_test.0.6.0.
+foreach(kind plant backup regions)
+  file(GLOB archives CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/released released/*/${kind}.tar.xz)
+  foreach(archive IN LISTS archives)
+    cmake_path(GET archive PARENT_PATH release)
+    mainstay_system_test(released_${kind}_test.${release} MODULE tests.compat.${kind}_test ARGS --release ${release} LABELS system)
+    list(APPEND stored_${kind}_tests released_${kind}_test.${release})
+  endforeach()
+endforeach()
 # The released clients have a fixed connect timeout, which their asyncio test exceeds when it shares the processors.
 mainstay_system_test(released_programs_test MODULE tests.compat.released_programs_test EACH_CASE TIMED_CASES its_python_client
                      LABELS system)
@@ -26,4 +33,7 @@ mainstay_system_test(released_transcript_test MODULE tests.compat.transcript_tes
 
 # These need the programs of the releases, which ./check --all builds.
 mainstay_system_test(released_own_programs_test MODULE tests.compat.own_programs_test EACH_CASE LABELS released)
-set_tests_properties(released_plant_test released_own_programs_test.the_release_runs_its_plant_again PROPERTIES RESOURCE_LOCK stored_ports)
+set_tests_properties(${stored_plant_tests} released_own_programs_test.the_release_runs_its_plant_again
+                     PROPERTIES RESOURCE_LOCK stored_ports)
+set_tests_properties(${stored_regions_tests} released_own_programs_test.a_released_region_continues_with_a_current_one
+                     PROPERTIES RESOURCE_LOCK stored_region_ports)

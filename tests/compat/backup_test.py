@@ -1,13 +1,13 @@
 """Today's tool verifies and restores a backup repository that a release wrote.
 
-    python3 -m tests.compat.backup_test --build DIR
+    python3 -m tests.compat.backup_test --build DIR [--release RELEASE]
 """
 import argparse
 import json
 import pathlib
 import unittest
 
-from tests.compat.releases import extract, releases_with
+from tests.compat.releases import CLUSTER_VERSION, chosen_releases, extract
 from tests.compat.stored_plant import held_by
 from tests.compat.transcript import value_matches
 from tests.system.lab import scratch
@@ -49,8 +49,15 @@ class StoredBackupTest(unittest.TestCase):
         self.assertTrue(value_matches(held["availability"]["json"], json.loads(cluster.run_tool("sla", *month, "--json"))))
         cluster.stop()
 
+    def check_catalogue(self, place, cluster, verify):
+        """Only the receipts in the catalogue can show that the end of the log is missing."""
+        newest = max(place.glob("repository/*/catalogue/receipts/*/*/*.json"))
+        [segment] = place.glob(f"repository/*/log/**/{newest.stem}*")
+        segment.unlink()
+        self.assertNotEqual(0, cluster.run_tool(*verify, check=False).returncode)
+
     def test_verify(self):
-        for release in releases_with("backup.tar.xz"):
+        for release in OPTIONS.releases:
             place, cluster = self.unpacked(release)
             command = ("backup", "verify", place / "repository", "--identity", place / "recovery.key", "--json")
             rows = [json.loads(line) for line in cluster.run_tool(*command).splitlines()]
@@ -58,17 +65,20 @@ class StoredBackupTest(unittest.TestCase):
             self.assertEqual(["full", "full", "part"], [name[:4] for name in sets])
             self.assertEqual(sets, sorted(row["set"] for row in rows if row.get("records")))
             self.assertEqual(1, sum("last_entry" in row for row in rows), "the log is verified too")
+            if CLUSTER_VERSION[release] >= 3:
+                self.check_catalogue(place, cluster, command)
 
     def test_restore_the_newest_state(self):
-        for release in releases_with("backup.tar.xz"):
+        for release in OPTIONS.releases:
             self.check_restore(release)
 
     def test_restore_to_a_point_in_time(self):
-        for release in releases_with("backup.tar.xz"):
+        for release in OPTIONS.releases:
             for operation in ("after-full", "after-differential"):
                 with self.subTest(release=release, before=operation):
                     self.check_restore(release, operation)
 
 
 if __name__ == "__main__":
+    OPTIONS.releases = chosen_releases("backup.tar.xz")
     run_tests(OPTIONS)

@@ -76,6 +76,12 @@ class CommandsTest(unittest.TestCase):
     def test_backup(self):
         self.check("backup")
 
+    def test_zones(self):
+        self.check("zones")
+
+    def test_regions(self):
+        self.check("regions")
+
     def test_upgrade(self):
         self.check("upgrade")
 

@@ -2,6 +2,7 @@
 
     python3 -m tests.compat.own_programs_test --build DIR
 """
+import functools
 import json
 import pathlib
 import shutil
@@ -10,7 +11,8 @@ from contextlib import closing
 
 from tests.compat.commands_test import check_transcript
 from tests.compat.plant_test import StoredPlantCase
-from tests.compat.releases import RELEASED, RELEASES, build_of, releases_with
+from tests.compat.regions_test import StoredRegionsCase
+from tests.compat.releases import CLUSTER_VERSION, RELEASED, RELEASES, build_of, releases_with
 from tests.system.flows import harness
 from tests.system.lab import scratch
 from tests.system.lab.client import Client
@@ -32,6 +34,14 @@ class ReturnTest(StoredPlantCase):
                 self.check_holds(factory)
                 self.check_goes_on(factory)
                 self.doCleanups()
+
+
+class MixedRegionsTest(StoredRegionsCase):
+    def test_a_released_region_continues_with_a_current_one(self):
+        for release in releases_with("regions.tar.xz"):
+            for region in ("north", "south"):
+                with self.subTest(release=release, region=region):
+                    self.check_pair(release, harness.OPTIONS.build, **{region: build_of(release) / "bin/mainstayd"})
 
 
 class MixedTransferTest(unittest.TestCase):
@@ -73,20 +83,22 @@ class MixedTransferTest(unittest.TestCase):
                 self.doCleanups()
 
 
-# The tool of 0.5.1 reads backups and describes upgrade plans by itself, and knows cluster versions only up to 2. The cluster is therefore
-# set to that version before the commands that start with these words. All other commands run at the newest cluster version.
-NEED_VERSION_2 = ("mainstay backup keygen --out recovery.key >", "mainstay upgrade check --to 9.0.1 >",
-                  "mainstay downgrade --to 9.0.0 --plan")
+# A released tool reads backups by itself, and knows no cluster version after its own. The tool of 0.5.1 also describes upgrade plans by
+# itself. The cluster is therefore set to the tool's version before the commands that start with these words. All other commands run at the
+# newest cluster version.
+BEGINS_BACKUPS = "mainstay backup keygen --out recovery.key >"
+NEED_OWN_VERSION = {"0.5.1": (BEGINS_BACKUPS, "mainstay upgrade check --to 9.0.1 >", "mainstay downgrade --to 9.0.0 --plan")}
 
 
-def lower_version_if_needed(scene, step):
-    if scene.cluster is None or not step.command.startswith(NEED_VERSION_2):
+def lower_version_if_needed(tool, scene, step):
+    if scene.cluster is None or not step.command.startswith(NEED_OWN_VERSION.get(tool, BEGINS_BACKUPS)):
         return
-    cluster = scene.cluster
+    cluster, version = scene.cluster, CLUSTER_VERSION[tool]
     with closing(Client(cluster.endpoints)) as client:
-        wait_until(lambda: client.request("POST", "/v1/cluster/version", '{"to": 2}').status == 200, 60 * SLOWNESS, "cluster version 2")
-    wait_until(lambda: all((cluster.view(node) or {}).get("cluster_version_stored") == 2 for node in cluster.ids), 60 * SLOWNESS,
-               "all nodes store cluster version 2")
+        wait_until(lambda: client.request("POST", "/v1/cluster/version", json.dumps({"to": version})).status == 200, 60 * SLOWNESS,
+                   f"cluster version {version}")
+    wait_until(lambda: all((cluster.view(node) or {}).get("cluster_version_stored") == version for node in cluster.ids), 60 * SLOWNESS,
+               f"all nodes store cluster version {version}")
 
 
 class ReleasedToolTest(unittest.TestCase):
@@ -100,7 +112,10 @@ class ReleasedToolTest(unittest.TestCase):
 
     def test_the_released_tool_works_with_current_nodes(self):
         for release, name in self.transcripts():
-            check_transcript(self, release, name, build_of(release), harness.OPTIONS.build, lower_version_if_needed)
+            for tool in RELEASES[RELEASES.index(release):]:
+                with self.subTest(tool=tool):
+                    prepare = functools.partial(lower_version_if_needed, tool)
+                    check_transcript(self, release, name, build_of(tool), harness.OPTIONS.build, prepare)
 
 
 if __name__ == "__main__":

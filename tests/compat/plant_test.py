@@ -1,9 +1,8 @@
 """A plant that runs on a released version goes on with today's programs: same data directories, configuration and adapters. So it does when
 the cluster's version has gone up and down. own_programs_test.py then returns to that release.
 
-    python3 -m tests.compat.plant_test --build DIR
+    python3 -m tests.compat.plant_test --build DIR [--release RELEASE]
 """
-import functools
 import json
 import pathlib
 import shutil
@@ -13,16 +12,15 @@ import tomllib
 import unittest
 from contextlib import closing
 
-from tests.compat.releases import RELEASES, unpack_source
-from tests.compat.stored_plant import ORDERS, Held, StoredCluster, held_by, unpack
+from tests.compat.releases import CLUSTER_VERSION, chosen_releases, unpack_source
+from tests.compat.stored_plant import ORDERS, Held, StoredCluster, claim_port, held_by, unpack
 from tests.system.flows import harness
 from tests.system.flows.harness import OPTIONS, Factory
 from tests.system.lab import scratch
 from tests.system.lab.client import Client
-from tests.system.lab.process import SLOWNESS, STORED_PORTS, _reserve, wait_until
+from tests.system.lab.process import SLOWNESS, wait_until
 
 MORE_ORDERS = 4
-STORED_VERSION = {"0.5.0": 1, "0.5.1": 2}
 # For the release's own client: reads what was stored, and changes it.
 CLIENT_JOB = """
 import sys, mainstay
@@ -50,13 +48,8 @@ class StoredFactory(Factory):
         self.hub = harness.HubView(self.cluster.endpoints)
 
 
-@functools.cache
 def port_of(address: str) -> int:
-    """Stored nodes know each other by fixed ports. This claims such a port, and waits if an earlier test has just used it."""
-    port = int(address.rsplit(":", 1)[1])
-    assert port in STORED_PORTS, f"add port {port} to STORED_PORTS"
-    wait_until(lambda: _reserve(port), 180 * SLOWNESS, f"port {port} of a stored node is free")
-    return port
+    return claim_port(int(address.rsplit(":", 1)[1]))
 
 
 def differences(stored: Held, shown: Held) -> list[str]:
@@ -84,7 +77,7 @@ class StoredPlantCase(unittest.TestCase):
         factory = StoredFactory(release, pathlib.Path(place), OPTIONS.build)
         self.addCleanup(factory.stop)
         factory.start()
-        self.assertEqual({STORED_VERSION[release]}, {factory.cluster.view(node)["cluster_version"] for node in factory.cluster.ids})
+        self.assertEqual({CLUSTER_VERSION[release]}, {factory.cluster.view(node)["cluster_version"] for node in factory.cluster.ids})
         self.check_holds(factory)
         return factory
 
@@ -99,7 +92,8 @@ class StoredPlantCase(unittest.TestCase):
 
     def change_version_and_return(self, factory: StoredFactory) -> None:
         cluster = factory.cluster
-        for version in (1, 2) if STORED_VERSION[factory.release] == 2 else (2, 1):
+        stored, newest = CLUSTER_VERSION[factory.release], max(member["cluster_version_max"] for member in cluster.view(1)["members"])
+        for version in [other for other in (newest, 1) if other != stored] + [stored]:
             with closing(Client(cluster.endpoints)) as client:
                 wait_until(lambda: client.request("POST", "/v1/cluster/version", json.dumps({"to": version})).status == 200, 30 * SLOWNESS,
                            f"version {version}")
@@ -120,7 +114,7 @@ class StoredPlantCase(unittest.TestCase):
 
 class StoredPlantTest(StoredPlantCase):
     def test_every_node_holds_what_it_held_with_each_version_and_the_plant_goes_on(self) -> None:
-        for release in RELEASES:
+        for release in OPTIONS.releases:
             with self.subTest(release=release):
                 factory = self.upgraded(release)
                 self.change_version_and_return(factory)
@@ -129,4 +123,5 @@ class StoredPlantTest(StoredPlantCase):
 
 
 if __name__ == "__main__":
+    OPTIONS.releases = chosen_releases("plant.tar.xz")
     harness.main()

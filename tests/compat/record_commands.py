@@ -15,9 +15,10 @@ from tests.compat.scenes import SCENES
 from tests.compat.transcript import PLACEHOLDERS, document_in, parse, squeezed
 
 PROSE_FIELDS = {"detail", "title", "why", "mend", "risk", "evidence", "reason", "problem", "trouble", "result", "plan",
-                "release", "message"}
+                "release", "message", "text"}
 STABLE_NUMBERS = {"version", "status", "id", "exit_code", "position", "of", "count", "imported", "refused", "scale"}
-MASKS = ((PLACEHOLDERS["<time>"], "<time>"), (r"\b[0-9a-f]{16,}\b", "<id>"), (r"127\.0\.0\.1:\d+", "127.0.0.1:<n>"),
+MASKS = ((r"\b(full|part)-[0-9a-f]{16}[\w-]+", r"\1-<word>"),
+         (PLACEHOLDERS["<time>"], "<time>"), (r"\b[0-9a-f]{16,}\b", "<id>"), (r"127\.0\.0\.1:\d+", "127.0.0.1:<n>"),
          (r"\b(revision|term|entry|entries|epoch) \d+", r"\1 <n>"), (r"\b\d+(\.\d+)? ?(ms|s|[KMG]i?B)\b", "…"), (r"\b\d{5,}\b", "<n>"),
          (r"\b(mst_|age1)[\w-]+", r"\1<word>"))
 

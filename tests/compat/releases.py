@@ -1,9 +1,12 @@
 """The releases that this tree must stay compatible with. README.md in this folder describes what is stored for each."""
+import argparse
 import pathlib
+import sys
 import tarfile
 
 RELEASED = pathlib.Path(__file__).resolve().parent / "released"
 RELEASES = sorted((path.name for path in RELEASED.iterdir()), key=lambda name: [int(number) for number in name.split(".")])
+CLUSTER_VERSION = {"0.5.0": 1, "0.5.1": 2, "0.6.0": 3}
 
 
 def releases_with(name):
@@ -12,6 +15,14 @@ def releases_with(name):
     if not found:
         raise FileNotFoundError(f"no release in {RELEASED} has {name}")
     return found
+
+
+def chosen_releases(name):
+    """Removes the option --release from the command line, and returns its values. The default is every release that has this file."""
+    parser = argparse.ArgumentParser(add_help=False)
+    parser.add_argument("--release", action="append", choices=releases_with(name))
+    given, sys.argv[1:] = parser.parse_known_args()
+    return given.release or releases_with(name)
 
 
 def rows_of(path):

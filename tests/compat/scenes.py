@@ -10,6 +10,7 @@ from tests.compat.transcript import step_matches
 from tests.system.lab import scratch
 from tests.system.lab.cluster import PATIENT_ELECTIONS, Cluster
 from tests.system.lab.process import SLOWNESS, Process, free_ports, wait_until
+from tests.system.lab.regions import Regions
 from tests.system.upgrade.hosts import GOOD, Hosts
 
 SECONDS = 60 * SLOWNESS
@@ -75,6 +76,49 @@ class Members(Scene):
         self.cluster.terminate(3)
 
 
+class Zones(Members):
+    """Three nodes in the zones a, b and c."""
+
+    def set_up(self):
+        self.use(Cluster(self.place / "cluster", build=self.nodes, options=PATIENT_ELECTIONS))
+        self.cluster.prepare()
+        for node, zone in zip(self.cluster.ids, "abc"):
+            self.cluster.write_configuration(node, {"node.zone": zone})
+        self.cluster.start()
+
+
+class Pair(Scene):
+    """Two regions of one node, with the contexts north (the default) and south. At first only north runs, and it is not paired."""
+
+    def set_up(self):
+        self.pair = Regions(self.place, self.nodes, short_times=False)
+        self.cleanups.callback(self.pair.stop)
+        (self.place / "token").write_text(self.pair.north.token, encoding="ascii")
+        contexts = self.place / ".config/mainstay/context.toml"
+        contexts.parent.mkdir(parents=True)
+        contexts.write_text("".join(f'[{region.region}]\nendpoints = ["{region.endpoint(1)}"]\nca = "{region.ca}"\ntoken_file = "~/token"\n'
+                                    for region in (self.pair.north, self.pair.south)), encoding="utf-8")
+        del self.environment["MAINSTAY_ENDPOINTS"]
+        self.environment["MAINSTAY_CONTEXT"] = "north"
+        self.pair.start_north()
+        self.pair.backups.wait_running()
+
+    def start_south(self):
+        self.pair.restore_south()
+        self.pair.start_south()
+        self.pair.wait_caught_up()
+
+    def cut_link(self):
+        self.pair.cut()
+
+    def catch_up(self):
+        self.pair.heal()
+        self.pair.wait_caught_up()
+
+    def lose_north(self):
+        self.pair.lose(self.pair.north)
+
+
 class Flows(Scene):
     """One node with the file adapter `wms` of the release's manual. The transcript may define services."""
 
@@ -111,4 +155,5 @@ class Upgrade(Scene):
         hosts.start()
 
 
-SCENES = {"offline": Scene, "records": Records, "members": Members, "flows": Flows, "backup": Flows, "upgrade": Upgrade}
+SCENES = {"offline": Scene, "records": Records, "members": Members, "flows": Flows, "backup": Flows, "upgrade": Upgrade,
+          "zones": Zones, "regions": Pair}

@@ -1,63 +1,75 @@
 """The sample plant with its three nodes as a release left it on the disk: data, configuration, adapters, and what each node held.
 
-    python3 -m tests.compat.stored_plant --build DIR --release 0.5.0      makes released/0.5.0/plant.tar.xz with that release's programs
+    python3 -m tests.compat.stored_plant --build DIR --release RELEASE --first-port PORT
 
 An archive is made once, by the release itself, and never again: `plant_test.py` opens it with today's programs.
 """
 import argparse
+import functools
 import json
 import pathlib
 import tarfile
 import typing
 
 from tests.compat.releases import RELEASED, extract
-from tests.system.flows.harness import Factory
+from tests.system.flows.harness import Factory, HubView
 from tests.system.lab import scratch
-from tests.system.lab.client import Client
+from tests.system.lab.client import Answer, Client
 from tests.system.lab.cluster import Cluster
-from tests.system.lab.process import wait_until
+from tests.system.lab.process import SLOWNESS, STORED_PORTS, _reserve, wait_until
 
 HOME = "/srv/plant"  # stands in the stored configuration where the directory was
 ORDERS = 12
 # Not stored: what is made anew, or says nothing.
 LEFT_OUT = ("certs", ".in-use", "evidence")
+LOW_PORTS = range(1024, 2048)  # free_ports() never draws these.
 
 Held = dict[str, typing.Any]
+Get = typing.Callable[[str], Answer]
+
+
+@functools.cache
+def claim_port(port: int) -> int:
+    """Stored nodes know each other by fixed ports. This claims such a port, and waits if an earlier test has just used it."""
+    assert port in LOW_PORTS or port in STORED_PORTS, f"another test could draw port {port}"
+    wait_until(lambda: _reserve(port), 180 * SLOWNESS, f"port {port} of a stored node is free")
+    return port
 
 
 def held_by(cluster: Cluster, node: int) -> Held:
     """What a node shows of every collection: the declaration, each record with its version, revision and value, each balance."""
-    client = Client([cluster.endpoint(node)])
+    client = cluster.client([node])
+    get = functools.partial(client.request, "GET", headers=cluster.authorization())
     found: Held = {}
-    for row in client.request("GET", "/v1/collections").json()["collections"]:
+    for row in get("/v1/collections").json()["collections"]:
         name = row["name"]
-        declared = client.request("GET", f"/v1/collections/{name}").json()
+        declared = get(f"/v1/collections/{name}").json()
         found[name] = {"declaration": declared["declaration"]}
         if declared["declaration"].get("kind") == "ledger":
-            found[name]["entries"] = pages(client, f"/v1/collections/{name}/entries", "entries", "id")
-            found[name]["balances"] = balances(client, name)
+            found[name]["entries"] = pages(get, f"/v1/collections/{name}/entries", "entries", "id")
+            found[name]["balances"] = balances(get, name)
         else:
-            found[name]["records"] = pages(client, f"/v1/collections/{name}/records", "records", "key")
+            found[name]["records"] = pages(get, f"/v1/collections/{name}/records", "records", "key")
     client.close()
     return found
 
 
-def pages(client: Client, path: str, member: str, key: str) -> Held:
+def pages(get: Get, path: str, member: str, key: str) -> Held:
     found: Held = {}
     after = ""
     while True:
-        page = client.request("GET", f"{path}?limit=1000&after={quoted(after)}").json()
+        page = get(f"{path}?limit=1000&after={quoted(after)}").json()
         found |= {row[key]: row for row in page[member]}
         after = page.get("next")
         if not after:
             return found
 
 
-def balances(client: Client, name: str) -> list[str]:
+def balances(get: Get, name: str) -> list[str]:
     found: list[str] = []
     after = ""
     while True:
-        page = client.request("GET", f"/v1/collections/{name}/balances?limit=1000&after={quoted(after)}").json()
+        page = get(f"/v1/collections/{name}/balances?limit=1000&after={quoted(after)}").json()
         found += [json.dumps(row, sort_keys=True) for row in page["balances"]]
         after = page.get("next")
         if not after:
@@ -99,9 +111,12 @@ def write_more(cluster: Cluster) -> None:
     client.close()
 
 
-def make(build: str, release: str) -> None:
+def make(build: str, release: str, first_port: int) -> None:
     with scratch.directory("stored") as place:
         factory = Factory(pathlib.Path(place), build, orders=ORDERS)
+        for node, port in zip(factory.cluster.ids, range(first_port, first_port + 6, 2)):
+            factory.cluster.set_ports(node, api=claim_port(port), peer=claim_port(port + 1))
+        factory.hub = HubView(factory.cluster.endpoints)
         factory.start()
         try:
             write_more(factory.cluster)
@@ -150,5 +165,6 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", required=True, help="build directory of that release")
     parser.add_argument("--release", required=True)
+    parser.add_argument("--first-port", type=int, required=True, help="the first of six ports (see README.md)")
     options = parser.parse_args()
-    make(options.build, options.release)
+    make(options.build, options.release, options.first_port)
