@@ -6,16 +6,25 @@
 //   applied_test --rewrite  answers the commands in the transcript of this release anew
 //
 // A block is one command: its operation id, conditions ("if …"), actions, then the answer ("= …").
-// "time N" moves the leader's clock.
+// Instead of actions, a block may have a line "region …" (see region_command()). These lines hold
+// for all later blocks:
+//   time N, wait N   set or advance the leader's clock
+//   proof S J C U    the four fields of the leader's TimeProof
+//   version N        the cluster version; the default is 1
+//   window N         the default retention window
+//   in NAME          the cluster that runs the commands; each one begins empty
 #include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <map>
 #include <sstream>
 
 #include <gtest/gtest.h>
 
+#include "runtime/record/region_commands.hpp"
+#include "runtime/record/restored.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "tests/unit/record/commands.hpp"
 
@@ -110,19 +119,70 @@ class Transcript {
   }
 
  private:
+  bool read_setting(const std::string& word, std::istringstream& in) {
+    if (word == "time")
+      in >> wall_millis_;
+    else if (word == "wait")
+      wall_millis_ += std::stoull(rest_of(in));
+    else if (word == "proof")
+      in >> proof_.steady_since >> proof_.jumped_to >> proof_.confirmed >> proof_.undoes_jump;
+    else if (word == "version")
+      in >> options_.version;
+    else if (word == "window")
+      in >> options_.window_ms;
+    else if (word == "in")
+      in >> cluster_;
+    else
+      return false;
+    return true;
+  }
+
+  Command region_command(std::istringstream& in) {
+    std::string verb, first, second;
+    in >> verb >> first >> second;
+    if (verb == "add") return pair_regions(cluster_, first);
+    if (verb == "join") return join(first);
+    if (verb == "pull") return pull(first);
+    if (verb == "heartbeat") return region_heartbeat(first);
+    if (verb == "renew") return renew_lease(first, replica().state.counters().revision);
+    if (verb == "resume") return resume_lease();
+    if (verb == "home") return move_home(first, second);
+    if (verb == "hand-over") return hand_over(first == "back");
+    if (verb == "take-over") return take_over();
+    if (verb == "pause") return pause_link(std::stoull(first));
+    EXPECT_EQ(verb, "remove");
+    return remove_region();
+  }
+
+  // Copies the peer's records first, as a restore does.
+  Command join(const std::string& peer) {
+    replica().state = clusters_.at(peer).state;
+    Counters counters = replica().state.counters();
+    const Revision copied = counters.revision;
+    counters.revision = last_restore(copied) + restored_revisions;
+    replica().state.set_counters(counters);
+    return join_region(cluster_, copied, peer);
+  }
+
+  Command pull(const std::string& peer) {
+    const RegionFacts sender{peer, options_.version, options_.version, wall_millis_};
+    PageRequest request;
+    request.after = read_pairing(replica().state).position;
+    return merge_page(make_page(clusters_.at(peer).state, sender, request).value());
+  }
+
   void read(const std::string& line) {
     std::istringstream in{line};
     std::string word;
     in >> word;
-    if (word == "time") {
-      in >> wall_millis_;
-      return;
-    }
+    if (read_setting(word, in)) return;
     if (!started_) command_ = {};
     started_ = true;
     if (word == "fence") command_.kind = CommandKind::fence;
     if (word == "operation" || word == "fence") {
       in >> command_.operation;
+    } else if (word == "region") {
+      command_ = region_command(in);
     } else if (word == "if") {
       read_condition(in, command_);
     } else {
@@ -136,8 +196,15 @@ class Transcript {
   std::string run() {
     started_ = false;
     if (command_.operation.empty()) command_.operation = "operation " + std::to_string(++number_);
-    const Outcome outcome = replica_.one(wall_millis_, named(command_.operation, command_));
-    return "= " + text_of(outcome) + "\n= hash " + hex_of(replica_.state.counters().hash) + "\n" +
+    const auto version = static_cast<std::uint16_t>(options_.version);
+    const Batch batch{NodeId{1}, BootId{2}, 3, {named(command_.operation, command_)}, version};
+    const LogBatch entry{wall_millis_, {batch}, proof_};
+    const std::uint64_t index = replica().state.counters().applied_index + 1;
+    const Outcome outcome =
+        apply(replica().state, replica().declarations, index, 1, entry, options_)
+            .at(0)
+            .outcomes.at(0);
+    return "= " + text_of(outcome) + "\n= hash " + hex_of(replica().state.counters().hash) + "\n" +
            stored(outcome);
   }
 
@@ -160,16 +227,21 @@ class Transcript {
   // What was written, where it is not what was asked.
   std::string stored(const Outcome& outcome) const {
     std::string text;
-    if (outcome.refused) return text;
+    if (outcome.refused || command_.kind == CommandKind::region) return text;
     for (const Action& action : command_.actions) {
-      const std::string value = replica_.value(action.collection, action.key);
+      const std::string value = clusters_.at(cluster_).value(action.collection, action.key);
       if (!value.empty() && value != action.value.view() && value.size() < 1000)
         text += "= stored " + value + "\n";
     }
     return text;
   }
 
-  Replica replica_;
+  Replica& replica() { return clusters_[cluster_]; }
+
+  std::map<std::string, Replica> clusters_;
+  std::string cluster_;
+  ApplyOptions options_{retention};
+  TimeProof proof_;
   Command command_;
   bool started_ = false;
   std::uint64_t wall_millis_ = 1;
