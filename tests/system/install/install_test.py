@@ -5,6 +5,7 @@
 import argparse
 import pathlib
 import re
+import subprocess
 import sys
 import unittest
 
@@ -83,7 +84,8 @@ class InstallTest(unittest.TestCase):
         """The project also checks which versions find_package accepts."""
         built = self.package.build(HERE / "released")
         for release in RELEASES:
-            self.assertEqual(f"code for {release} works\n", run(built / f"for_{release.replace('.', '_')}"))
+            printed = subprocess.check_output([built / f"for_{release.replace('.', '_')}"], text=True)
+            self.assertEqual(f"code for {release} works\n", printed)
 
     def test_released_adapters(self):
         """An adapter works as the release compiled it, and also when it is compiled again."""
