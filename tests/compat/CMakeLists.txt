@@ -25,14 +25,17 @@ foreach(kind plant backup regions)
   endforeach()
 endforeach()
 # The released clients have a fixed connect timeout, which their asyncio test exceeds when it shares the processors.
-mainstay_system_test(released_programs_test MODULE tests.compat.released_programs_test EACH_CASE TIMED_CASES its_python_client
-                     LABELS system)
+file(GLOB releases CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/released released/*)
+foreach(release IN LISTS releases)
+  mainstay_system_test(released_programs_test.${release} MODULE tests.compat.released_programs_test ARGS --release ${release}
+                       EACH_CASE TIMED_CASES its_python_client LABELS system)
+endforeach()
 mainstay_system_test(released_commands_test MODULE tests.compat.commands_test EACH_CASE LABELS system)
 mainstay_system_test(released_headers_test MODULE tests.compat.headers_test)
 mainstay_system_test(released_transcript_test MODULE tests.compat.transcript_test)
 
 # These need the programs of the releases, which ./check --all builds.
-mainstay_system_test(released_own_programs_test MODULE tests.compat.own_programs_test EACH_CASE LABELS released)
+mainstay_system_test(released_own_programs_test MODULE tests.compat.own_programs_test EACH_CASE LABELS released TIMEOUT 900)
 set_tests_properties(${stored_plant_tests} released_own_programs_test.the_release_runs_its_plant_again
                      PROPERTIES RESOURCE_LOCK stored_ports)
 set_tests_properties(${stored_regions_tests} released_own_programs_test.a_released_region_continues_with_a_current_one

@@ -1,6 +1,6 @@
 """What was made for a released version works with today's programs: the commands of its documents, and its Python client.
 
-    python3 -m tests.compat.released_programs_test --build DIR
+    python3 -m tests.compat.released_programs_test --build DIR [--release RELEASE]
 
 source.tar.xz holds that release's documents, client, tests and examples; `corrected.txt` names commands whose printed answer was wrong
 then. `prose.txt` replaces explanations in the documented answers with wildcards, because later releases may reword them.
@@ -13,13 +13,14 @@ import subprocess
 import sys
 import unittest
 
-from tests.compat.releases import RELEASED, RELEASES, rows_of, unpack_source
+from tests.compat.releases import RELEASED, RELEASES, chosen_releases, rows_of, unpack_source
 from tests.system.docs_commands.docs_commands import commands, documents
 from tests.system.flows import harness
 from tests.system.lab import scratch
 from tests.system.lab.process import SLOWNESS, free_ports
 
 SECONDS = 240 * SLOWNESS
+CHOSEN = chosen_releases("source.tar.xz")
 
 
 class ReleasedProgramsTest(unittest.TestCase):
@@ -54,12 +55,14 @@ class ReleasedProgramsTest(unittest.TestCase):
                     if not any(all(command in other for command in shown) for other in later):
                         only += ["--only", str(page)]
                         later.append(shown)
+                if release not in CHOSEN:
+                    continue
                 self.prepare_documents(release, pathlib.Path(place))
                 self.run_module(pathlib.Path.cwd(), "tests.system.docs_commands.docs_commands", "--tree", place, *only,
                                 "--corrected", str(RELEASED / release / "corrected.txt"))
 
     def test_its_python_client(self) -> None:
-        for release in RELEASES:
+        for release in CHOSEN:
             with self.subTest(release=release), scratch.directory("released") as place:
                 unpack_source(release, place)
                 # The release's own tests must reserve their ports as today's tests do, because they run in parallel with them.
