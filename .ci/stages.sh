@@ -65,7 +65,12 @@ stages_with_pattern() {
   [ -z "$(tests_of in-process && tests_of smoke)" ] || found=(tests)
   for group in system timed; do [ -z "$(tests_of $group)" ] || found+=("$group"); done
   for group in "${special_groups[@]}"; do
-    if [ ${#found[@]} = 0 ] && [ -n "$(tests_of "$group")" ]; then found=("$group"); fi
+    [ -n "$(tests_of "$group")" ] || continue
+    if [ ${#found[@]} = 0 ]; then
+      found=("$group")
+    else
+      say "Tests of the stage $group match too. Run them with: ./check --stage $group '$pattern'" >&2
+    fi
   done
   say "${found[*]}"
 }

@@ -155,10 +155,11 @@ sanitized() {
 # With real processes, which take minutes each, only those that lead a node and the tool through most of what they do.
 sanitized_system_tests=(system_faults_test records_feed_test flows_business_test system_tool_test)
 
-# The fuzzers do what the smoke tests do, later.
+# The fuzzers do what their own smoke tests do, later.
 address_sanitizer_tests() {
   rm -rf build/asan/profile
-  sanitized build/asan run_tests build/asan -LE "fuzz|system|$special_labels" -E smoke_test
+  sanitized build/asan run_tests build/asan -LE "fuzz|system|$special_labels" -E smoke_test &&
+    sanitized build/asan run_tests build/asan -R "$(one_of docs_commands)"
 }
 
 address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R "$(one_of "${sanitized_system_tests[@]}")"; }

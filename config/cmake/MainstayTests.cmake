@@ -3,6 +3,7 @@
 # mainstay_add_test(NAME COMMAND ... [LABELS ...] [ENVIRONMENT ...] [DIRECTORY dir] [TIMEOUT s])
 #   Any command. It gets a temporary directory of its own, and exits with 77 if it skipped anything. A test with the label `timed`
 #   runs alone. TIMEOUT only ends a test that hangs. Split a test that needs more than the default of five minutes.
+#   The default is 15 minutes with the label `integration` or `released`, and four hours with the label `full`.
 # mainstay_test(NAME [OPTIMIZED] [SOURCES ...] [DEPENDS ...] [LABELS ...] [TIMEOUT s])
 #   One GoogleTest program, registered with ctest as one test. Its own sources are compiled without optimization, which halves their
 #   compile time. Use OPTIMIZED for a test that spends more time running than that saves.
@@ -10,8 +11,9 @@
 #                      [LABELS ...] [TIMEOUT s])
 #   A Python module that tests the programs of this build. It receives --build DIR. EACH_CASE registers each method test_<case> of the
 #   module as its own test, NAME.<case>. TIMED gives the whole module the label `timed`, and TIMED_CASES gives it to single cases.
-#   Timed tests use the production timeouts, and all others get patient elections and leases. UNSANITIZED disables the test in a build
-#   with sanitizers. FULL_SIZE also registers the test full_NAME, which runs with that environment variable set to "full".
+#   Timed tests and those with the label `bench` use the production timeouts. All others get patient elections and leases.
+#   UNSANITIZED disables the test in a build with sanitizers. FULL_SIZE also registers the test full_NAME, which runs with that
+#   environment variable set to "full".
 set(MAINSTAY_SMOKE_LIST ${CMAKE_SOURCE_DIR}/tests/smoke.txt)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${MAINSTAY_SMOKE_LIST})
 file(STRINGS ${MAINSTAY_SMOKE_LIST} MAINSTAY_SMOKE_TESTS REGEX "^[a-z]")
@@ -22,7 +24,13 @@ function(mainstay_add_test NAME)
     set(TEST_DIRECTORY ${CMAKE_SOURCE_DIR})
   endif()
   if(NOT TEST_TIMEOUT)
-    set(TEST_TIMEOUT 300)
+    if("full" IN_LIST TEST_LABELS)
+      set(TEST_TIMEOUT 14400)
+    elseif(TEST_LABELS MATCHES "integration|released")
+      set(TEST_TIMEOUT 900)
+    else()
+      set(TEST_TIMEOUT 300)
+    endif()
   endif()
   math(EXPR TEST_TIMEOUT "${TEST_TIMEOUT} * ${MAINSTAY_TEST_SLOWNESS}")
   if(NAME IN_LIST MAINSTAY_SMOKE_TESTS)
@@ -82,11 +90,13 @@ function(mainstay_add_system_test NAME TIMED)
   set(command ${python} -B -m ${ARG_MODULE} --build ${CMAKE_BINARY_DIR} ${ARG_ARGS} ${ARGN})
   set(timing ENVIRONMENT LAB_PATIENT=1)
   if(TIMED)
-    set(timing LABELS timed)
+    set(timing ENVIRONMENT LAB_PATIENT=0 LABELS timed)
+  elseif("bench" IN_LIST ARG_LABELS)
+    set(timing ENVIRONMENT LAB_PATIENT=0)
   endif()
   mainstay_add_test(${NAME} COMMAND ${command} ${timing} LABELS ${ARG_LABELS} TIMEOUT ${ARG_TIMEOUT})
   if(ARG_FULL_SIZE)
-    mainstay_add_test(full_${NAME} COMMAND ${command} ${timing} LABELS full ENVIRONMENT ${ARG_FULL_SIZE}=full TIMEOUT 14400)
+    mainstay_add_test(full_${NAME} COMMAND ${command} ${timing} LABELS full ENVIRONMENT ${ARG_FULL_SIZE}=full)
   endif()
   if(ARG_UNSANITIZED AND MAINSTAY_SANITIZE)
     set_tests_properties(${NAME} PROPERTIES DISABLED TRUE)
@@ -95,10 +105,6 @@ endfunction()
 
 function(mainstay_system_test NAME)
   cmake_parse_arguments(ARG "EACH_CASE;TIMED;UNSANITIZED" "FULL_SIZE;MODULE;TIMEOUT" "ARGS;LABELS;TIMED_CASES" ${ARGN})
-  # Real servers need minutes to create their databases.
-  if("integration" IN_LIST ARG_LABELS AND NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 900)
-  endif()
   set(cases "")
   if(ARG_EACH_CASE)
     mainstay_cases_of(${ARG_MODULE} cases)

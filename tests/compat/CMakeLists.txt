@@ -35,7 +35,7 @@ mainstay_system_test(released_headers_test MODULE tests.compat.headers_test)
 mainstay_system_test(released_transcript_test MODULE tests.compat.transcript_test)
 
 # These need the programs of the releases, which ./check --all builds.
-mainstay_system_test(released_own_programs_test MODULE tests.compat.own_programs_test EACH_CASE LABELS released TIMEOUT 900)
+mainstay_system_test(released_own_programs_test MODULE tests.compat.own_programs_test EACH_CASE LABELS released)
 set_tests_properties(${stored_plant_tests} released_own_programs_test.the_release_runs_its_plant_again
                      PROPERTIES RESOURCE_LOCK stored_ports)
 set_tests_properties(${stored_regions_tests} released_own_programs_test.a_released_region_continues_with_a_current_one

@@ -103,7 +103,8 @@ class ScriptTest(unittest.TestCase):
         self.write("build/check/CTestTestfile.cmake", "".join(
             f'add_test({name} true)\nset_tests_properties({name} PROPERTIES LABELS "{labels}")\n' for name, labels in tests.items()))
         for pattern, stages in ("a_", "tests system timed"), ("limit", "timed"), ("server", "integration"), ("typo", ""):
-            self.assertEqual(self.shell(f"pattern={pattern}; stages_with_pattern").strip(), stages)
+            self.assertEqual(self.shell(f"pattern={pattern}; stages_with_pattern").splitlines()[-1], stages)
+        self.assertIn("./check --stage integration 'a_'", self.shell("pattern=a_; stages_with_pattern"))
 
     def test_a_test_has_its_own_directory_and_keeps_its_exit_code(self):
         code, directory = self.run_here(TOP / ".ci/isolate", "sh", "-c", 'touch "$TMPDIR/left" && printf %s "$TMPDIR" && exit 77')

@@ -121,8 +121,8 @@ TEST(NetworkActor, is_reminded_when_the_time_has_come_with_and_without_a_network
 }
 
 TEST(NetworkActor, a_reminder_holds_up_neither_its_end_nor_that_of_the_system) {
-  const Later later{patience, std::make_shared<std::promise<MonotonicTime>>()};
-  const MonotonicTime asked = sys::monotonic_now();
+  // Waiting for this reminder would make the test hang.
+  const Later later{std::chrono::hours{24}, std::make_shared<std::promise<MonotonicTime>>()};
   {
     ActorSystemConfig config{options(true)};
     caf::actor_system system{config};
@@ -130,7 +130,6 @@ TEST(NetworkActor, a_reminder_holds_up_neither_its_end_nor_that_of_the_system) {
     caf::anon_send(one, later);
     ask(system, one, WhereAreYou{});
   }
-  EXPECT_LT(sys::monotonic_now() - asked, patience);
   EXPECT_EQ(later.came.use_count(), 1);
 }
 

@@ -7,3 +7,4 @@ mainstay_test(actor_backup_test
           backup/schedule_test.cpp backup/settings_test.cpp service_levels_test.cpp
           ${CMAKE_SOURCE_DIR}/tests/unit/store/store_fixture.cpp backup/lister_test.cpp
   DEPENDS mainstay_actors_service_host mainstay_actors_services mainstay_api Boost::json)
+mainstay_add_test(full_actor_backup_test COMMAND $<TARGET_FILE:actor_backup_test> LABELS full ENVIRONMENT MAINSTAY_BACKUP=full)

@@ -65,7 +65,7 @@ class FullTest(unittest.TestCase):
                                   f"{self.backups.status()}")
 
     def wait_for_writes(self, count):
-        """Waits until each writer has begun and finished so many further writes."""
+        """Waits until each writer has begun and finished `count` more writes."""
         begun = {book: len(book.begun) for book in self.books}
         self.wait_while_writing(lambda: all(len(book.acknowledged) >= begun[book] + count for book in self.books), 60, f"{count} writes")
 

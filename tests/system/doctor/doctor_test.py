@@ -271,13 +271,18 @@ class DoctorTest(DoctorCase):
         self.assert_healthy()
         certificates = self.cluster.directory / "certs"
 
+        def expiry(node):
+            return self.cluster.view(node)["peer_certificate_expires"]
+
         def rotate(days):
+            before = {node: expiry(node) for node in self.cluster.ids}
             for node in self.cluster.ids:
                 self.cluster.run_tool("certs", "rotate", node, "--directory", certificates, "--days", days)
+            wait_until(lambda: all(expiry(node) != before[node] for node in before), 30, "all nodes use their new certificates")
 
         processes = {node: process.pid for node, process in self.cluster.processes.items()}
         rotate(5)
-        wait_until(lambda: "certificate-expiring" in self.conditions(), 30, "certificates that end soon")
+        self.expect(["certificate-expiring"])
         rotate(300)
         self.assert_healthy()
         self.assertEqual(processes, {node: process.pid for node, process in self.cluster.processes.items()})

@@ -2,7 +2,7 @@ mainstay_system_test(system_upgrade_test MODULE tests.system.upgrade.upgrade_tes
                      TIMED_CASES all_nodes_go_to_the_release_and_stay a_release_that_is_slower_goes_back
                                  a_release_that_is_as_fast_is_not_taken_for_slower people_take_it_back
                      LABELS system slow)
-mainstay_system_test(system_versions_test MODULE tests.system.upgrade.versions_test UNSANITIZED LABELS released TIMEOUT 900)
+mainstay_system_test(system_versions_test MODULE tests.system.upgrade.versions_test UNSANITIZED LABELS released)
 mainstay_system_test(system_exercise_test MODULE tests.system.upgrade.exercise_test UNSANITIZED EACH_CASE
                      TIMED_CASES nodes_go_over_back_and_over_again_then_mix LABELS system slow)
 mainstay_system_test(system_upgrade_manual_test MODULE tests.system.upgrade.manual_test UNSANITIZED LABELS system slow)

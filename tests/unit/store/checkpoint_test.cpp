@@ -197,7 +197,9 @@ TEST(Checkpoint, TheNextWriteOfTheLogMeetsAFailedFlush) {
   Result<void> written;
   for (int i = 0; written && i < 30'000 && std::chrono::steady_clock::now() < deadline; ++i) {
     written = write(1);
-    std::this_thread::yield();
+    // The pause keeps the writes from running out before the flushing thread has had its turn.
+    const auto next = std::chrono::steady_clock::now() + std::chrono::milliseconds{1};
+    while (std::chrono::steady_clock::now() < next) std::this_thread::yield();
   }
   ASSERT_FALSE(written) << last << " entries";
   EXPECT_EQ(written.error().code, Errc::io_error);

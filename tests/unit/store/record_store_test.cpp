@@ -165,7 +165,7 @@ TEST_F(RecordStoreTest, AGlanceLeavesALargeRecordToALookUp) {
 TEST_F(RecordStoreTest, LookupsNeverGoBack) {
   std::atomic<bool> is_over{false};
   std::uint64_t late = 0;
-  std::uint64_t compared = 0;
+  std::atomic<std::uint64_t> compared{0};
   std::thread reader{[&] {
     while (!is_over) {
       const auto b = records().look_up(orders, "B");
@@ -181,7 +181,8 @@ TEST_F(RecordStoreTest, LookupsNeverGoBack) {
     return record::Action{record::ActionKind::put, orders, key, Bytes{value}};
   };
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{2};
-  for (Index index = 1; index <= 20'000 && std::chrono::steady_clock::now() < end; ++index) {
+  for (Index index = 1;
+       compared == 0 || (index <= 20'000 && std::chrono::steady_clock::now() < end); ++index) {
     const std::string name = std::to_string(index);
     std::vector<record::Action> actions{change("A", name)};
     if (index % 2 == 0) actions.push_back(change("B", name));
@@ -193,7 +194,6 @@ TEST_F(RecordStoreTest, LookupsNeverGoBack) {
   is_over = true;
   reader.join();
   EXPECT_EQ(late, 0U);
-  EXPECT_GT(compared, 0U);
 }
 
 TEST_F(RecordStoreTest, NoMoreGathersThanMemoryIsFor) {
