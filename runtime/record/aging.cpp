@@ -4,6 +4,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/history_period.hpp"
 #include "runtime/record/region_apply.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/state_hash.hpp"
@@ -202,7 +203,27 @@ void expire_operation(ApplyContext& context, const std::string& operation) {
     queue_operation(context, operation, *row);
 }
 
+// The history period may have changed since the row was queued. The rows of one record can then be
+// out of order, so a tombstone takes the versions that it covers with it.
+void expire_by_current_period(ApplyContext& context, Budget& budget, Expiry expiry) {
+  if (expiry.kind == history_review) return budget.take(continue_history_review(context, expiry));
+  const KeptUntil kept = kept_until(context, expiry);
+  const bool is_tombstone = expiry.kind == Expiry::Kind::tombstone;
+  if (kept.millis > aging_time(context, context.long_window_ms())) {
+    expiry.due_millis = kept.millis;
+    context.state.put_expiry(expiry);
+  } else if (!is_tombstone || kept.millis != 0) {
+    if (!forget_history(context, budget, expiry.collection, expiry.key, {expiry.revision}))
+      context.state.put_expiry(expiry);
+    else if (is_tombstone)
+      forget_tombstone(context, expiry.collection, expiry.key, expiry.revision);
+  }
+  budget.take(kept.rows);
+}
+
 void expire_one(ApplyContext& context, Budget& budget, const Expiry& expiry) {
+  if (context.options.version >= history_period_version && expiry.kind != Expiry::Kind::operation)
+    return expire_by_current_period(context, budget, expiry);
   switch (expiry.kind) {
     case Expiry::Kind::operation:
       return expire_operation(context, expiry.key);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/record/declaration_change.hpp"
 #include "runtime/record/schema_cost.hpp"
 
 namespace mainstay::record {
@@ -97,7 +98,13 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
 // A schema that is in force already may stay: a program that declares its collections each time it
 // starts goes on, and the other members of the declaration can change.
 Result<std::size_t> CostGuard::steps_of_declaration(const Action& action, const Applied& applied) {
-  TRY_ASSIGN(const Declaration declaration, parse_declaration(action.value.view()));
+  Lookup stored;
+  if (is_declaration_patch(action.value.view())) {
+    TRY_ASSIGN(stored, applied.look_up(action.collection, action.key));
+    if (!stands(stored.record)) return 0;
+  }
+  TRY_ASSIGN(const Declaration declaration,
+             changed_declaration(stored.record, action.value.view()));
   if (declaration.schema == nullptr) return 0;
   const auto checked = check_patterns(*declaration.schema);
   if (checked) return 0;

@@ -1,6 +1,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
+#include "runtime/record/declaration_change.hpp"
 #include "runtime/record/indexing.hpp"
 #include "runtime/record/region_apply.hpp"
 
@@ -25,9 +26,12 @@ Result<ActionResult> declare(Draft& draft, const Action& action) {
   if (action.value.size() > limits::declaration_bytes_max)
     return fail(Errc::too_large, "a declaration has at most " +
                                      std::to_string(limits::declaration_bytes_max) + " bytes");
-  TRY_ASSIGN(Declaration declaration, parse_declaration(action.value.view()));
-  Bytes text{to_json(declaration)};
   ApplyContext& context = draft.context();
+  TRY_ASSIGN(Declaration declaration,
+             context.options.version < declaration_change_version
+                 ? parse_declaration(action.value.view())
+                 : changed_declaration(draft.found(action.collection, name), action.value.view()));
+  Bytes text{to_json(declaration)};
   const auto& before = draft.found(action.collection, name);
   Place& place = context.collections.find(name);
   if (place.has_row && is_live(before) && before->value == text)
@@ -49,6 +53,12 @@ Result<ActionResult> undeclare(Draft& draft, const Action& action) {
   if (!place.has_row || !is_live(before))
     return fail(Errc::not_found, "there is no collection '" + action.key + "'");
   TRY(check_may_declare(context, place, nullptr));
+  // The text of a refusal is part of the state hash.
+  if (place.row.live > 0 && place.declaration()->ledger &&
+      context.options.version >= declaration_change_version)
+    return fail(Errc::conflict,
+                "the ledger '" + action.key +
+                    "' cannot be deleted, because it has entries and entries are permanent");
   if (place.row.live > 0 && !MUTANT(undeclared_with_records))
     return fail(Errc::conflict, "'" + action.key + "' holds " + std::to_string(place.row.live) +
                                     " records; delete them first");

@@ -5,6 +5,7 @@
 #include "runtime/base/assert.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/aging.hpp"
+#include "runtime/record/history_period.hpp"
 #include "runtime/record/indexing.hpp"
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/region_state.hpp"
@@ -317,6 +318,8 @@ void Draft::write_collection() {
   }
   const Revision revision = context_.counters.revision;
   place.row.declared = revision;
+  if (!change.is_new && change.declaration->history_ms < place.declaration()->history_ms)
+    begin_history_review(context_, place.name);
   place.in_force = {revision, change.is_new ? revision : place.in_force.created,
                     std::move(change.declaration)};
   if (change.is_new) {

@@ -5,6 +5,7 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/record/declaration_change.hpp"
 #include "runtime/record/page.hpp"
 #include "runtime/record/state_machine.hpp"
 
@@ -93,6 +94,7 @@ Result<void> check_declared(const Action& action) {
   if (action.value.size() > limits::declaration_bytes_max)
     return fail(Errc::too_large, "the declaration is " +
                                      size_text(action.value.size(), limits::declaration_bytes_max));
+  if (is_declaration_patch(action.value.view())) return {};
   const auto declaration = parse_declaration(action.value.view());
   if (!declaration) return Failure{declaration.error()};
   return {};

@@ -267,7 +267,7 @@ class ClockSimulation {
     require(state_.counters().floor >= last, "everything expires after a recovery");
   }
 
-  static constexpr std::uint16_t version = record::majority_time_version;
+  const std::uint16_t version = static_cast<std::uint16_t>(record::newest_version());
 
   SeededRandom random_;
   std::vector<ClockNode> nodes_;

@@ -116,6 +116,13 @@ TEST_F(CostGuardTest, APatternInForceMayBeDeclaredAgain) {
   EXPECT_NE(declares("others", costly), "ok");
 }
 
+TEST_F(CostGuardTest, APatchedDeclarationIsJudgedByItsResult) {
+  declare("notes", R"({"schema":{"pattern":"[a-z]{1,500} [0-9]","maxLength":600}})");
+  EXPECT_EQ(declares("notes", R"({"patch":{"description":"d"}})"), "ok");
+  EXPECT_THAT(declares("notes", R"({"patch":{"schema":{"maxLength":null}}})"),
+              testing::HasSubstr("Start the pattern with ^"));
+}
+
 TEST_F(CostGuardTest, ADeclarationThatChangedIsLookedUpAnew) {
   declare("notes", costly);
   EXPECT_NE(write(ActionKind::put, "notes", noted(1'000'000)), "ok");

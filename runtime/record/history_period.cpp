@@ -1,0 +1,111 @@
+#include "runtime/record/history_period.hpp"
+
+#include <algorithm>
+
+#include "runtime/record/aging.hpp"
+#include "runtime/record/time_state.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+// This number decides what replicas store, so only a new cluster version may change it.
+constexpr std::size_t review_step_rows = 32;
+
+// The period of an old version begins when its successor is written.
+std::uint64_t period_end(ApplyContext& context, std::string_view collection,
+                         const Record& successor) {
+  const Declaration* declaration = context.collections.find(collection).declaration();
+  return context.declarations.time(context.state).time_of(successor) +
+         std::max(context.window_ms, declaration == nullptr ? 0 : declaration->history_ms);
+}
+
+std::optional<Record> old_version_at(const StateReader& state, const Expiry& expiry,
+                                     Revision at_most) {
+  std::optional<Record> found;
+  state.scan_history(expiry.collection, expiry.key, at_most, [&](const Record& version) {
+    found = version;
+    return false;
+  });
+  return found;
+}
+
+// Returns the revision at which the next step continues, or 0 if the record is done. Changes that
+// are still in the timeline are left out, because the timeline queues them when they leave it.
+Revision review_versions(ApplyContext& context, const Expiry& review, std::size_t& rows) {
+  std::vector<Record> versions;  // newest first
+  const auto take = [&](const Record& version) {
+    versions.push_back(version);
+    rows += rows_of(version);
+    return rows < review_step_rows || versions.size() < 2;
+  };
+  const auto queue = [&](Expiry::Kind kind, Revision revision, const Record& successor) {
+    if (successor.revision > context.counters.floor) return;
+    context.state.put_expiry({period_end(context, review.collection, successor), kind,
+                              review.collection, review.key, revision});
+  };
+  const auto newest = context.state.find_record(review.collection, review.key);
+  if (newest && newest->revision <= review.revision) {
+    take(*newest);
+    if (newest->tombstone) queue(Expiry::Kind::tombstone, newest->revision, *newest);
+  }
+  context.state.scan_history(review.collection, review.key, review.revision, take);
+  for (std::size_t i = 1; i < versions.size(); ++i)
+    queue(Expiry::Kind::history, versions[i].revision, versions[i - 1]);
+  return rows < review_step_rows || versions.size() < 2 ? 0 : versions.back().revision;
+}
+
+void review_next_record(ApplyContext& context, std::string_view collection,
+                        std::string_view after) {
+  std::optional<Expiry> next;
+  context.state.scan_records(collection, "", after, [&](std::string_view key, const Record& found) {
+    next = Expiry{0, history_review, std::string{collection}, std::string{key}, found.revision};
+    return false;
+  });
+  if (next) context.state.put_expiry(*next);
+}
+
+}  // namespace
+
+void begin_history_review(ApplyContext& context, std::string_view collection) {
+  if (context.options.version >= history_period_version)
+    review_next_record(context, collection, "");
+}
+
+std::size_t continue_history_review(ApplyContext& context, const Expiry& review) {
+  std::size_t rows = 0;
+  if (const Revision rest = review_versions(context, review, rows); rest != 0)
+    context.state.put_expiry({0, history_review, review.collection, review.key, rest});
+  else
+    review_next_record(context, review.collection, review.key);
+  return rows;
+}
+
+KeptUntil kept_until(ApplyContext& context, const Expiry& expiry) {
+  auto later = context.state.find_record(expiry.collection, expiry.key);
+  if (!later) return {};
+  std::size_t bytes = later->value.size();
+  const auto until = [&bytes](std::uint64_t millis) {
+    return KeptUntil{millis, bytes / limits::expire_row_bytes};
+  };
+  if (expiry.kind == Expiry::Kind::tombstone)
+    return until(later->revision == expiry.revision ? period_end(context, expiry.collection, *later)
+                                                    : 0);
+  const auto own = old_version_at(context.state, expiry, expiry.revision);
+  if (!own) return until(0);
+  bytes += own->value.size();
+  // History can only be read backwards and may be long, so bisect for the successor.
+  for (Revision low = own->revision;
+       later->version != own->version + 1 && low + 1 < later->revision;) {
+    const Revision middle = low + (later->revision - low) / 2;
+    Record found = old_version_at(context.state, expiry, middle).value_or(*own);
+    bytes += found.value.size();
+    if (found.revision == own->revision)
+      low = middle;
+    else
+      later = std::move(found);
+  }
+  return until(period_end(context, expiry.collection, *later));
+}
+
+}  // namespace mainstay::record
