@@ -62,7 +62,8 @@ paths:
       summary: Declare a collection, or change its declaration
       description: >-
         Repeating the same declaration succeeds and changes nothing. The kind, dimensions and scale cannot change after the collection has
-        records. A new schema applies only to later writes. A new index is built in the background.
+        records. A new schema applies only to later writes. A new index is built in the background. The declaration
+        replaces the stored one, except that an omitted `retention.history_hours` or `conflict` keeps its stored value.
       tags: [collections]
       x-role: operator
       parameters:
@@ -103,6 +104,35 @@ paths:
         "200": {$ref: "#/components/responses/Written"}
         "201": {$ref: "#/components/responses/Written"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "412": {$ref: "#/components/responses/PreconditionFailed"}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: patchCollection
+      summary: Change some fields of a declaration
+      description: >-
+        The body is a JSON merge patch (RFC 7396) of the declaration, in which `null` restores a default. `indexes` is either an array that
+        replaces all indexes, or an object that maps index names to pointers, or to `null` to remove an index. A concurrent change is never
+        overwritten. Before cluster version 4, it can make the patch fail with 412.
+      tags: [collections]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/If-Match"
+        - $ref: "#/components/parameters/If-None-Match"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      requestBody:
+        required: true
+        content:
+          application/merge-patch+json:
+            schema: {type: object}
+            examples:
+              history: {summary: Keep one year of history, value: {retention: {history_hours: 8760}}}
+              index: {summary: Add one index, value: {indexes: {by-route: /route}}}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "412": {$ref: "#/components/responses/PreconditionFailed"}
         default: {$ref: "#/components/responses/Problem"}

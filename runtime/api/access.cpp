@@ -20,6 +20,7 @@ constexpr std::array<std::string_view, 6> role_names{"open",     "reader", "writ
 constexpr Access table[] = {
     {Method::get, "/v1/collections", Role::reader},
     {Method::put, "/v1/collections/{collection}", Role::operating, true},
+    {Method::patch, "/v1/collections/{collection}", Role::operating, true},
     {Method::get, "/v1/collections/{collection}", Role::reader, true},
     {Method::remove, "/v1/collections/{collection}", Role::operating, true},
     {Method::get, "/v1/collections/{collection}/records", Role::reader, true},

@@ -1,4 +1,4 @@
-// Collections: declare, look at, remove.
+// Collections: declare, patch, look at, remove.
 #include <fmt/format.h>
 
 #include "runtime/api/audit.hpp"
@@ -6,7 +6,7 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/writing.hpp"
-#include "runtime/record/declaration.hpp"
+#include "runtime/record/declaration_change.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {
@@ -19,27 +19,39 @@ using http::Response;
 
 constexpr std::string_view collection_path = "/v1/collections/{collection}";
 
+// Sets the action's value, and returns the text by which a retry is recognized.
+Result<std::string> take_declaration(const Request& request, record::Action& action) {
+  const bool is_patch = request.method == Method::patch;
+  TRY(is_patch ? check_value(request, merge_patch_type) : check_value(request));
+  TRY_ASSIGN(const json::Value body, json::parse(request.body.view()));
+  if (is_patch) {
+    action.value = Bytes{record::declaration_patch(body)};
+    return json::to_text(body);
+  }
+  TRY_ASSIGN(const record::Declaration declaration, record::parse_declaration(request.body.view()));
+  action.value = Bytes{json::to_text(body)};
+  return record::to_json(declaration);
+}
+
 Result<Write> write_of(const Call& call) {
   const Request& request = call.request;
   TRY(check_query(request, {}));
   record::Action action;
-  action.kind =
-      request.method == Method::put ? record::ActionKind::declare : record::ActionKind::undeclare;
+  action.kind = request.method == Method::remove ? record::ActionKind::undeclare
+                                                 : record::ActionKind::declare;
   action.collection = record::system_collection::collections;
   action.key = request.captures.at(0);
   TRY(record::check_collection_name(action.key));
   TRY(check_writable(action.key));
   TRY_ASSIGN(record::Condition condition, condition_of(request));
+  std::string content;
   if (action.kind == record::ActionKind::declare) {
-    TRY(check_value(request));
-    TRY_ASSIGN(const record::Declaration declaration,
-               record::parse_declaration(request.body.view()));
-    action.value = Bytes{record::to_json(declaration)};
+    TRY_ASSIGN(content, take_declaration(request, action));
   } else {
     TRY(check_no_body(request));
   }
-  const Hash128 hash = request_hash({"collection", to_string(request.method), action.key,
-                                     action.value.view(), text_of(condition)});
+  const Hash128 hash = request_hash(
+      {"collection", to_string(request.method), action.key, content, text_of(condition)});
   Write write;
   write.command = record::single(std::move(action), std::move(condition));
   write.command.request_hash = hash;
@@ -47,13 +59,42 @@ Result<Write> write_of(const Call& call) {
   return write;
 }
 
+// An earlier cluster version can only replace a declaration. The command therefore gets the whole
+// result, on the condition that the parts which were read for it have not changed.
+Result<void> resolve_declaration(Backend& backend, record::Command& command) {
+  if (backend.cluster().cluster_version >= record::declaration_change_version) return {};
+  record::Action& action = command.actions.front();
+  TRY_ASSIGN(const record::Lookup stored, backend.look_up(action.collection, action.key));
+  TRY_ASSIGN(const auto result, record::changed_declaration(stored.record, action.value.view()));
+  record::Condition unchanged;
+  if (record::is_declaration_patch(action.value.view())) {
+    unchanged.version_is = stored.record->version;
+  } else if (stored.record && !stored.record->tombstone) {
+    TRY_ASSIGN(const json::Value given, json::parse(action.value.view()));
+    TRY_ASSIGN(const json::Value before, json::parse(stored.record->value.view()));
+    for (const char* kept : {record::history_pointer, record::conflict_pointer})
+      if (json::find(given, kept) == nullptr)
+        unchanged.fields.push_back({kept, Bytes{json::to_text(*json::find(before, kept))}});
+  }
+  if (unchanged != record::Condition{})
+    command.checks.push_back({action.collection, action.key, std::move(unchanged)});
+  action.value = Bytes{record::to_json(result)};
+  return {};
+}
+
 void write_collection(const CallPtr& call) {
   auto write = write_of(*call);
   if (!write) return call->refuse(write.error());
-  const bool put = call->request.method == Method::put;
-  submit(call, std::move(*write), written_response,
-         audited(call, put ? "declare collection" : "remove collection",
-                 call->request.captures.at(0)));
+  if (call->request.method == Method::remove)
+    return submit(call, std::move(*write), written_response,
+                  audited(call, "remove collection", call->request.captures.at(0)));
+  // The cost guard, too, must see the declaration that a patch changes.
+  when_shown(call, {ReadLevel::linearizable, 0}, [call, write = *std::move(write)]() mutable {
+    if (const auto resolved = resolve_declaration(call->backend(), write.command); !resolved)
+      return call->refuse(resolved.error(), write.command.operation);
+    submit(call, std::move(write), written_response,
+           audited(call, "declare collection", call->request.captures.at(0)));
+  });
 }
 
 void append_collection(std::string& out, std::string_view name, const record::Collection& row,
@@ -126,6 +167,7 @@ void list_collections(const CallPtr& call) {
 void add_collection_routes(Routes& routes) {
   routes.add(Method::get, "/v1/collections", list_collections);
   routes.add(Method::put, collection_path, write_collection);
+  routes.add(Method::patch, collection_path, write_collection);
   routes.add(Method::get, collection_path, read_collection);
   routes.add(Method::remove, collection_path, write_collection);
 }

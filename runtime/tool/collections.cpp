@@ -1,6 +1,11 @@
-// collection declare, show, list, delete.
+// collection declare, patch, show, list, delete.
+#include <algorithm>
 #include <ostream>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "runtime/record/declaration_change.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 
@@ -10,29 +15,112 @@ namespace {
 
 struct CollectionOptions {
   std::string name, value, file, operation;
+  bool accept_loss = false;
 };
 using CollectionOptionsPtr = std::shared_ptr<CollectionOptions>;
 
-Result<int> declare(Run& run, const CollectionOptions& options) {
-  std::string declaration = "{}";
-  if (!options.value.empty() || !options.file.empty()) {
-    TRY_ASSIGN(declaration, value_of(run, options.value, options.file));
+// Empty if the collection does not exist.
+Result<std::optional<record::Record>> stored_declaration(Run& run, const std::string& name) {
+  const auto found = run.get(collection_target(name));
+  if (!found && found.error().code != Errc::not_found) return Failure{found.error()};
+  std::optional<record::Record> stored;
+  if (const json::Value* declaration = found ? found->find("declaration") : nullptr) {
+    stored.emplace().value = Bytes{json::to_text(*declaration)};
+    stored->version = number_at(*found, "version");
   }
+  return stored;
+}
+
+// The node judges whether the change is valid, because its release may know more fields.
+void tell_dropped_settings(Run& run, const record::Record& stored, const std::string& change) {
+  const auto from = record::parse_declaration(stored.value.view());
+  const auto to = record::changed_declaration(stored, change);
+  if (!from || !to) return;
+  std::vector<std::string> dropped;
+  if (from->schema && !to->schema) dropped.emplace_back("the schema");
+  for (const record::IndexDeclaration& index : from->indexes)
+    if (std::ranges::count(to->indexes, index.name, &record::IndexDeclaration::name) == 0)
+      dropped.push_back("the index '" + index.name + "'");
+  if (from->records_max != 0 && to->records_max == 0) dropped.emplace_back("the record limit");
+  if (from->value_bytes_max != 0 && to->value_bytes_max == 0)
+    dropped.emplace_back("the size limit");
+  if (from->ledger && from->ledger->never_below && to->ledger && !to->ledger->never_below)
+    dropped.emplace_back("the minimum balance");
+  if (to->history_ms < from->history_ms) dropped.emplace_back("the older history");
+  if (dropped.empty()) return;
+  tell_notice(run, fmt::format("this declaration removes {}. To change single fields, use "
+                               "`mainstay collection patch`. The previous declaration is {}",
+                               fmt::join(dropped, ", "), stored.value.view()));
+}
+
+int print_declared(Run& run, const std::string& what, const json::Value& result) {
+  const bool unchanged = number_at(result, "revision") == 0;
+  return print(
+      run, result,
+      what + ": version " + cell_of(result.find("version")) + (unchanged ? ", as it was" : ""));
+}
+
+// Without a declaration, the command only makes sure that the collection exists.
+Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
   if (run.plan) {
-    auto present = run.get(collection_target(options.name));
-    if (!present && present.error().code != Errc::not_found) return Failure{present.error()};
-    const json::Value* now = present ? present->find("declaration") : nullptr;
-    return tell_plan(run, (present ? "change the declaration of " : "declare ") + options.name +
-                              (now == nullptr ? "" : ", which is now " + json::to_text(*now)));
+    TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
+    return tell_plan(run, (stored ? "keep the declaration of " : "declare ") + options.name);
+  }
+  const std::string operation =
+      options.operation.empty() ? new_operation_id(run) : options.operation;
+  Write write{http::Method::put, collection_target(options.name), "{}", "application/json",
+              operation};
+  write.headers.emplace_back("If-None-Match", "*");
+  const auto reply = send_write(run, std::move(write));
+  if (reply) {
+    TRY_ASSIGN(const json::Value result, object_of(*reply));
+    return print_declared(run, "declared " + options.name, result);
+  }
+  if (reply.error().code != Errc::precondition_failed) return Failure{reply.error()};
+  TRY_ASSIGN(const json::Value found, run.get(collection_target(options.name)));
+  return print_declared(run, "declared " + options.name,
+                        json::Value::object({{"version", number(number_at(found, "version"))},
+                                             {"revision", number(0)},
+                                             {"created", json::Value::boolean(false)},
+                                             {"operation", text(operation)}}));
+}
+
+Result<int> declare(Run& run, const CollectionOptions& options) {
+  if (options.value.empty() && options.file.empty()) return declare_if_absent(run, options);
+  TRY_ASSIGN(const std::string declaration, value_of(run, options.value, options.file));
+  TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
+  if (run.plan) {
+    if (!stored) return tell_plan(run, "declare " + options.name);
+    tell_dropped_settings(run, *stored, declaration);
+    return tell_plan(run, fmt::format("change the declaration of {}, which is now {}", options.name,
+                                      stored->value.view()));
   }
   TRY_ASSIGN(const http::Reply reply,
-             send_write(run, {http::Method::put, collection_target(options.name),
-                              std::move(declaration), "application/json", options.operation}));
+             send_write(run, {http::Method::put, collection_target(options.name), declaration,
+                              "application/json", options.operation}));
   TRY_ASSIGN(const json::Value result, object_of(reply));
-  const bool unchanged = number_at(result, "revision") == 0;
-  return print(run, result,
-               "declared " + options.name + ": version " + cell_of(result.find("version")) +
-                   (unchanged ? ", as it was" : ""));
+  if (stored && number_at(result, "version") > stored->version)
+    tell_dropped_settings(run, *stored, declaration);
+  return print_declared(run, "declared " + options.name, result);
+}
+
+Result<int> patch_declaration(Run& run, const CollectionOptions& options) {
+  TRY_ASSIGN(const std::string patch, value_of(run, options.value, options.file));
+  TRY_ASSIGN(const json::Value fields, json::parse(patch));
+  TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
+  TRY_ASSIGN(const auto to, record::changed_declaration(stored, record::declaration_patch(fields)));
+  TRY_ASSIGN(const auto from, record::parse_declaration(stored->value.view()));
+  if (to.history_ms < from.history_ms && !options.accept_loss)
+    return fail(Errc::conflict, "a shorter history period permanently deletes old versions of '" +
+                                    options.name + "'. To allow this, add --accept-loss");
+  if (run.plan)
+    return tell_plan(run,
+                     "change the declaration of " + options.name + " to " + record::to_json(to));
+  TRY_ASSIGN(const http::Reply reply,
+             send_write(run, {http::Method::patch, collection_target(options.name), patch,
+                              "application/merge-patch+json", options.operation}));
+  TRY_ASSIGN(const json::Value result, object_of(reply));
+  return print_declared(run, "patched " + options.name, result);
 }
 
 Result<int> show(Run& run, const CollectionOptions& options) {
@@ -79,6 +167,10 @@ Result<int> remove(Run& run, const CollectionOptions& options) {
   if (run.plan) {
     TRY_ASSIGN(const json::Value found, run.get(collection_target(options.name)));
     const std::uint64_t records = number_at(found, "records");
+    if (records != 0 && json::find(found, "/declaration/ledger") != nullptr)
+      return fail(Errc::conflict,
+                  "the ledger '" + options.name +
+                      "' cannot be deleted, because it has entries and entries are permanent");
     if (records != 0)
       return fail(Errc::conflict, "collection '" + options.name + "' still contains " +
                                       count_text(records, "record") +
@@ -104,17 +196,31 @@ CLI::App* named(CLI::App& parent, const char* name, const char* text,
 void add_collection_commands(CLI::App& app, Run& run) {
   const auto options = std::make_shared<CollectionOptions>();
   CLI::App* collection =
-      add_group(app, "collection", "Declare, show, list and delete collections.");
+      add_group(app, "collection", "Declare, change, show, list and delete collections.");
 
   CLI::App* declare_command =
-      named(*collection, "declare", "Create a collection or change its declaration.", options);
+      named(*collection, "declare", "Create a collection or replace its declaration.", options);
   declare_command->add_option(
       "declaration", options->value,
       "Declaration of the collection as JSON text, or `-` to read it from standard input. If you "
-      "omit it, the command declares a plain document collection.");
+      "omit it, the command creates a plain document collection and leaves an existing collection "
+      "unchanged.");
   declare_command->add_option("--file", options->file, "Read the declaration from this file.");
   add_operation(run, declare_command, options->operation);
   on(run, declare_command, [&run, options] { return declare(run, *options); });
+
+  CLI::App* patch_command = named(
+      *collection, "patch", "Change some settings of a collection and keep the others.", options);
+  patch_command->add_option(
+      "patch", options->value,
+      "JSON merge patch of the declaration, or `-` to read it from standard input. To add or "
+      "remove single indexes, give `indexes` as an object that maps names to pointers or to null.");
+  patch_command->add_option("--file", options->file, "Read the patch from this file.");
+  patch_command->add_flag(
+      "--accept-loss", options->accept_loss,
+      "Allow a shorter history period, which deletes older versions of records.");
+  add_operation(run, patch_command, options->operation);
+  on(run, patch_command, [&run, options] { return patch_declaration(run, *options); });
 
   CLI::App* show_command =
       named(*collection, "show", "Show the declaration and size of a collection.", options);

@@ -27,6 +27,8 @@ constexpr Example examples[] = {
     {"debug bundle", "--config /etc/mainstay/mainstayd.toml --output bundle.tar.zst"},
     {"collection declare", "parts"},
     {"collection declare", R"(parts '{"indexes": [{"name": "by-bin", "pointer": "/bin"}]}')"},
+    {"collection patch", R"(orders '{"retention": {"history_hours": 8760}}')"},
+    {"collection patch", R"(orders '{"indexes": {"by-route": "/extension/route"}}')"},
     {"collection show", "parts"},
     {"collection list", ""},
     {"collection delete", "parts"},

@@ -103,5 +103,72 @@ TEST_F(CollectionsTest, ASchemaRefusesWithThePlaceInTheValue) {
   EXPECT_THAT(text_of(refused, "detail"), HasSubstr("/price"));
 }
 
+// The parameter is the cluster version.
+class DeclarationChangeTest : public CollectionsTest,
+                              public testing::WithParamInterface<std::uint32_t> {
+ protected:
+  DeclarationChangeTest() {
+    backend.cluster_view.cluster_version = GetParam();
+    put("orders",
+        R"({"description":"mine","conflict":"home_region","retention":{"history_hours":999}})");
+  }
+  http::Response patch(const std::string& body, const Fields& fields = {}) {
+    return ask(Method::patch, "/v1/collections/orders", body, fields);
+  }
+  auto declared() { return body_of(ask(Method::get, "/v1/collections/orders")).at("declaration"); }
+  void change_before_next_commit(const char* declaration) {
+    backend.on_submit = [this, declaration]() mutable {
+      if (declaration != nullptr) backend.declare("orders", std::exchange(declaration, nullptr));
+    };
+  }
+};
+INSTANTIATE_TEST_SUITE_P(Versions, DeclarationChangeTest, testing::Values(3U, 4U));
+
+TEST_P(DeclarationChangeTest, AnOmittedHistoryPeriodAndConflictRuleStay) {
+  EXPECT_EQ(put("orders", R"({"retention":{}})").status, 200);
+  EXPECT_EQ(declared().at("description"), "");
+  EXPECT_EQ(declared().at("conflict"), "home_region");
+  EXPECT_EQ(declared().at("retention").at("history_hours"), 999);
+  EXPECT_EQ(body_of(put("orders", "{}")).at("revision"), 0);
+  put("orders", R"({"conflict":"last_writer_wins","retention":{"history_hours":48}})");
+  EXPECT_EQ(declared().at("conflict"), "last_writer_wins");
+  EXPECT_EQ(declared().at("retention").at("history_hours"), 48);
+}
+
+TEST_P(DeclarationChangeTest, APatchChangesOnlyItsFieldsAndOnlyOnce) {
+  auto expected = declared();
+  EXPECT_EQ(patch(R"({"description":"first"})", {{"Idempotency-Key", "once"}}).status, 200);
+  EXPECT_EQ(patch(R"({"description":"second"})", {{"If-Match", "\"2\""}}).status, 200);
+  EXPECT_EQ(header(patch(R"({"description":"first"})", {{"Idempotency-Key", "once"}}), "ETag"),
+            "\"2\"");
+  EXPECT_EQ(problem_of(patch(R"({"conflict":null})", {{"If-Match", "\"2\""}})),
+            "precondition_failed");
+  EXPECT_EQ(problem_of(patch(R"({"conflict":"none"})")), "invalid_argument");
+  EXPECT_EQ(problem_of(put("orders", R"({"patch":{}})")), "invalid_argument");
+  expected.at("description") = "second";
+  EXPECT_EQ(declared(), expected);
+  EXPECT_EQ(problem_of(ask(Method::patch, "/v1/collections/none", "{}")), "not_found");
+  EXPECT_EQ(problem_of(ask(Method::patch, "/v1/collections/hub-inbox", "{}")), "forbidden");
+}
+
+TEST_P(DeclarationChangeTest, AConcurrentChangeIsNeverOverwritten) {
+  const int status = GetParam() == 4 ? 200 : 412;
+  change_before_next_commit(R"({"description":"theirs"})");
+  EXPECT_EQ(patch(R"({"conflict":"keep_both"})").status, status);
+  EXPECT_EQ(declared().at("description"), "theirs");
+  change_before_next_commit(R"({"retention":{"history_hours":5000}})");
+  EXPECT_EQ(put("orders", "{}").status, status);
+  EXPECT_EQ(declared().at("retention").at("history_hours"), 5000);
+}
+
+TEST_F(CollectionsTest, DeletingALedgerGivesNoImpossibleAdvice) {
+  backend.cluster_view.cluster_version = 4;
+  put("moves", R"({"kind":"ledger","ledger":{"dimensions":["bin"]}})");
+  ask(Method::post, "/v1/collections/moves/entries",
+      R"({"id":"1","quantity":"1","from":{"bin":"A"},"to":{"bin":"B"}})");
+  EXPECT_THAT(text_of(ask(Method::remove, "/v1/collections/moves"), "detail"),
+              HasSubstr("entries are permanent"));
+}
+
 }  // namespace
 }  // namespace mainstay::api

@@ -30,8 +30,8 @@ std::string offered(const std::string& script, const std::vector<std::string>& w
 TEST_F(CompletionTest, BashOffersWhatTheTreeHas) {
   const std::string script = write_file("completion", ok({"completion", "bash"}));
   EXPECT_EQ(offered(script, {"mainstay", "coll"}), "collection\n");
-  EXPECT_EQ(offered(script, {"mainstay", "collection", ""}).substr(0, 25),
-            "declare show list delete ");
+  EXPECT_EQ(offered(script, {"mainstay", "collection", ""}).substr(0, 31),
+            "declare patch show list delete ");
   EXPECT_THAT(offered(script, {"mainstay", "--json", "put", "c", "k", "--if"}),
               testing::AllOf(HasSubstr("--if-absent"), HasSubstr("--if-version")));
   EXPECT_EQ(offered(script, {"mainstay", "get", "c", "k", "--level", ""}), "linearizable local\n");
@@ -48,7 +48,7 @@ TEST_F(CompletionTest, BashOffersWhatTheTreeHas) {
 TEST_F(CompletionTest, ZshHasTheSameTables) {
   const std::string script = ok({"completion", "zsh"});
   EXPECT_THAT(script, HasSubstr("#compdef mainstay\n"));
-  EXPECT_THAT(script, HasSubstr("'/collection') offer='declare show list delete "));
+  EXPECT_THAT(script, HasSubstr("'/collection') offer='declare patch show list delete "));
   EXPECT_THAT(script, HasSubstr("'/get --level') offer='linearizable local'"));
 }
 

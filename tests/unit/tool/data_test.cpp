@@ -38,6 +38,22 @@ TEST_F(DataTest, CollectionsAreDeclaredShownListedAndDeleted) {
   EXPECT_EQ(tool({"put", "undeclared", "k", "1"}).code, 3);
 }
 
+TEST_F(DataTest, NoCommandDropsASettingSilently) {
+  EXPECT_EQ(ok({"collection", "patch", "c",
+                R"({"indexes":{"x":"/x"},"retention":{"history_hours":99}})"}),
+            "patched c: version 2\n");
+  EXPECT_EQ(ok({"collection", "declare", "c"}), "declared c: version 2, as it was\n");
+  const std::string shorter = R"({"retention":null})";
+  EXPECT_EQ(tool({"collection", "patch", "c", shorter}).code, 4);
+  EXPECT_THAT(ok({"collection", "patch", "c", shorter, "--accept-loss", "--dry-run"}),
+              HasSubstr(R"("history_hours":48)"));
+  EXPECT_EQ(ok({"collection", "patch", "c", shorter, "--accept-loss"}), "patched c: version 3\n");
+  const Ran replaced = tool({"collection", "declare", "c", R"({"conflict":"home_region"})"});
+  EXPECT_EQ(replaced.out, "declared c: version 4\n");
+  EXPECT_THAT(replaced.err, HasSubstr("removes the index 'x'."));
+  EXPECT_EQ(tool({"collection", "patch", "none", "{}"}).code, 3);
+}
+
 TEST_F(DataTest, PatchesAndHistory) {
   ok({"put", "c", "k", R"({"a":1.50,"b":2})"});
   EXPECT_EQ(ok({"patch", "c", "k", R"({"b":null,"c":3})"}), "changed c/k: version 2, revision 4\n");
