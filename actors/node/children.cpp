@@ -4,6 +4,7 @@
 #include "actors/kit/errors.hpp"
 #include "actors/node/actors.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/integration/hub/name_clashes.hpp"
 #include "runtime/metrics/history.hpp"
 #include "runtime/store/commit_note.hpp"
 #include "runtime/store/lost_writes.hpp"
@@ -103,7 +104,9 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
   host.collections = adapter_host::collections();
   if (parts.adapters)
     host.services = adapter_host::services_of(
-        parts.adapters, {backend.get(), host.clock, parts.random, &parts.metrics->registry});
+        integration::with_name_clashes(parts.adapters,
+                                       [cluster = host.cluster] { return cluster->view(); }),
+        {backend.get(), host.clock, parts.random, &parts.metrics->registry});
   return host;
 }
 

@@ -9,6 +9,7 @@
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/mapping/names.hpp"
 #include "runtime/metrics/families.hpp"
 #include "runtime/placement/plan.hpp"
 #include "runtime/placement/shared_pause.hpp"
@@ -43,6 +44,21 @@ kit::ChildStatus invalid_definition(const std::string& name, const std::string& 
   return {name + " (definition)", kit::ChildState::failed, false, 0, 0, effect + mistake};
 }
 
+bool misses_collection(const HostParts& parts) {
+  const auto view = parts.cluster->view();
+  return view && std::ranges::any_of(parts.collections, [&view](const auto& collection) {
+           return !(*view)->find_collection(collection.first);
+         });
+}
+
+// Users cannot declare the reserved names, so those follow the release. Any other collection
+// belongs to its users as soon as it exists.
+record::Command provide_collection(const std::string& name, const std::string& declaration) {
+  record::Condition condition;
+  condition.must_be_absent = !name.starts_with(integration::hub_prefix);
+  return record::single(record::declare_rows(name, declaration).actions.front(), condition);
+}
+
 }  // namespace
 
 ServiceHost::ServiceHost(caf::actor_config& config, HostParts parts)
@@ -68,7 +84,9 @@ void ServiceHost::on_host_tick() {
   delayed_send(this, tick, HostTick{});
   const cluster::Standing standing = parts_.cluster->standing();
   if (!standing.started) return;
-  services_ = parts_.services();
+  const ServicesPtr before = std::exchange(services_, parts_.services());
+  // A new definition may need a standard collection that was deleted while it was empty.
+  if (declared_ && services_ != before && misses_collection(parts_)) lacks_declarations_ = true;
   if (services_->empty()) parts_.on_announced();
   if (!must_look(standing)) return;
   show();
@@ -143,15 +161,14 @@ Result<void> ServiceHost::write(record::Command command) {
   return {};
 }
 
-// Declaring again what is declared so already changes nothing. A refusal outside the primary region
-// must not stop the services that run in both.
+// A refusal outside the primary region must not stop the services that run in both.
 Result<void> ServiceHost::declare_collections() {
   bool lacks_some = false;
   for (const auto& [name, declaration] : parts_.collections) {
-    TRY_ASSIGN(const auto outcome, port_.commit(record::declare_rows(name, declaration)));
+    TRY_ASSIGN(const auto outcome, port_.commit(provide_collection(name, declaration)));
     if (outcome.refused == Errc::wrong_region)
       lacks_some = true;
-    else if (outcome.refused)
+    else if (outcome.refused && outcome.refused != Errc::precondition_failed)
       return fail(*outcome.refused, "collection '" + name + "': " + outcome.detail);
   }
   lacks_declarations_ = lacks_some;

@@ -184,6 +184,29 @@ TEST_F(ServiceHostTest, ReportsTheAnnouncementOnlyWhenTheClusterKnowsTheService)
               ::testing::AllOf(::testing::SizeIs(::testing::Gt(1U)), ::testing::Each(true)));
 }
 
+TEST_F(ServiceHostTest, CreatesMissingCollectionsAndChangesOnlyItsOwn) {
+  for (const char* name : {"orders", "items", "hub-own"})
+    parts.collections.emplace_back(name, R"({"description":"built in"})");
+  for (const char* name : {"orders", "hub-own"})
+    backend.declare(name, R"({"description":"stored"})");
+  const auto description = [this](const char* name) {
+    return text_of(record::find_value(*backend.state, "_collections", name).value_or(json::Value{}),
+                   "description");
+  };
+  start();
+  pass(Millis{2'000});
+  EXPECT_EQ(seen.alive, 1);
+  auto removal = record::single({record::ActionKind::undeclare, "_collections", "items", {}});
+  removal.operation = "remove";
+  EXPECT_FALSE(backend.apply(removal).refused);
+  define(false, "2");
+  pass(Millis{500});
+  stop(host);
+  EXPECT_EQ(description("orders"), "stored");
+  EXPECT_EQ(description("items"), "built in");
+  EXPECT_EQ(description("hub-own"), "built in");
+}
+
 TEST_F(ServiceHostTest, RunsAServiceOnlyInThePrimaryRegionAndFromTheStartAfterAMove) {
   backend.cluster_view.cluster_version = record::regions_version;
   const auto apply = [this](record::Command command) {

@@ -15,6 +15,7 @@ mainstay_test(mapping_test
     mapping/dates_test.cpp mapping/exact_test.cpp mapping/list_merge_test.cpp mapping/mapping_test.cpp
     mapping/name_id_test.cpp mapping/names_test.cpp mapping/number_test.cpp mapping/own_units_test.cpp mapping/shape_test.cpp
     mapping/signs_test.cpp mapping/text_test.cpp mapping/zones_test.cpp
+    hub/name_clashes_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
 # The mutation gate of the hub (`./check --mutants`). The layer itself comes last, for its generated sources.
