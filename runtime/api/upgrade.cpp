@@ -10,6 +10,7 @@
 #include "runtime/record/pairing.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/upgrade/older_release.hpp"
 #include "runtime/upgrade/plan.hpp"
 #include "runtime/upgrade/progress.hpp"
 
@@ -216,8 +217,11 @@ Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateRe
     TRY_ASSIGN(const VersionPlan change, call.backend().plan_version(*version));
     lowering = upgrade::Lowering{*version, change.rows, change.lossy};
   }
+  const record::Pairing pairing = record::read_pairing(view);
   return PlannedChange{upgrade_command_of(wish, lowering.has_value()),
-                       upgrade::describe_start(plan, lowering)};
+                       upgrade::describe_start(plan, lowering),
+                       upgrade::older_release_warnings(
+                           plan.from, plan.to, pairing.is_paired() ? pairing.peer_version : 0)};
 }
 
 void begin_upgrade(const CallPtr& call) {

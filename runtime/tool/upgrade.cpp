@@ -6,6 +6,7 @@
 #include "runtime/config/values.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/torture.hpp"
+#include "runtime/upgrade/older_release.hpp"
 #include "runtime/upgrade/plan.hpp"
 #include "runtime/upgrade/progress.hpp"
 #include "runtime/upgrade/releases.hpp"
@@ -40,6 +41,23 @@ Result<upgrade::Lowering> lowering_to(Run& run, record::ClusterVersion version) 
   return upgrade::Lowering{version, number_at(change, "rows"), number_at(change, "lossy")};
 }
 
+void tell_release_warnings(Run& run, const std::string& from, const std::string& to) {
+  for (const cluster::CodedText& warning : upgrade::older_release_warnings(from, to))
+    tell_notice(run, warning.text);
+}
+
+// Only a node knows the version of the other region, but its plan needs a higher role than a check.
+void tell_downgrade_warnings(Run& run, const std::string& from, const std::string& to) {
+  if (!upgrade::is_older(to, from)) return;
+  const json::Value yes = json::Value::boolean(true);
+  const auto plan = post_json(run, "/v1/upgrade?dry_run=true",
+                              json::to_text(json::Value::object(
+                                  {{"to", text(to)}, {"accept_gap", yes}, {"accept_loss", yes}})));
+  if (!plan) return tell_release_warnings(run, from, to);
+  for (const json::Value& effect : items_at(*plan, "effects"))
+    if (flag_at(effect, "warning")) tell_notice(run, text_of(effect, "text"));
+}
+
 Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
   if (const json::Value* last = answer.find("upgrade")) TRY(upgrade::check_ended(*last));
@@ -56,6 +74,7 @@ Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   std::string steps;
   for (const cluster::CodedText& step : upgrade::describe_start(plan, lowering))
     steps += (steps.empty() ? "" : "; then ") + step.text;
+  tell_downgrade_warnings(run, plan.from, plan.to);
   return tell_plan(run, steps);
 }
 
@@ -231,6 +250,9 @@ Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
   if (options.accept_loss) body.set("accept_loss", json::Value::boolean(true));
   if (options.skip_rehearsal) body.set("skip_rehearsal", json::Value::boolean(true));
   if (options.skip_shadow_reads) body.set("skip_shadow_reads", json::Value::boolean(true));
+  TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
+  if (const json::Array& nodes = items_at(state, "nodes"); !nodes.empty())
+    tell_downgrade_warnings(run, text_of(nodes.front(), "release"), options.to);
   TRY_ASSIGN(const json::Value answer, ask_upgrade(run, options, "", body));
   if (options.wait) return wait_for_upgrade(run, wait_max);
   return print(run, answer,
@@ -319,6 +341,12 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
     if (run.plan)
       return tell_planned_action(run, std::string{"/v1/upgrade/"} + steering.action, "",
                                  steering.plan);
+    if (std::string_view{steering.name} == "rollback") {
+      TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
+      if (const json::Value* plan = state.find("upgrade");
+          plan != nullptr && text_of(*plan, "state") != "ended")
+        tell_release_warnings(run, text_of(*plan, "to"), text_of(*plan, "from"));
+    }
     TRY_ASSIGN(
         const json::Value answer,
         ask_upgrade(run, *options, std::string{"/"} + steering.action, json::Value::object()));

@@ -82,7 +82,7 @@ class ManualTest(unittest.TestCase):
         self.follow(page.pop("Return to 0.5.0"))
         self.check_all_show("cluster_version_stored", 1)
         self.follow(page.pop("Upgrade the nodes"))
-        self.check_all_show("cluster_version", 3)
+        self.check_all_show("cluster_version", THIS_VERSION)
         self.assertEqual({}, page, "procedures that were not followed")
         self.check_writes()
 

@@ -132,6 +132,11 @@ export const useTexts = defineTexts(
       not_paused: (): string => 'The upgrade is not paused.',
       stops_comparing: ({ reason }: P) => `The remaining nodes skip the performance check, which paused the upgrade: ${reason}`,
       no_rollback: ({ from }: P) => `You cannot roll back afterwards. To return to ${from}, you must run mainstay downgrade.`,
+      resets_collections: ({ release }: P) =>
+        `Release ${release} resets the standard collections, such as orders, whenever a node with an adapter starts. ` +
+        'Save your settings with mainstay collection list --json, and declare them again after each start.',
+      peer_version_newer: ({ release, version }: P) =>
+        `Release ${release} receives no changes from the other region until you lower that region to cluster version ${version}.`,
     },
     raisePlan: (from: number, to: number) =>
       `The cluster version rises from ${from} to ${to}, and the nodes start to use the newer data formats.`,
@@ -241,6 +246,9 @@ export const useTexts = defineTexts(
       not_paused: () => '升级没有暂停。',
       stops_comparing: ({ reason }) => `其余节点将跳过性能检查。该检查暂停升级的原因是：${reason}`,
       no_rollback: ({ from }) => `此后无法回滚。如需回到 ${from}，必须运行 mainstay downgrade。`,
+      resets_collections: ({ release }) =>
+        `在 ${release} 版中，带适配器的节点每次启动都会重置 orders 等标准集合。请用 mainstay collection list --json 保存设置，并在每次启动后重新声明。`,
+      peer_version_newer: ({ release, version }) => `另一地域的集群版本降到 ${version} 之前，${release} 版无法接收该地域的变更。`,
     },
     raisePlan: (from, to) => `集群版本将从 ${from} 提升到 ${to}，节点开始采用新的数据格式。`,
     noConsole: '0.6.0 之前的版本没有控制台，因此本页所在的节点回滚后，本页将无法使用。请用 mainstay upgrade status 查看回滚进度。',

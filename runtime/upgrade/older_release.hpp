@@ -1,0 +1,18 @@
+// What an operator must know before the nodes return to an older release.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "runtime/cluster/coded_text.hpp"
+#include "runtime/record/version.hpp"
+
+namespace mainstay::upgrade {
+
+// The warnings about a change from one release to another. `peer_version` is the cluster version of
+// the other region, or 0 if there is none.
+std::vector<cluster::CodedText> older_release_warnings(const std::string& from,
+                                                       const std::string& to,
+                                                       record::ClusterVersion peer_version = 0);
+
+}  // namespace mainstay::upgrade
