@@ -107,7 +107,7 @@ def slowest(seconds: list[Second], count: int = 3) -> list[tuple[Second, list[st
     """[(second, what stood out)], where the longest request grew most: nodes that cannot keep up are slower each second."""
     grown = [second["max_ms"] - before for second, before in zip(seconds, [0, *(one["max_ms"] for one in seconds)])]
     order = sorted(range(len(seconds)), key=lambda at: -grown[at])[:count]
-    return [(seconds[at], _unusual(seconds, at, round(grown[at] / 1000))) for at in order]
+    return [(seconds[at], _unusual(seconds, at, max(0, round(grown[at] / 1000)))) for at in order]
 
 
 def _unusual(seconds: list[Second], at: int, stood: int) -> list[str]:

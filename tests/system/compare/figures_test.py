@@ -171,6 +171,10 @@ class SlowestTest(unittest.TestCase):
         seconds[3]["events"], seconds[5]["max_ms"] = ["node 2 killed"], 1700
         self.assertEqual(["node 2 killed"], slowest.slowest(seconds, 1)[0][1])
 
+    def test_a_short_run_can_list_the_second_after_a_stall(self):
+        seconds = [self.second(0, 900), self.second(1, 20)]
+        self.assertEqual([(seconds[0], []), (seconds[1], [])], slowest.slowest(seconds))
+
     def test_of_nodes_that_fall_behind_the_second_that_cost_most_is_named(self):
         seconds = [self.second(at, 100 * at + (400 if at > 5 else 0)) for at in range(10)]
         self.assertEqual(6, slowest.slowest(seconds, 1)[0][0]["interval"])
