@@ -68,9 +68,12 @@ class ManualTest(unittest.TestCase):
         self.follow([step for step in upgrade if step[0].startswith("mainstay upgrade run")])
         self.follow(page.pop("Finalize the upgrade"))
         self.check_all_show("release", NEW)
-        self.follow(page.pop("Downgrade after finalization"))
-        self.check_all_show("release", OLD)
+        preview, downgrade, *afterwards = page.pop("Downgrade after finalization")
+        self.follow([preview, downgrade])
+        # This daemon only pretends to be the old release, so finalizing raises the version again.
         self.check_all_show("cluster_version", 3)
+        self.follow(afterwards)
+        self.check_all_show("release", OLD)
         self.assertEqual({}, page, "procedures that were not followed")
         self.check_writes()
 
