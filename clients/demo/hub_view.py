@@ -28,8 +28,12 @@ class HubView:
     def records(self, collection: str) -> dict[str, Any]:
         return {record["key"]: record["value"] for record in self.listing(collection, "records")}
 
+    def records_from(self, system: str, collection: str) -> dict[str, Any]:
+        """The records by the numbers that `system` gave them. A record that came from elsewhere keeps its whole key."""
+        return {key.removeprefix(f"{system}/"): value for key, value in self.records(collection).items()}
+
     def orders(self) -> list[str]:
-        return [key.removeprefix("erp/") for key in self.records("orders")]
+        return list(self.records_from("erp", "orders"))
 
     def shipments(self) -> list[str]:
         return [key.removeprefix("wms/") for key, value in self.records("shipments").items() if value["status"] == "shipped"]

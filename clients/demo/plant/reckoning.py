@@ -29,6 +29,15 @@ LEADS_TO = {
 SPOILT = ("poison", "drift", "unit")  # nothing can come of them
 STATES = ("order", "job", "lot")      # the latest holds all: one before may be left out
 ALLOWED = {"retest": "hold", "passed": "released", "failed": "rejected"}  # by the last test of a lot
+# A collection, the documents that fill it, and the fields of the header and of the lines as the sender and the hub name them.
+CONTENTS = (
+    ("orders", ("erp", "order", "number"), ("state customer", "no item qty price"), ("status customer", "line item quantity price")),
+    ("purchase_orders", ("erp", "purchase", "number"), ("state supplier", "no item qty"), ("status supplier", "line item quantity")),
+    ("production_orders", ("erp", "production", "number"), ("state item lot qty", ""), ("status item lot quantity", "")),
+    ("shipments", ("wms", "shipment", "shipment"), ("status order", "no item lot qty"), ("status order", "order_line item lot shipped")),
+    ("quality_results", ("mes", "quality", "result"), ("lot verdict", ""), ("lot verdict", "")),
+)
+QUANTITIES = ("qty", "quantity", "price", "shipped")
 
 
 class Row:
@@ -191,11 +200,36 @@ def deliveries(store: Store) -> list[Row]:
     return [zeros("documents delivered twice", **doubled), zeros("documents refused", **refused)]
 
 
+def last_sent(store: Store, system: str, kind: str, field: str) -> dict[str, Document]:
+    """The latest revision of each document that a system has sent, by the field that identifies it."""
+    rows = store.rows("select document from outbox where system = ? and type = ? order by revision", system, kind)
+    return {document[field]: document for document in (json.loads(text) for (text,) in rows)}
+
+
+def content(document: Document, fields: str, line_fields: str) -> str:
+    """The named fields of a document and of its lines, with each quantity in its shortest form."""
+    def values(part: Document, names: str) -> str:
+        return " ".join(f"{Decimal(part[name]).normalize():f}" if name in QUANTITIES and name in part else str(part.get(name))
+                        for name in names.split())
+    return ", ".join([values(document, fields), *sorted(values(line, line_fields) for line in document.get("lines", ()))])
+
+
+def contents(store: Store, hub: HubView) -> list[Row]:
+    """Compares the hub's records with the documents that their owners sent last."""
+    rows = []
+    for collection, (system, kind, field), as_sent, as_stored in CONTENTS:
+        sent = {number: content(document, *as_sent) for number, document in last_sent(store, system, kind, field).items()}
+        stored = {number: content(value, *as_stored) for number, value in hub.records_from(system, collection).items()}
+        rows.append(maps(f"contents of {collection}", **{system: sent, "hub": stored}))
+    lots = {lot: value["status"] for lot, value in hub.records("lot_status").items()}
+    return [*rows, maps("contents of lot_status", mes={lot: ALLOWED[state] for lot, state in store.states("mes", "lot")}, hub=lots)]
+
+
 def table(store: Store, hub: HubView | None = None) -> list[Row]:
     rows = [*orders(store, hub), *stock(store, hub), *production(store), *quality(store), *purchases(store), carried(store),
             *deliveries(store)]
     if hub is not None:
-        rows.append(zeros("waiting or parked in the hub", **hub.open()))
+        rows += [*contents(store, hub), zeros("waiting or parked in the hub", **hub.open())]
     return rows
 
 

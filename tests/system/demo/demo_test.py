@@ -20,6 +20,7 @@ import sys
 import unittest
 from unittest import mock
 
+from clients.demo.actions import Actions
 from clients.demo.output import Output
 from clients.demo.plant.options import Options
 from clients.demo.plant.store import Store
@@ -124,6 +125,27 @@ class DemoTest(unittest.TestCase):
             session.start()
             self.assertFalse(Tour(session, Saboteur()).run(4))
         self.assertIn(" 1 lost, 0 duplicated, 0 unexpected", "\n".join(lines))
+
+    def test_the_check_notices_records_whose_content_was_changed(self):
+        changes = {"orders": {"lines": [{"line": "10", "item": "F-01", "quantity": "99", "unit": "EA"}]}, "shipments": {"status": "packed"},
+                   "purchase_orders": {"status": "draft"}}
+        lines = []
+        with contextlib.ExitStack() as cleanup:
+            session = Session(self.tool, self.build / "bin/mainstayd", 0, None, cleanup)
+            session.start()
+            session.sell(2)
+            actions = Actions(session, lines.append)
+            self.assertTrue(actions.check()["passed"], lines)
+            for adapter in ("erp", "wms"):  # No dead letter gives the changes away.
+                session.cluster.run_tool("flow", "pause", adapter)
+            for collection, change in changes.items():
+                key, value = min(session.hub.records(collection).items())
+                session.cluster.run_tool("put", collection, key, json.dumps({**value, **change}))
+            with mock.patch("clients.demo.actions.AGREE_SECONDS", 0):
+                self.assertFalse(actions.check()["passed"])
+        for collection in changes:
+            self.assertRegex("\n".join(lines), f"contents of {collection} .* 1 DIFFERENT")
+        self.assertIn("10 F-01 99", "\n".join(lines))
 
     def test_signals_leave_nothing_behind(self):
         for number, words, code in ((signal.SIGINT, ["--exit"], 1), (signal.SIGTERM, [], 0), (signal.SIGKILL, [], -signal.SIGKILL)):
