@@ -1,7 +1,9 @@
 """The three counterparts with their connections, living through their ticks: as a thread of this process, or as the program."""
+import contextlib
 import pathlib
 import threading
 import time
+import urllib.parse
 from collections.abc import Sequence
 
 from ..api import Api
@@ -18,17 +20,16 @@ from .wms import Wms
 def hub_balances(api: Api) -> Balances:
     """A function that asks the hub what is on hand: {item: pieces}; None when no node answers now."""
     def ask() -> dict[str, int] | None:
-        try:
-            page = api.get("/v1/collections/stock_moves/balances?by=item,location&limit=1000", seconds=0)
-        except DemoError:
-            return None
-        if page is None:
-            return None
         found: dict[str, int] = {}
-        for row in page["balances"]:
-            if row["location"].startswith(SELLABLE):
-                found[row["item"]] = found.get(row["item"], 0) + int(float(row["quantity"]))
-        return found
+        after = ""
+        with contextlib.suppress(DemoError):
+            while page := api.get(f"/v1/collections/stock_moves/balances?by=item,location&limit=1000&after={after}", seconds=0):
+                for row in page["balances"]:
+                    if row["location"].startswith(SELLABLE):
+                        found[row["item"]] = found.get(row["item"], 0) + int(float(row["quantity"]))
+                if not (after := urllib.parse.quote(page.get("next") or "", safe="")):
+                    return found
+        return None
     return ask
 
 

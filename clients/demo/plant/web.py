@@ -8,6 +8,7 @@
 
 With the address of a webhook it sends quality results there by itself, each until it is taken.
 """
+import contextlib
 import hmac
 import http.client
 import json
@@ -172,6 +173,10 @@ class Requests(BaseHTTPRequestHandler):
     def setup(self) -> None:
         super().setup()
         self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+
+    def handle(self) -> None:
+        with contextlib.suppress(ConnectionError):  # A killed node breaks its connections.
+            super().handle()
 
     def do_GET(self) -> None:
         self.serve(None)
