@@ -1,0 +1,1 @@
+"""The lifetime test. docs/contributing/lifetime.md describes it."""

@@ -1,0 +1,78 @@
+"""The adapter definitions and mappings of the customized plant. Each function returns texts by file name."""
+import json
+import pathlib
+import re
+
+HEARTBEAT = 'heartbeat = "3s"\n'
+POLL = 'poll = "200ms"'
+EFFECTS = '[effects]\nlanes = 1\nbackoff_min = "100ms"\nbackoff_max = "1s"\nbreaker_pause = "1s"\ncall_timeout = "5s"\nsettle = "1s"\n'
+IDENTITY = {"collection": "/_record/collection", "key": "/_record/key"}
+FROM_ERP = {"value": "/origin/system", "equals": "erp"}
+
+
+def sample_plant(build, plant):
+    """Uses the examples that came with the build, as somebody who installed that release would."""
+    source = re.search(r"^CMAKE_HOME_DIRECTORY:INTERNAL=(.*)", (build / "CMakeCache.txt").read_text(encoding="utf-8"), re.MULTILINE)[1]
+    examples = pathlib.Path(source, "config/examples/plant")
+    files = {str(path.relative_to(examples)): path.read_text(encoding="utf-8") for path in examples.rglob("*.*")}
+    over_http = files.pop("http/mes.toml")
+    if plant.options.mes == "http":
+        # A webhook cannot be read again after a disaster, so the quality results are polled like the reports.
+        reports = re.search(r"\[\[settings\.poll]].*?\n\n", over_http, re.DOTALL)[0]
+        over_http = re.sub(r"\[settings\.webhook].*?\n\n", reports.replace("report", "quality"), over_http, flags=re.DOTALL)
+        files["mes.toml"] = over_http.replace('"../', '"').replace(":8090", f":{plant.options.mes_port}").replace('t = "2s"', 't = "5s"')
+    for name in ("erp.toml", "mes.toml", "wms.toml"):
+        files[name] = HEARTBEAT + files[name].replace('"../plant', f'"{plant.directory}').replace('poll = "100ms"', POLL)
+    orders = json.loads(files["out/wms-order.json"])
+    for effect in orders["effects"]:
+        effect["when"] = {"all": [FROM_ERP, effect["when"]]}
+    return {**files, "out/wms-order.json": json.dumps(orders)}
+
+
+def shop(flags, directory, version):
+    line = {"line": "no", "item": {"$const": "SPARE"}, "quantity": {"$decimal": "qty"}, "unit": {"$lookup": "unit", "table": "units"}}
+    record = {"collection": "orders", "key": {"$key": [{"$const": "shop"}, "/number"]},
+              "value": {"order": "/number", "status": "/state", "revision": "/revision", "note": {"$const": f"Terms of sale {version}"},
+                        "lines": {"$each": "/lines", "value": line}}}
+    if "sequence" in flags:
+        record["sequence"] = "/revision"
+    form = 'format = "ndjson"\nsplit = "row"' if "shop-rows" in flags else 'format = "json"'
+    return {"shop-order.json": json.dumps({"mapping": "shop-order", "version": version, "tables": {"units": {"pcs": "EA"}},
+                                           "records": [record], "drop": ["/remark"], "trace": "/number"}),
+            "shop.toml": f'kind = "file"\n{HEARTBEAT}[settings]\ndirectory = "{directory}"\narrival = "rename"\n'
+                         f'[[settings.in]]\ntype = "order"\npattern = "order-*.json"\n{form}\nsubject = "/number"\n'
+                         f'[source]\n{POLL}\ntypes = {{order = "shop-order.json"}}\n'}
+
+
+def depot(flags, receiver, exports):
+    def effect(suffix, when, content):
+        key = "order/{/_record/key}" + ("" if "revisions" in flags else suffix)
+        return {"type": "document", "key": {"$format": key}, "revisions": "revisions" in flags, "subject": "/_record/key", "when": when,
+                "document": {**IDENTITY, **content}}
+    removed = {"value": "/_record/removed", "equals": True}
+    content = {"status": "/status", "lines": {"$each": "/lines", "value": {"quantity": "quantity"}}}
+    orders = [effect("/{/revision}", {"not": {"any": [FROM_ERP, removed]}}, content), effect("/removed", removed, {})]
+    row = {"type": "document", "key": {"$format": "{/_record/collection}/{/_record/key}"}, "revisions": True, "document": IDENTITY}
+    settings = _file_receiver(receiver.directory) if "depot-files" in flags else _http_receiver(receiver.port, "depot-idempotent" in flags)
+    return {"depot-order.json": json.dumps({"mapping": "depot-order", "version": 1, "effects": orders, "trace": "/order"}),
+            "row.json": json.dumps({"mapping": "row", "version": 1, "effects": [row]}),
+            "depot.toml": settings + EFFECTS + _export("orders", "depot-order.json") + "".join(map(_export, sorted(exports)))}
+
+
+def report(name, directory):
+    return {f"{name}.toml": _file_receiver(directory) + EFFECTS + _export("items")}
+
+
+def _export(collection, mapping="row.json"):
+    return f'[[export]]\ncollection = "{collection}"\nmapping = "{mapping}"\n'
+
+
+def _file_receiver(directory):
+    return (f'kind = "file"\n{HEARTBEAT}[settings]\ndirectory = "{directory}"\ndone_directory = "done"\n'
+            '[[settings.out]]\ntype = "document"\nname = "{key}.json"\nformat = "json"\n')
+
+
+def _http_receiver(port, idempotent):
+    return (f'kind = "http"\n{HEARTBEAT}[settings]\nurl = "http://127.0.0.1:{port}"\nidempotent = {json.dumps(idempotent)}\n'
+            'probe = "/health"\n[[settings.out]]\ntype = "document"\npath = "/documents?key={key}"\nform = "plain"\n'
+            + ("" if idempotent else 'lookup = "/documents?key={key}"\nlookup_items = "/found"\n'))

@@ -1,0 +1,145 @@
+"""The procedures of the operations manual and of the disaster recovery runbook."""
+import shutil
+
+from ..model import Order
+from ..properties import RESTORABLE, WORKING, complaints, differences_from_model, is_reported, verify
+from ..sequence import event
+from ..site import quote
+from .application import SAFE, write_recipe
+from .business import some_order
+
+
+@event("!node-down", weight=2)
+def restart_node(world, dice):
+    site = dice.choice(world.current_sites())
+    node = dice.choice(site.cluster.ids)
+    site.cluster.terminate(node, 120)
+    world.boot(site, [node])
+    return f"{site.name} {node}"
+
+
+@event("three-nodes !node-down !soaking", weight=2)
+def replace_node(world, dice):
+    node = dice.choice(world.site.cluster.ids)
+    world.site.cluster.kill(node)
+    shutil.rmtree(world.site.data(node))
+    world.boot(world.site, [node])
+    return node
+
+
+def switch(world, adapter, action):
+    world.wait(lambda: world.site.ask(f"/v1/adapters/{adapter}"), f"the cluster knows the adapter {adapter}")
+    world.request("POST", f"/v1/adapters/{adapter}/{action}")
+
+
+@event(f"{SAFE} !shop-paused", sets="shop-paused", weight=0.7)
+def pause_shop(world, _):
+    switch(world, "shop", "pause")
+
+
+@event(SAFE, ends="shop-paused", weight=5)
+def resume_shop(world, _):
+    switch(world, "shop", "resume")
+    for record in world.model.orders.values():
+        record.unread = False
+
+
+@event(f"{SAFE} !depot-paused", sets="depot-paused", weight=0.7)
+def pause_depot(world, _):
+    switch(world, "depot", "pause")
+
+
+@event(SAFE, ends="depot-paused", weight=5)
+def resume_depot(world, _):
+    switch(world, "depot", "resume")
+
+
+@event("!old-release", weight=2)
+def resync(world, dice):
+    adapters = ["shop", dice.choice(["erp", "mes", "wms"])]
+    for adapter in adapters:
+        switch(world, adapter, "sweep")
+    return " ".join(adapters)
+
+
+@event("!repository-away")
+def back_up_and_prune(world, dice):
+    world.command("backup", "run", "--wait", *dice.choice([[], ["--full"]]))
+    world.site.tool("backup", "prune", world.site.backups.repository, "--keep", "7d")
+
+
+@event("!two-regions !old-release !soaking", sets="restored needs-repair", clears="node-down repository-away", weight=2)
+def restore_cluster(world, _):
+    """The site is lost. If the repository was away, the writes of that time are lost with it."""
+    site, abandoned = world.site, world.directory / "abandoned"
+    if world.is_safe():
+        world.wait_protected()
+    site.cluster.kill_all()
+    if not world.is_safe():
+        site.backups.bring_back()
+    shutil.rmtree(abandoned, ignore_errors=True)
+    abandoned.mkdir()
+    for node in site.cluster.ids:
+        site.data(node).rename(abandoned / str(node))
+    site.restore(site.backups)
+    world.boot(site)
+    world.command("restore", "resume")
+    world.model.disaster()
+    world.model.all_is_safe()
+
+
+@event(f"{SAFE} !shop-paused !depot-paused !depot-away", clears="needs-repair")
+def repair(world, dice):
+    """Works through the dead letters and conflicts, and asks the shop to send each affected order again."""
+    model, site = world.model, world.site
+    again = world.wait(lambda: [[number for number, record in model.orders.items()
+                                 if number in model.bad_files or record.tolerated or (record.disputed and is_reported(world, number))]],
+                       "the open cases are listed")[0]
+    for name in model.bad_files.values():
+        (world.shop.directory / "in" / name).unlink(missing_ok=True)
+
+    def close_cases():
+        paths = [f"/v1/adapters/{letter['adapter']}/letters/{quote(key.partition('/')[2])}/discard"
+                 for key, letter in site.letters().items()]
+        paths += [f"/v1/conflicts/{quote(conflict['id'])}/drop" for conflict in (site.undecided() if world.pair else ())]
+        for path in paths:
+            world.request("POST", path, also=[404, 409])
+        return not paths
+    world.wait(close_cases, "no dead letter and no conflict is open")
+    model.bad_files.clear()
+    model.withdrawn += model.replacements
+    model.replacements = 0
+    for number in again:
+        # Without a sequence, only this status is certain not to be a step back.
+        world.send_order(number, some_order(dice)._replace(status="confirmed" if world.has("sequence") else "cancelled"))
+    for key, record in model.recipes.items():
+        if record.contested:
+            write_recipe(world, key, site)
+    for record in model.records():
+        record.contested = False
+    return " ".join(again)
+
+
+@event(weight=2)
+def audit(world, _):
+    """Tests the claims of doctor and of the backup. If no outage is open, it also lets the plant come to rest, and compares everything."""
+    number, order = world.new_order_number(), Order("confirmed", (1,))
+    world.send_order(number, order)
+
+    def unnoticed():
+        if world.depot.order(number) != order and not complaints(world.site):
+            if not any(finding["code"] == "adapter-paused" for finding in world.site.findings()):
+                yield "new order", f"doctor reports nothing, but {number} does not reach the depot"
+    world.expect(WORKING, unnoticed)
+    verify(world, audit=True)
+
+    def overstated():
+        if world.site.ask("/v1/recovery")["exposure"]["state"] == "protected":
+            yield "repository", "it is away, but the state is protected"
+    if not world.site.backups.repository.is_dir():
+        return world.expect(RESTORABLE, overstated)
+    world.wait_protected()
+    with world.spare_host() as spare:
+        spare.restore(world.site.backups)
+        world.boot(spare)
+        return world.expect(RESTORABLE, lambda: differences_from_model(world, spare))

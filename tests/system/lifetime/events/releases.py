@@ -1,0 +1,74 @@
+"""Moves between the previous release and this one. The flag `old-release` means that the previous release runs, and `old-version` that
+its cluster version applies. Events that meet a known fault of that release exclude these flags."""
+import shutil
+
+from ..properties import changed_settings
+from ..sequence import event
+from ..world import Stuck, release_of
+
+# The upgrade checklist asks for a healthy cluster.
+HEALTHY = "!node-down !link-cut !peer-down !repository-away !depot-away !system-away !depot-paused !shop-paused"
+
+
+def wait_for_state(world, site, state, build):
+    release = release_of(build)
+
+    def has_arrived():
+        status = site.ask("/v1/upgrade")
+        if status["upgrade"]["state"] == "ended" != state:
+            raise Stuck(f"{site.name} has given up its move to {release}: {status['upgrade']}")
+        return status["upgrade"]["state"] == state and all(node["release"] == release and node["ready_since"] for node in status["nodes"])
+    world.wait(has_arrived, f"{site.name} runs {release} in the state {state}")
+    world.wait_replicated()
+
+
+def move(world, build, *command):
+    for site in reversed(world.sites):
+        world.command(*command, "--to", release_of(build), "--accept-gap", "--watch", "1s", "--deadline", "50s", site=site)
+        wait_for_state(world, site, "soaking", build)
+
+
+def finalize_all(world, build):
+    for site in reversed(world.sites):
+        world.command("upgrade", "finalize", "--deadline", "50s", site=site)
+        wait_for_state(world, site, "ended", build)
+
+
+def remove_new_release(world):
+    shutil.rmtree(world.directory / "releases" / release_of(world.build))
+    world.install(world.released)
+
+
+@event(f"old-release {HEALTHY}", sets="soaking", clears="old-release", weight=8)
+def upgrade(world, _):
+    def forget_reset_settings():
+        for collection, path, _ in list(changed_settings(world, world.site)):
+            if collection != "recipes":
+                del world.model.settings[collection, path]
+        return True
+    world.wait(forget_reset_settings, "the declarations are read")
+    world.install(world.build)
+    move(world, world.build, "upgrade", "run")
+    if not world.has("one-node"):  # A node with the old release may have started an adapter meanwhile.
+        world.wait(forget_reset_settings, "the declarations are read")
+
+
+@event(f"soaking {HEALTHY}", sets="old-release", clears="soaking", weight=4)
+def roll_back(world, _):
+    for site in world.sites:
+        world.command("upgrade", "rollback", "--deadline", "50s", site=site)
+        wait_for_state(world, site, "ended", world.released)
+    remove_new_release(world)
+
+
+@event(f"soaking {HEALTHY}", sets="finalized", clears="soaking old-version", weight=10)
+def finalize(world, _):
+    finalize_all(world, world.build)
+
+
+@event(f"finalized {HEALTHY}", sets="old-release old-version", clears="finalized", weight=2)
+def downgrade(world, _):
+    move(world, world.released, "downgrade")
+    finalize_all(world, world.released)
+    remove_new_release(world)
+    world.model.etags.clear()

@@ -1,0 +1,206 @@
+"""What must hold. A check yields a subject and a text for each difference that it sees now. A difference that lasts is a violation."""
+import functools
+import json
+
+from clients.demo.plant.reckoning import table
+
+from .partners import order_of
+from .sequence import holds, outages
+from .site import record_path
+
+AGREE, STAYS, SETTINGS, TRUE = "the systems agree", "nothing goes back", "settings stay", "answers are true"
+RECOVERS, RESTORABLE, WORKING = "it recovers", "protected means restorable", "healthy means working"
+# These findings describe the test's machine, its clock and its pace.
+LAB_FINDINGS = {"shared-host", "slow-disk", "starved-host", "disk-filling", "clocks-jumped", "leader-flapping", "writes-unknown"}
+DEPOT_WORKS = "!depot-away !depot-paused"
+CHECKS = []
+
+
+def check(name, needs="", audit_only=False):
+    """Registers a check of the property `name`. It runs after each event that leaves the flags as `needs` says. A check that needs the
+    whole plant at rest is `audit_only`, so that the other events meet documents on their way."""
+    def register(differences):
+        CHECKS.append((name, needs, audit_only, differences))
+        return differences
+    return register
+
+
+def verify(world, audit=False):
+    for name, needs, audit_only, differences in CHECKS:
+        if holds(needs, world.flags) and (not audit_only or (audit and not outages(world.flags))):
+            world.expect(name, functools.partial(differences, world))
+
+
+def complaints(site):
+    return [finding for finding in site.findings() if finding["severity"] != "note" and finding["code"] not in LAB_FINDINGS]
+
+
+def open_cases(world):
+    """Returns the text of each dead letter and undecided conflict, by its name."""
+    cases = {f"dead letter {key}": json.dumps(letter) for key, letter in world.site.letters().items()}
+    if world.pair:
+        cases.update({f"conflict {one['collection']}/{one['key']}": json.dumps(one) for one in world.site.undecided()})
+    return cases
+
+
+def is_reported(world, name):
+    return any(name in title + text for title, text in open_cases(world).items())
+
+
+def shop_orders(site):
+    return {key.removeprefix("shop/"): order_of(value) for key, value in site.records("orders").items() if key.startswith("shop/")}
+
+
+def differences_from_model(world, site):
+    recipes = {key: value["batch"] for key, value in site.records("recipes").items()}
+    for expected, found in ((world.model.orders, shop_orders(site)), (world.model.recipes, recipes)):
+        for key in found.keys() - expected.keys():
+            yield key, f"nobody wrote it, but {site.name} has {found[key]}"
+        for key, record in expected.items():
+            if not record.allows(found.get(key)) and not (record.contested and is_reported(world, key)):
+                yield key, f"it should be {record.value}, but {site.name} has {found.get(key)}"
+    for collection, key in world.model.cleaned_up:
+        if site.ask(record_path(collection, key)) is not None:
+            yield f"{collection}/{key}", f"it was deleted, but {site.name} has it"
+
+
+@check(RECOVERS, "!shop-paused")
+def the_shop_is_read(world):
+    for path in world.shop.directory.glob("in/order-*.json"):
+        yield path.name, "the file is not read"
+    for key, command in world.site.records("hub-commands").items():
+        if key.startswith("shop/") and command["command"] == "sweep" and command["state"] != "done":
+            yield key, f"the resync does not finish: {command}"
+
+
+@check(RECOVERS, audit_only=True)
+def the_plant_comes_to_rest(world):
+    if world.plant.trouble or not world.plant.is_settled():
+        yield "sample plant", f"it does not come to rest: {world.plant.state()}"
+
+
+@check(STAYS)
+def records_are_as_acknowledged(world):
+    for site in world.current_sites():
+        yield from differences_from_model(world, site)
+
+
+@check(STAYS)
+def revoked_tokens_stay_revoked(world):
+    for token in world.model.tokens[-3:]:
+        status = world.site.call("GET", "/v1/collections/recipes", headers={"Authorization": f"Bearer {token['token']}"}).status
+        if status != (200 if token is world.model.tokens[-1] else 401):
+            yield token["name"], f"the token gets status {status}"
+
+
+@check(AGREE, DEPOT_WORKS)
+def the_depot_has_each_order(world):
+    found = shop_orders(world.site)
+    for number, record in world.model.orders.items():
+        there = world.depot.order(number)
+        has_lost_write = record.tolerated and record.allows(there)
+        if there != found.get(number) and not has_lost_write and not is_reported(world, number):
+            yield number, f"Mainstay has {found.get(number)}, the depot has {there}, and nothing reports it"
+
+
+@check(AGREE, "!depot-idempotent")
+def nothing_is_booked_twice(world):
+    with world.depot.lock:
+        return [(key, f"the depot got it {times} times") for key, times in world.depot.deliveries.items() if times > 1]
+
+
+@check(AGREE, DEPOT_WORKS)
+def exports_are_complete(world):
+    exports = [(world.depot, name) for name in world.model.exports] + [(receiver, "items") for receiver in world.reports.values()]
+    for receiver, collection in exports:
+        if missing := [key for key in world.site.records(collection) if (collection, key) not in receiver.documents]:
+            yield f"export of {collection} to {receiver.directory.name}", f"{len(missing)} records were not sent, such as {missing[0]}"
+
+
+@check(AGREE, "!link-cut !peer-down")
+def each_withdrawal_counts_once(world):
+    balance = sum(int(row["quantity"]) for row in world.site.listing("tools", "balances") if row["location"] == "LINE")
+    if balance != world.model.withdrawn and not (world.model.replacements and is_reported(world, "tools")):
+        yield "tools", f"{world.model.withdrawn} were withdrawn, but the ledger says {balance}"
+
+
+@check(AGREE, audit_only=True)
+def the_sample_plant_agrees(world):
+    for site in world.sites:
+        with world.plant.lock:
+            rows = table(world.plant.store, site)
+        for row in rows:
+            if not row.clean() and not ("letters" in row.counts and row.counts["letters"]):  # Dead letters have a check of their own.
+                yield row.what, f"{site.name}: {row.differences[:3]}"
+
+
+def changed_settings(world, site):
+    declarations = {name: site.ask(f"/v1/collections/{name}")["declaration"] for name in {name for name, _ in world.model.settings}}
+    for (collection, path), value in world.model.settings.items():
+        found = declarations[collection]
+        for part in path.split("/"):
+            found = {index["name"]: index["pointer"] for index in found}.get(part) if isinstance(found, list) else (found or {}).get(part)
+        if found != value:
+            yield collection, path, found
+
+
+@check(SETTINGS)
+def declarations_are_as_set(world):
+    for site in world.current_sites():
+        for collection, path, found in changed_settings(world, site):
+            if collection == "recipes" or not world.has("old-release"):  # Release 0.6.0 resets the standard collections.
+                yield f"{collection} {path}", f"it was set to {world.model.settings[collection, path]}, but {site.name} has {found}"
+
+
+@check(SETTINGS)
+def history_lasts_as_declared(world):
+    for key in {key for key, _ in world.model.history}:
+        kept = {version["value"]["batch"] for version in world.site.ask(record_path("recipes", key) + "/history")["versions"]}
+        if lost := [batch for of, batch in world.model.history if of == key and batch not in kept]:
+            yield f"history of {key}", f"the versions {lost} are gone within {world.model.history_hours('recipes')} hours"
+
+
+@check(TRUE)
+def delivered_means_delivered(world):
+    for number, order in shop_orders(world.site).items():
+        if world.depot.order(number) != order and not world.model.orders[number].tolerated and not world.has("depot-away"):
+            if (world.site.ask(f"/v1/trace/{number}/summary") or {}).get("status") == "done":
+                yield f"trace of {number}", f"it says done, but the depot has {world.depot.order(number)} instead of {order}"
+
+
+@check(TRUE, "!shop-paused !old-release")
+def unusable_files_are_visible(world):
+    for number, name in world.model.bad_files.items():
+        if not is_reported(world, name) and name not in json.dumps(world.site.ask("/v1/adapters/shop")):
+            yield name, "neither a dead letter nor the adapter's status names the file"
+        elif (world.site.ask(f"/v1/trace/{number}/summary") or {"status": "done"})["status"] == "done":
+            yield name, f"the trace does not admit that {number} may be in this file"
+
+
+@check(TRUE, "!old-release", audit_only=True)
+def a_recall_finds_every_shipment(world):
+    lots = {}
+    for number, shipment in world.plant.store.all("wms", "shipment", "shipped"):
+        for line in shipment["lines"]:
+            lots.setdefault(line["lot"], set()).add(f"wms/{number}")
+    for lot, shipments in lots.items():
+        trace = world.site.ask(f"/v1/trace/{lot}") or {"complete": True, "events": []}
+        if trace["complete"] and (missing := shipments - {step.get("key") for step in trace["events"]}):
+            yield "trace of a lot", f"that of {lot} claims to be complete, but omits {len(missing)} of {len(shipments)} shipments"
+
+
+@check(RECOVERS)
+def each_dead_letter_has_a_cause(world):
+    """Without this check, a product that reports everything would pass."""
+    causes = [*world.model.bad_files.values(), *(number for number, record in world.model.orders.items() if record.disputed)]
+    for key, letter in world.site.letters().items():
+        if not any(cause in key + json.dumps(letter) for cause in causes):
+            yield f"dead letter {key}", f"no faulty input, edit or disaster explains it: {letter['reason']}"
+
+
+@check(RECOVERS, "!needs-repair", audit_only=True)
+def doctor_is_content(world):
+    for site in world.sites:
+        for finding in complaints(site):
+            if finding["code"] != "region-homes-away":  # The operator chooses when to hand back.
+                yield finding["code"], f"{site.name}: {finding['subject']}: {finding['evidence']}"

@@ -1,0 +1,259 @@
+"""Everything that one run consists of: the sites, the external systems, the clock and the model."""
+import collections
+import contextlib
+import itertools
+import re
+import secrets
+import subprocess
+import time
+
+from clients.demo.plant.erp import SELLABLE
+from clients.demo.plant.files import write_whole
+from clients.demo.plant.options import Options
+from clients.demo.plant.plant import Plant
+from tests.system.lab.backups import Backups
+from tests.system.lab.process import free_ports
+from tests.system.lab.regions import MARKERS, Region, Regions
+
+from . import definitions
+from .clock import Clock
+from .model import Model
+from .partners import Depot, Shop
+from .site import Refused, Site, Unavailable, record_path
+
+NODE_OPTIONS = {"raft.heartbeat": "200ms", "raft.election_min": "2s", "raft.election_max": "3s"}
+LEASE = ("--lease", "10s", "--silence", "20s")
+RECIPES = {"indexes": [{"name": "batch", "pointer": "/batch"}]}
+TOOLS = {"kind": "ledger", "ledger": {"dimensions": ["location"], "never_below": "0", "except": [{"location": "STORE"}]}}
+# No procedure of an operator is given up earlier, however little patience the properties have.
+PROCEDURE_SECONDS_MIN = 120
+
+
+class Stuck(Exception):
+    """The run cannot continue."""
+
+
+def release_of(build):
+    return re.search(r"\d+\.\d+\.\d+", subprocess.check_output([build / "bin/mainstayd", "--version"], text=True))[0]
+
+
+class World(contextlib.ExitStack):
+    """Only the sample plant and the depot's server have threads of their own. `report(property, subject, text)` gets each violation."""
+
+    def __init__(self, directory, setup, build, released, patience, report):
+        super().__init__()
+        self.directory, self.flags, self.build, self.released, self.patience = directory, setup, build, released, patience
+        self.model, self.clock, self.numbers = Model(), Clock(directory, build), itertools.count(1)
+        self.token = f"mst_lifetime_{secrets.token_urlsafe(32)}"
+        self.pair, self.sites = None, []  # The primary is the first site.
+        self.reports = {}                 # The receivers of the adapters that were added later, by adapter.
+        self._report, self._reported = report, set()
+
+    @property
+    def site(self):
+        return self.sites[0]
+
+    @property
+    def standby(self):
+        return self.sites[1]
+
+    def has(self, *flags):
+        return not self.flags.isdisjoint(flags)
+
+    def is_apart(self):
+        return self.has("link-cut", "peer-down")
+
+    def is_safe(self):
+        """Whether a write of this moment must survive the disaster that can strike this layout."""
+        return not self.is_apart() if self.pair else not self.has("repository-away")
+
+    def current_sites(self):
+        return [self.site] if self.is_apart() else self.sites
+
+    # --- set-up ---
+
+    def start(self):
+        build = self.released if self.has("old-release") else self.build
+        self._make_partners()
+        self._make_sites(build)
+        self.define({**definitions.sample_plant(build, self.plant), **definitions.shop(self.flags, self.shop.directory, 1),
+                     **definitions.depot(self.flags, self.depot, ())})
+        if self.pair:
+            self.site.cluster.write_link()
+        self.boot(self.site)
+        for name, declaration in ((MARKERS, {}), ("count_decisions", {}), ("recipes", RECIPES), ("tools", TOOLS)):
+            self.request("PUT", f"/v1/collections/{name}", declaration)
+        self.wait(lambda: self.site.ask("/v1/collections/stock_moves"), "the hub has declared its collections")
+        self.plant.start()
+        if self.pair:
+            self.pair.join()
+
+    def _make_partners(self):
+        options = Options(orders=2, purchases=1, opening=30, changes=0.3, short_picks=0.3, holds=0.4,
+                          mes="http" if self.has("mes-http") else "files", mes_port=free_ports(1)[0])
+        self.plant = Plant(self.directory / "plant", options, balances=self._stock_in_erp)
+        self.callback(self.plant.stop)
+        self.shop = Shop(self.directory / "shop", self.clock)
+        self.depot = self.enter_context(contextlib.closing(Depot(self.directory / "depot")))
+
+    def _stock_in_erp(self):
+        stock = collections.Counter()
+        for (item, _, location), quantity in self.plant.store.stock("erp").items():
+            stock[item] += quantity if location.startswith(SELLABLE) else 0
+        return stock
+
+    def _make_sites(self, build):
+        if self.has("two-regions"):
+            self.pair = Regions(self.directory, build, short_times=False)
+            self.callback(self.pair.stop)
+            self.pair.times = LEASE
+            clusters = {self.pair.north: self.pair.backups, self.pair.south: Backups(self.directory / "backups-south", self.pair.south)}
+        else:
+            nodes, options = (3, NODE_OPTIONS) if self.has("three-nodes") else (1, {})
+            cluster = Region("north", self.directory, nodes, build, options, None, self.token)
+            clusters = {cluster: Backups(self.directory / "backups", cluster)}
+        environment = {**self.clock.environment, "MAINSTAY_RELEASES": str(self.directory / "releases")}
+        self.sites = [self.enter_context(contextlib.closing(Site(cluster, backups, environment))) for cluster, backups in clusters.items()]
+        if self.has("old-release"):
+            self.install(build)
+            for cluster in clusters:
+                cluster.daemon = self.build / "bin/mainstay-starter"
+
+    def install(self, build):
+        """Installs a release next to the others, and replaces the tool, as the packages do."""
+        program = self.directory / "releases" / release_of(build) / "mainstayd"
+        if not program.exists():
+            program.parent.mkdir(parents=True)
+            program.symlink_to(build / "bin/mainstayd")
+        for site in self.sites:
+            site.cluster.tool = build / "bin/mainstay"
+
+    def define(self, files, sites=None):
+        for site, (name, text) in itertools.product(sites or self.sites, files.items()):
+            (site.adapters / name).parent.mkdir(exist_ok=True)
+            write_whole(site.adapters / name, text)
+
+    def spare_host(self):
+        """Returns a context with a stopped site of one node, which has neither adapters nor services."""
+        cluster = Region(f"spare-{next(self.numbers)}", self.directory, 1, self.site.cluster.tool.parents[1], {}, None, self.token)
+        return contextlib.closing(Site(cluster, None, self.clock.environment))
+
+    # --- waiting ---
+
+    def _rounds(self, seconds):
+        began = time.monotonic()
+        while True:
+            is_last = time.monotonic() - began > seconds
+            for receiver in (self.depot, *self.reports.values()):
+                receiver.collect()
+            yield
+            if is_last:
+                return
+            self._keep_lease()
+            time.sleep(min(1.0, 0.05 + (time.monotonic() - began) / 4))
+
+    def _keep_lease(self):
+        """A region cannot renew an expired lease without its peer, so the operator does it, as the manual says."""
+        if self.is_apart():
+            with contextlib.suppress(Unavailable):
+                status = self.site.ask("/v1/region")
+                if status["is_primary"] and not status["lease"]["valid"]:
+                    self.site.call("POST", "/v1/region/resume")
+
+    def wait(self, condition, what):
+        """Returns the first true result of `condition`. The run cannot continue without it."""
+        problem = ""
+        for _ in self._rounds(max(self.patience, PROCEDURE_SECONDS_MIN)):
+            try:
+                if result := condition():
+                    return result
+            except (Unavailable, Refused) as error:
+                problem = f". The last error was: {error}"
+        raise Stuck(f"waited in vain until {what}{problem}")
+
+    def expect(self, name, differences):
+        """Waits until `differences()` yields no new pair of a subject and a text. Reports those that remain as violations of `name`."""
+        for _ in self._rounds(self.patience):
+            found = self.wait(lambda: [{subject: text for subject, text in differences() if (name, subject) not in self._reported}],
+                              f"the cluster responds to the check that {name}")[0]
+            if not found:
+                return
+        for subject, text in found.items():
+            self.violation(name, subject, text)
+
+    def violation(self, name, subject, text):
+        if (name, subject) not in self._reported:
+            self._reported.add((name, subject))
+            self._report(name, subject, text)
+
+    # --- procedures that several events share ---
+
+    def request(self, method, path, body=None, headers=None, site=None, also=()):
+        """Retries as a client should. Returns a successful response, or one whose status is in `also`."""
+        key = secrets.token_hex(12)
+
+        def attempt():
+            nonlocal key
+            identity = {} if method == "GET" else {"Idempotency-Key": key}
+            answer = (site or self.site).call(method, path, body, {**identity, **(headers or {})})
+            if answer.status == 409 and answer.json()["type"] == "/errors/wrong_region":
+                key = secrets.token_hex(12)
+                raise Unavailable(answer.json()["detail"])
+            return answer
+        answer = self.wait(attempt, f"{method} {path} gets a response")
+        if answer.status >= 300 and answer.status not in also:
+            raise Refused(f"{method} {path}: {answer.status} {answer.body[:400]!r}")
+        return answer
+
+    def read(self, path, site=None):
+        answer = self.request("GET", path, site=site, also=[404])
+        return None if answer.status == 404 else answer.json()
+
+    def command(self, *words, site=None):
+        """Repeats a command until the cluster accepts it."""
+        return self.wait(lambda: [(site or self.site).tool(*words)], f"`mainstay {' '.join(map(str, words))}` succeeds")[0]
+
+    def boot(self, site, nodes=None):
+        cluster = site.cluster
+        for node in nodes or cluster.ids:
+            cluster.write_configuration(node)
+            cluster.start_node(node)
+
+        def has_joined(node):
+            if node not in site.running():
+                raise Stuck(f"node {node} of {site.name} has ended:\n{cluster.processes[node].log_tail()}")
+            view = cluster.ready(node) and cluster.view(node)
+            return view and [member["role"] for member in view.get("members", ())] == ["voter"] * len(cluster.ids)
+        self.wait(lambda: all(map(has_joined, nodes or cluster.ids)), f"the nodes of {site.name} are ready voters")
+
+    def mark(self, site):
+        """Writes a marker, waits until all reachable sites have it, and returns its revision."""
+        path, marker = record_path(MARKERS, f"lifetime-{site.name}"), next(self.numbers)
+        revision = self.request("PUT", path, marker, site=site).json()["revision"]
+        self.wait(lambda: all(other.ask(path) == marker for other in self.current_sites()), f"a write in {site.name} is replicated")
+        return revision
+
+    def wait_replicated(self):
+        for site in self.current_sites():
+            self.mark(site)
+
+    def wait_protected(self):
+        revision = self.mark(self.site)
+        self.wait(lambda: self.site.ask("/v1/recovery")["exposure"]["state"] == "protected"
+                  and (self.site.ask("/v1/backups")["backups"][0].get("revision") or 0) >= revision, "the backup has all writes")
+
+    def send_order(self, number, order):
+        record = self.model.orders[number]
+        record.revision += 1
+        record.write(order, is_safe=True)  # The hub can read the file again after a disaster.
+        record.unread = self.has("shop-paused")
+        self.shop.deliver(f"order-{number}-r{record.revision:03}.json", self.shop.text(number, record.revision, order))
+        return f"{number} {order}"
+
+    def new_order_number(self):
+        return f"WEB-{1001 + len(self.model.orders)}"
+
+    def pick_order(self, dice, suits):
+        """Returns the number of a suitable order, or None. It prefers orders that an outage or a disaster has touched."""
+        found = {number: record for number, record in self.model.orders.items() if number not in self.model.bad_files and suits(record)}
+        return dice.choices(list(found), [8 if record.at_risk else 1 for record in found.values()])[0] if found else None
