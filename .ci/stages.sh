@@ -16,6 +16,7 @@ all_stages=(
   "packages     the Debian packages and the container image"
   "platforms    the build and the packages on Debian 13, and a cluster that mixes Debian 12 and 13"
   "upgrades     upgrades from each release, and back"
+  "lifetime     a customized plant through months of seeded events"
 )
 stages=("${all_stages[@]}" "mutants      every planted bug must be caught (not part of --all)")
 stages_run=()
@@ -172,6 +173,11 @@ stage_upgrades() {
   step "the earlier releases" released_daemons
   step "tests with the programs of other releases" run_group upgrades
   [ -n "$pattern" ] || step "upgrade from each release and back" upgrade_exercises
+}
+
+stage_lifetime() {
+  step "the previous release" released_daemon 0.6.0 "$(<tests/compat/released/0.6.0/commit)"
+  step "lifetime tests" run_group lifetime
 }
 
 stage_mutants() { step "mutation gate" mutation_gate; }

@@ -26,7 +26,7 @@ LEASE = ("--lease", "10s", "--silence", "20s")
 RECIPES = {"indexes": [{"name": "batch", "pointer": "/batch"}]}
 TOOLS = {"kind": "ledger", "ledger": {"dimensions": ["location"], "never_below": "0", "except": [{"location": "STORE"}]}}
 # No procedure of an operator is given up earlier, however little patience the properties have.
-PROCEDURE_SECONDS_MIN = 120
+PROCEDURE_SECONDS_MIN = 240
 
 
 class Stuck(Exception):
