@@ -198,6 +198,13 @@ def each_dead_letter_has_a_cause(world):
             yield f"dead letter {key}", f"no faulty input, edit or disaster explains it: {letter['reason']}"
 
 
+@check(RECOVERS, "two-regions !taken-over")
+def each_conflict_has_a_cause(world):
+    for conflict in world.site.undecided():
+        if conflict["collection"] != "recipes":
+            yield f"conflict {conflict['collection']}/{conflict['key']}", "only one region has written the record"
+
+
 @check(RECOVERS, "!needs-repair", audit_only=True)
 def doctor_is_content(world):
     for site in world.sites:

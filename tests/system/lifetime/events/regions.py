@@ -33,7 +33,7 @@ def standby_fails(world, _):
     world.standby.cluster.kill_all()
 
 
-@event("two-regions !peer-down !definitions-differ !old-version", sets="peer-down needs-repair", weight=4)
+@event("two-regions !peer-down !definitions-differ !old-version", sets="peer-down needs-repair taken-over", weight=4)
 def take_over(world, _):
     """The primary fails. If the link was cut, the standby lacks the writes of that time."""
     world.wait_replicated()
