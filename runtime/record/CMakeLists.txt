@@ -8,6 +8,6 @@ mainstay_library(record
           by_time.cpp dry_run.cpp
           conflicts.cpp merge.cpp page.cpp page_codec.cpp pairing.cpp region_apply.cpp region_commands.cpp region_rules.cpp
           pattern_alternatives.cpp pattern_dialect.cpp pattern_tokens.cpp
-          declaration_change.cpp history_period.cpp
+          declaration_change.cpp history_period.cpp version_ranges.cpp
   DEPENDS mainstay_base
   PRIVATE_DEPENDS PkgConfig::RE2)

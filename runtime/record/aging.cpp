@@ -9,6 +9,7 @@
 #include "runtime/record/retention.hpp"
 #include "runtime/record/state_hash.hpp"
 #include "runtime/record/time_state.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
 
@@ -29,6 +30,10 @@ std::uint64_t aging_time(const ApplyContext& context, std::uint64_t window_ms) {
 std::size_t step_rows(const ApplyOptions& options) {
   if (options.version < retention_setting_version) return options.expire_rows_min;
   return std::min(options.expire_rows_min, expire_step_rows);
+}
+
+bool keeps_for_peer(const ApplyContext& context) {
+  return context.options.version >= distinct_histories_version && context.is_paired();
 }
 
 void forget_operation(ApplyContext& context, const std::string& operation, const Operation& row) {
@@ -90,6 +95,14 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
   if (context.is_paired() && record->stamp.millis >= context.counters.stamp.millis) {
     context.state.put_expiry({record->stamp.millis + 1, Expiry::Kind::tombstone,
                               std::string{collection}, std::string{key}, revision});
+    return;
+  }
+  // After the hold, only the tombstone lets `region unsent` list a deletion.
+  if (keeps_for_peer(context) && record->origin_region == context.regions->pairing.self &&
+      revision > context.regions->pairing.acknowledged) {
+    context.state.put_expiry({context.counters.stamp.millis + context.long_window_ms(),
+                              Expiry::Kind::tombstone, std::string{collection}, std::string{key},
+                              revision});
     return;
   }
   context.state.erase_record(collection, key);
@@ -187,17 +200,23 @@ bool age_timeline(ApplyContext& context) {
   return false;
 }
 
+// The write that a fence was meant to stop can arrive from the peer until the hold ends.
+std::uint64_t operation_due(const ApplyContext& context, const Operation& row) {
+  const bool is_held = keeps_for_peer(context) && row.outcome.refused == Errc::operation_fenced;
+  return row.recorded_millis + context.long_window_ms() +
+         (is_held ? context.regions->pairing.times.hold_ms : 0);
+}
+
 void queue_operation(ApplyContext& context, const std::string& operation, const Operation& row) {
   context.state.put_expiry(
-      {row.recorded_millis + context.long_window_ms(), Expiry::Kind::operation, "", operation, 0});
+      {operation_due(context, row), Expiry::Kind::operation, "", operation, 0});
 }
 
 // A row that is not due yet was queued before the window was lengthened.
 void expire_operation(ApplyContext& context, const std::string& operation) {
   const auto row = context.state.find_operation(operation);
   if (!row || row->outcome.revision != 0) return;
-  const std::uint64_t window = context.long_window_ms();
-  if (row->recorded_millis + window <= aging_time(context, window))
+  if (operation_due(context, *row) <= aging_time(context, context.long_window_ms()))
     forget_operation(context, operation, *row);
   else if (context.options.version >= retention_setting_version)
     queue_operation(context, operation, *row);

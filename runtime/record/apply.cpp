@@ -10,6 +10,7 @@
 #include "runtime/record/state_hash.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
 
@@ -114,6 +115,7 @@ class CommandRunner {
         MUTANT(replicated_time_goes_back))
       context_.counters.stamp = {batch.wall_millis, 0};
     if (is_irregular) write_time_state(batch);
+    choose_version_range(draft_);
   }
 
   // Nothing of a batch that was made for another version counts, and nothing is recorded: it would
@@ -178,9 +180,12 @@ class CommandRunner {
   static bool is_fenced(const Operation& known) {
     return known.outcome.refused == Errc::operation_fenced;
   }
-  // Only with planted bugs.
-  static bool runs_again(const Command& command, const Operation& known) {
-    return MUTANT(fence_ignored) && is_fenced(known) && command.kind != CommandKind::fence;
+  // The rejection `wrong_region` invites a retry in the other region, so a fence replaces it.
+  bool runs_again(const Command& command, const Operation& known) const {
+    if (command.kind == CommandKind::fence)
+      return context_.options.version >= distinct_histories_version &&
+             answered_form(known.outcome).refused == Errc::wrong_region;
+    return MUTANT(fence_ignored) && is_fenced(known);
   }
   void drop_row(const std::string& operation, const Operation& known) {
     context_.subtract_hash(hash_of(operation, known));

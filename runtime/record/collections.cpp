@@ -5,6 +5,7 @@
 #include "runtime/record/region_state.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/time_state.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
 
@@ -55,8 +56,8 @@ std::optional<std::uint64_t> Declarations::window_ms(const StateReader& state) {
 
 std::shared_ptr<const RegionState> Declarations::regions(const StateReader& state) {
   if (regions_ == nullptr)
-    regions_ =
-        std::make_shared<const RegionState>(RegionState{read_pairing(state), read_homes(state)});
+    regions_ = std::make_shared<const RegionState>(
+        RegionState{read_pairing(state), read_homes(state), read_distinct_since(state)});
   return regions_->pairing.self == 0 ? nullptr : regions_;
 }
 

@@ -57,7 +57,8 @@ ConflictVersion conflict_version_at(const Value& row, const char* name) {
 Conflict conflict_of_row(std::string_view id, const Value& row) {
   Conflict conflict;
   conflict.id = id;
-  for (const auto reason : {ConflictReason::bound_broken, ConflictReason::reversed_twice})
+  for (const auto reason :
+       {ConflictReason::bound_broken, ConflictReason::reversed_twice, ConflictReason::fenced_write})
     if (json::text_of(row, "reason") == to_string(reason)) conflict.reason = reason;
   for (const auto rule : {ConflictRule::home_region, ConflictRule::keep_both})
     if (json::text_of(row, "rule") == to_string(rule)) conflict.rule = rule;
@@ -123,6 +124,8 @@ std::string_view to_string(ConflictReason reason) {
       return "bound_broken";
     case ConflictReason::reversed_twice:
       return "reversed_twice";
+    case ConflictReason::fenced_write:
+      return "fenced_write";
   }
   UNREACHABLE();
 }

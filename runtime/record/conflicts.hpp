@@ -19,6 +19,7 @@ enum class ConflictReason : std::uint8_t {
   concurrent_write,  // `loser` was not applied
   bound_broken,      // the ledger entry `loser` was applied and took a balance below its bound
   reversed_twice,    // the ledger entry `loser` was applied and reversed an entry a second time
+  fenced_write,      // `loser` was applied, although this region had fenced or rejected its key
 };
 std::string_view to_string(ConflictReason reason);
 

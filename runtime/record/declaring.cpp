@@ -4,6 +4,7 @@
 #include "runtime/record/declaration_change.hpp"
 #include "runtime/record/indexing.hpp"
 #include "runtime/record/region_apply.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
 
@@ -67,7 +68,7 @@ Result<ActionResult> undeclare(Draft& draft, const Action& action) {
   draft.stage_collection(std::move(change));
   Place& own = context.collections.find(system_collection::collections);
   draft.stage_removal(own, action, *before);
-  return ActionResult{before->version + 1, false, true};
+  return ActionResult{version_after(context, action.collection, before), false, true};
 }
 
 }  // namespace mainstay::record

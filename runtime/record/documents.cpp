@@ -2,6 +2,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/region_apply.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
 
@@ -103,7 +104,7 @@ Result<ActionResult> remove_document(Draft& draft, const Action& action) {
   const auto& before = draft.found(action.collection, action.key);
   if (!is_live(before)) return no_record(action);
   draft.stage_removal(*place, action, *before);
-  return ActionResult{before->version + 1, false, true};
+  return ActionResult{version_after(draft.context(), action.collection, before), false, true};
 }
 
 }  // namespace mainstay::record

@@ -10,6 +10,7 @@
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/region_state.hpp"
 #include "runtime/record/state_hash.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
 
@@ -61,7 +62,7 @@ Draft::StagedRecord& Draft::staged(Place& place, const Action& action,
   staged.place = &place;
   staged.action = &action;
   staged.before = before;
-  staged.after.version = (before ? before->version : 0) + 1;
+  staged.after.version = version_after(context_, action.collection, before);
   return staged;
 }
 

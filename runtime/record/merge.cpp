@@ -11,6 +11,7 @@
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/region_apply.hpp"
 #include "runtime/record/state_hash.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
 
@@ -196,11 +197,33 @@ class CommitMerger {
     }
   }
 
+  // Whether this region has told a client that the write would never be applied. Mainstay's own
+  // writers derive their keys from their work, and do not replace a rejected write.
+  bool was_ruled_out(const Operation& known) const {
+    if (context_.options.version < distinct_histories_version) return false;
+    if (known.outcome.refused == Errc::operation_fenced) return true;
+    return known.outcome.refused && known.request_hash == commit_.request_hash &&
+           std::ranges::none_of(commit_.changes, [](const PageChange& change) {
+             return change.collection.starts_with('_') || change.collection.starts_with("hub-");
+           });
+  }
+
+  // The client may have sent a replacement. The peer has built on the write, so it must stay.
+  void note_fenced_writes() {
+    for (const PageChange* change : winners_)
+      note(ConflictReason::fenced_write, *change, ConflictRule::home_region).detail =
+          "operation '" + commit_.operation + "' was fenced or rejected in region '" +
+          context_.regions->pairing.self_name + "', but the other region has applied it";
+  }
+
   // A client that was sent to the other region may have used the same operation id there.
   void remember(Revision revision) {
     if (results_.empty()) return;
     if (const auto known = context_.state.find_operation(commit_.operation)) {
-      if (answered_form(known->outcome).refused != Errc::wrong_region) return;
+      if (answered_form(known->outcome).refused != Errc::wrong_region) {
+        if (!was_ruled_out(*known)) return;
+        note_fenced_writes();
+      }
       context_.subtract_hash(hash_of(commit_.operation, *known));
       context_.counters.operations -= 1;
     }

@@ -5,6 +5,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/region_commands.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
 
@@ -35,14 +36,17 @@ std::vector<Action> changed_region_rows(const RegionState& before, const RegionS
   }
   if (const json::Value row = pairing_row(after.pairing); row != pairing_row(before.pairing))
     actions.push_back(put_action(system_collection::regions, pairing_key, row));
-  actions.push_back(
-      put_action(system_collection::regions, progress_key, progress_row(after.pairing)));
+  json::Value progress = progress_row(after.pairing);
+  if (after.distinct_since != 0)
+    progress.set(distinct_since_field, json::Value::number(after.distinct_since));
+  actions.push_back(put_action(system_collection::regions, progress_key, progress));
   return actions;
 }
 
 Revision store_region_state(Draft& draft, const RegionState& before, RegionState after,
                             const std::string& operation, std::span<const Action> with = {}) {
   ApplyContext& context = draft.context();
+  if (context.options.version < distinct_histories_version) after.distinct_since = 0;
   auto actions = changed_region_rows(before, after, context.counters.revision + 1);
   actions.insert(actions.end(), with.begin(), with.end());
   // The rows themselves get their timestamps and origin from the new state.
@@ -75,6 +79,10 @@ Result<Revision> run_merge(Draft& draft, RegionState state, const Command& comma
     return Failure{std::move(refused->error)};
   TRY_ASSIGN(const Merged merged, merge_commits(draft, page, state.homes));
   RegionState after = after_page(context.state, state, page, merged, region_moment(context));
+  if (page.version < distinct_histories_version)
+    after.distinct_since = 0;
+  else if (after.distinct_since == 0 && merged.position == page.newest)
+    after.distinct_since = context.counters.revision + 1;
   return store_region_state(draft, state, std::move(after), command.operation);
 }
 
@@ -88,6 +96,8 @@ Result<Revision> run_region_command(Draft& draft, const Command& command) {
   TRY(check_callers_rows(with));
   TRY_ASSIGN(RegionState after,
              after_command(context.state, before, command, region_moment(context)));
+  // A new peer starts from a backup, and thus with this region's cluster version.
+  if (after.pairing.id != before.pairing.id) after.distinct_since = after.pairing.paired_at;
   return store_region_state(draft, before, std::move(after), command.operation, with);
 }
 

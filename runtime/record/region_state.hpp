@@ -17,6 +17,7 @@ inline constexpr std::size_t merged_homes_max = 2 * own_homes_max + 1;
 struct RegionState {
   Pairing pairing;
   Homes homes;
+  Revision distinct_since = 0;  // see read_distinct_since()
 };
 
 json::Value pairing_row(const Pairing& pairing);

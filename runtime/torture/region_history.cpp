@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/record/version_ranges.hpp"
 #include "runtime/torture/sites.hpp"
 #include "runtime/torture/worker.hpp"
 
@@ -196,7 +197,7 @@ void RegionHistory::judge_rows(std::uint32_t region, std::uint32_t origin,
       ++found;
     else
       wrong(", which was never acknowledged");
-    if (row.version != 1) wrong(" more than once");
+    if (row.version % record::version_range_step != 1) wrong(" more than once");
     if (row.revision <= std::exchange(revision, row.revision)) wrong(" out of order");
   }
   if (found != acknowledged)

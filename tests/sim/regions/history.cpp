@@ -109,7 +109,17 @@ void History::read_commits(std::size_t side) {
   if (may_have_merged && !sides_[1 - side].unmerged.empty()) check_merged(side);
 }
 
+void History::see_number(Key& key, const record::Record& record) const {
+  if (stage_.has_old_versions || stage_.has_short_window || key.collection.starts_with('_') ||
+      key.collection.starts_with("hub-"))
+    return;
+  require(key.values.try_emplace(record.version, record.value).first->second == record.value,
+          "an ETag names one value", "version {} of {}/{}", record.version, key.collection,
+          key.key);
+}
+
 void History::see_write(std::size_t side, Key& key, const record::Record& record) {
+  see_number(key, record);
   Version* const before = key.held[side];
   Version& version = add_version(side, key, record);
   sides_[side].unmerged.push_back({&key, &version});
@@ -121,6 +131,7 @@ void History::see_write(std::size_t side, Key& key, const record::Record& record
 }
 
 void History::see_merge(std::size_t side, Key& key, const record::Record& record) {
+  see_number(key, record);
   Side& here = sides_[side];
   const std::string& name = here.site->name();
   Version* const version = key.find(record.stamp, record.origin_region);

@@ -53,6 +53,7 @@ class History {
     std::string key;
     std::vector<Version*> versions;
     std::array<Version*, 2> held{};
+    std::map<record::Version, Bytes> values = {};  // by the ETag in either region
 
     Version* find(HlcStamp stamp, record::RegionNumber origin) const;
   };
@@ -74,6 +75,7 @@ class History {
   Key& key_of(std::string_view collection, std::string_view key);
   Version& add_version(std::size_t side, Key& key, const record::Record& record);
   void read_commits(std::size_t side);
+  void see_number(Key& key, const record::Record& record) const;
   void see_write(std::size_t side, Key& key, const record::Record& record);
   void see_merge(std::size_t side, Key& key, const record::Record& record);
   void see_conflict(std::size_t side, const std::string& id);

@@ -79,6 +79,7 @@ class World {
         clients_{stage},
         counterpart_{stage, setup_.uses_revisions} {
     stage_.has_two_primaries = scenario == Scenario::careless;
+    stage_.has_short_window = setup_.window_ms < limits::retention_window_ms;
     stage_.has_freezes = stage_.chance(50);
     stage_.has_clock_steps = setup_.has_clock_steps;
   }
@@ -238,6 +239,8 @@ class World {
       site.start();
     }
     if (stage_.chance(1)) link.restart();
+    if (stage_.has_old_versions && stage_.chance(10))
+      site.set_version(stage_.chance(60) ? record::regions_version : record::newest_version());
     if (stage_.chance(link.is_peer_cut ? 10 : 2)) {
       link.is_peer_cut = !link.is_peer_cut;
       stage_.note(site.name(), "can fetch pages: {}", !link.is_peer_cut);
@@ -482,6 +485,7 @@ class World {
 RunResult run_seed(std::uint64_t seed, const RunOptions& options) {
   const std::size_t scenario = seed % scenario_names.size();
   Stage stage{seed, options.transcript};
+  stage.has_old_versions = seed % 4 == 0;
   RunResult result;
   try {
     World{stage, static_cast<Scenario>(scenario)}.run(options.storm);

@@ -31,7 +31,7 @@ Site::Site(Stage& stage, std::string name, Millis clock_error, std::uint64_t win
       cluster_id_{fmt::format("{:016x}", stage.random.next())},
       clock_error_{clock_error} {
   options_.window_ms = window_ms;
-  options_.version = record::regions_version;
+  options_.version = record::newest_version();
   start();
 }
 
@@ -61,7 +61,7 @@ MonotonicTime Site::monotonic() const {
 }
 
 record::RegionFacts Site::facts() const {
-  return {cluster_id_, options_.version, options_.version, now_millis()};
+  return {cluster_id_, options_.version, record::newest_version(), now_millis()};
 }
 
 replica::EntryTime Site::entry_time() {

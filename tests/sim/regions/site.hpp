@@ -29,6 +29,7 @@ class Site final : public cluster::Port {
   void must_run(record::Command command);
 
   void stop() { down_since_ = stage_.now; }
+  void set_version(record::ClusterVersion version) { options_.version = version; }
   void start();
   bool is_up() const { return !down_since_; }
   Millis downtime() const { return down_since_ ? stage_.now - *down_since_ : Millis{0}; }

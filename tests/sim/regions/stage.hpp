@@ -43,6 +43,8 @@ struct Stage {
   bool has_two_primaries = false;  // the operator is careless
   bool has_freezes = false;        // an answer can wait for longer than the lease
   bool has_clock_steps = false;
+  bool has_old_versions = false;  // each region goes back and forth between two cluster versions
+  bool has_short_window = false;  // so deleted records are forgotten
   Tally tally;
 };
 

@@ -88,7 +88,7 @@ def judge(books: list[Book], found: dict[str, Any]) -> Verdict:
     expected = {book.name: {f"{book.name}-{number:07}": number for number in range(1, shown[book.name] + 1)} for book in books}
     for book in books:
         there = {key: record["value"] for key, record in found.items() if key.startswith(f"{book.name}-")}
-        if book.name in found and found[book.name]["version"] != shown[book.name]:
+        if book.name in found and found[book.name]["version"] % 1_000_000 != shown[book.name]:
             wrong.append(f"{book.name} is at step {shown[book.name]} and was written {found[book.name]['version']} times")
         if there != expected[book.name]:
             wrong.append(f"{book.name} is at step {shown[book.name]}, and {len(there)} steps are there")

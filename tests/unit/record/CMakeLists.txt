@@ -5,5 +5,5 @@ mainstay_test(record_test
           retention_test.cpp time_state_test.cpp transactions_test.cpp validate_test.cpp version_test.cpp
           conflicts_test.cpp merge_test.cpp page_codec_test.cpp page_test.cpp pairing_test.cpp region_rules_test.cpp
           pattern_alternatives_test.cpp pattern_dialect_test.cpp pattern_tokens_test.cpp
-          declaration_change_test.cpp history_period_test.cpp
+          declaration_change_test.cpp history_period_test.cpp version_ranges_test.cpp
   DEPENDS mainstay_record mainstay_rapidcheck)

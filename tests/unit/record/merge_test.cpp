@@ -258,5 +258,61 @@ TEST_F(MergeTest, ChangesThatThisRegionCannotHoldAreRejectedWhole) {
   EXPECT_EQ(south.state.counters().revision, before);
 }
 
+TEST_F(MergeTest, AWriteThatWasFencedHereNeedsADecisionEvenAfterDays) {
+  finalize();
+  const Command pick = named("pick", moving("stock", "M", 4, "SUPPLIER", "R1"));
+  north.must(pick);
+  ASSERT_EQ(south.refusal(pick), Errc::wrong_region);
+  lose_north();
+  ASSERT_EQ(south.refusal(fence("pick")), Errc::operation_fenced);
+  wait(100 * hour);
+  south.must(region_heartbeat());
+  exchange();
+  for (TestRegion* region : {&north, &south}) {
+    ASSERT_EQ(region->conflicts().size(), 1U);
+    EXPECT_EQ(region->conflicts()[0].reason, ConflictReason::fenced_write);
+    EXPECT_TRUE(region->conflicts()[0].needs_decision());
+    EXPECT_EQ(stock_at(*region, "stock", "R1"), "4");
+  }
+  EXPECT_EQ(south.refusal(fence("pick")), std::nullopt);
+}
+
+TEST_F(MergeTest, AWriteThatWasRejectedHereNeedsADecisionUnlessItWasRedirected) {
+  finalize();
+  north.must(writing("orders", "A", "1"));
+  for (const Command& command :
+       {removal("gone", "A"), named("on", writing("counters", "C", "1"))}) {
+    ASSERT_TRUE(south.refusal(command));
+    north.must(command);
+  }
+  exchange();
+  ASSERT_EQ(south.conflicts().size(), 1U);
+  EXPECT_EQ(south.conflicts()[0].key, "A");
+}
+
+TEST_F(MergeTest, VersionThreeKeepsAContradictedFence) {
+  north.must(put("pick", "A", "1"));
+  south.run(fence("pick"));
+  exchange();
+  EXPECT_TRUE(south.conflicts().empty());
+  EXPECT_EQ(south.refusal(fence("pick")), Errc::operation_fenced);
+}
+
+TEST_F(MergeTest, AnUnsentDeletionOutlastsTheHoldButNotThePairing) {
+  finalize();
+  north.must(writing("orders", "A", "1"));
+  exchange();
+  const Revision deleted = north.must(deleting("orders", "A")).revision;
+  north.run(fence("unused"));
+  wait(300 * hour);
+  north.must(region_heartbeat());
+  ASSERT_GE(north.state.counters().floor, deleted);
+  EXPECT_TRUE(north.state.find_record("orders", "A"));
+  EXPECT_FALSE(north.state.find_operation("unused"));
+  wait(50 * hour);
+  north.must(remove_region());
+  EXPECT_FALSE(north.state.find_record("orders", "A"));
+}
+
 }  // namespace
 }  // namespace mainstay::record

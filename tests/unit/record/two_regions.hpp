@@ -35,7 +35,7 @@ struct TestRegion : Replica {
   std::optional<Errc> refusal(Command command) { return run(std::move(command)).refused; }
 
   Pairing pairing() const { return read_pairing(state); }
-  RegionFacts facts() const { return {cluster, regions_version, regions_version, now}; }
+  RegionFacts facts() const { return {cluster, options.version, newest, now}; }
   std::vector<Conflict> conflicts() const {
     std::vector<Conflict> all;
     scan_conflicts(state, "", [&all](const Conflict& conflict) {
@@ -48,6 +48,7 @@ struct TestRegion : Replica {
   std::string cluster;
   std::uint64_t now = start;
   bool is_confirmed = true;
+  ClusterVersion newest = regions_version;  // that its release knows
 };
 
 inline Command writing(std::string collection, std::string key, std::string value) {
@@ -113,6 +114,11 @@ class TwoRegions : public testing::Test {
   void wait(std::uint64_t millis) {
     north.now += millis;
     south.now += millis;
+  }
+  void finalize() {
+    for (TestRegion* region : {&north, &south})
+      region->options.version = region->newest = newest_version();
+    exchange();
   }
   // North stops, and south takes over as soon as it may.
   void lose_north() {

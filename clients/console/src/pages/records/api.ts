@@ -25,6 +25,11 @@ export interface Version {
   value?: string;
 }
 
+/** Versions jump by a multiple of a million after a restore, and between regions. */
+export function isFirstWrite({ version }: Version) {
+  return version % 1_000_000 === 1;
+}
+
 export interface History {
   versions: Version[];
   next: number | null;

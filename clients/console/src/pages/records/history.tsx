@@ -4,7 +4,7 @@ import {
   ApiError, Badge, Button, Card, Disclosure, Failure, Form, Load, Muted, Notice, Pager, Table, TextField, Time,
   compactJson, jsonFields, setQuery, useApi, usePaging, useRoute,
 } from '../../kit';
-import { type History, type RecordName, type Version, recordHref, recordPath, revisionAt } from './api';
+import { type History, type RecordName, type Version, isFirstWrite, recordHref, recordPath, revisionAt } from './api';
 import { Restore } from './restore';
 import { useTexts } from './texts';
 
@@ -24,7 +24,7 @@ function Summary({ version, previous }: { version: Version; previous: Version | 
   const [before, after] = [previous?.value, version.value];
   const fields = useMemo(() => (before === undefined || after === undefined ? undefined : changedFields(before, after)), [before, after]);
   if (after === undefined) return <Badge tone="critical">{t.deleted}</Badge>;
-  if (!previous && version.version > 1) return <Muted>{t.oldestRetained}</Muted>;
+  if (!previous && !isFirstWrite(version)) return <Muted>{t.oldestRetained}</Muted>;
   if (before === undefined) return <>{t.created}</>;
   if (before === after) return <Muted>{t.sameValue}</Muted>;
   if (!fields?.length) return <>{t.changed}</>;

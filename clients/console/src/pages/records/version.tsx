@@ -1,6 +1,6 @@
 // One version of a record: its value, or its differences from the previous or the current version.
 import { Badge, Card, Empty, JsonDiff, JsonView, LinkButton, Load, Tabs, Time, useApi, useRoute } from '../../kit';
-import { type History, type RecordName, type Version, recordHref, recordPath } from './api';
+import { type History, type RecordName, type Version, isFirstWrite, recordHref, recordPath } from './api';
 import { Restore } from './restore';
 import { useTexts } from './texts';
 
@@ -14,7 +14,7 @@ type View = 'value' | 'changes' | 'current';
 
 function Changes({ version, previous }: { version: Version; previous: Version | undefined }) {
   const t = useTexts();
-  if (!previous && version.version > 1) return <Empty title={t.previousGone}>{t.previousGoneAdvice}</Empty>;
+  if (!previous && !isFirstWrite(version)) return <Empty title={t.previousGone}>{t.previousGoneAdvice}</Empty>;
   return <JsonDiff before={previous?.value} after={version.value} />;
 }
 

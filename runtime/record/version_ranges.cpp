@@ -1,0 +1,70 @@
+#include "runtime/record/version_ranges.hpp"
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/record/draft.hpp"
+#include "runtime/record/region_state.hpp"
+#include "runtime/record/restored.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+constexpr const char* version_range_key = "versions";
+// A range begins in the lower half of its cluster's revisions, so the next restore's is higher.
+constexpr Version version_range_offset_max = restored_revisions / 2;
+
+// Clients write conditionally only to their own collections and to declarations.
+bool has_version_ranges(std::string_view collection) {
+  return collection == system_collection::collections ||
+         !(collection.starts_with('_') || collection.starts_with("hub-"));
+}
+
+// The first region keeps counting from 1. A peer without ranges does the same, and after a conflict
+// it may be ahead with any record that it has seen change.
+bool peer_may_have_next_version(const ApplyContext& context, const std::optional<Record>& before) {
+  if (!context.is_paired()) return false;
+  const RegionState& regions = *context.regions;
+  return regions.distinct_since == 0 || (before && before->revision > regions.pairing.paired_at &&
+                                         before->revision < regions.distinct_since);
+}
+
+}  // namespace
+
+// Two restores of one backup have the same revisions, so the time tells their ranges apart.
+void choose_version_range(Draft& draft) {
+  const ApplyContext& context = draft.context();
+  const Revision restored = last_restore(context.counters.revision);
+  if (context.options.version < distinct_histories_version || restored == 0 ||
+      context.wall_millis == 0)
+    return;
+  const auto row = context.state.find_record(system_collection::regions, version_range_key);
+  if (row && row->revision > restored) return;
+  const Version offset = context.wall_millis / 1000 * version_range_step % version_range_offset_max;
+  draft.commit_system_rows(
+      {put_action(system_collection::regions, version_range_key,
+                  json::Value::object({{"offset", json::Value::number(offset)}}))},
+      "versions-" + std::to_string(context.counters.applied_index));
+}
+
+Version version_after(const ApplyContext& context, std::string_view collection,
+                      const std::optional<Record>& before) {
+  const Version last = before ? before->version : 0;
+  if (context.options.version < distinct_histories_version || !has_version_ranges(collection))
+    return last + 1;
+  const Version count = last % version_range_step + 1;
+  if (const Revision restored = last_restore(context.counters.revision); last < restored) {
+    const auto row = find_value(context.state, system_collection::regions, version_range_key);
+    return restored + (row ? json::number_at(*row, "offset") : 0) + count;
+  }
+  if (last < version_range_offset_max && peer_may_have_next_version(context, before))
+    return version_range_offset_max + count;
+  return last + 1;
+}
+
+Revision read_distinct_since(const StateReader& view) {
+  const auto row = find_value(view, system_collection::regions, progress_key);
+  return row ? json::number_at(*row, distinct_since_field) : 0;
+}
+
+}  // namespace mainstay::record
