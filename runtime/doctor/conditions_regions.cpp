@@ -74,6 +74,9 @@ constexpr std::array region_descriptions{
               "the other region has returned after a take-over, but this region still holds that "
               "region's homes (write rights)",
               "the other region still rejects writes to its `home_region` collections", nullptr},
+    Condition{"region-definitions-missing", Severity::warning,
+              "the standby region cannot run an adapter or a service that the primary runs",
+              "a hand-over is rejected, and the standby does not take over automatically", nullptr},
 };
 
 template <std::size_t index>

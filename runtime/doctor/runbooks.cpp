@@ -59,6 +59,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"region-clock-offset", "runbooks.md#mainstayregionclockoffset"},
     {"region-conflicts", "runbooks.md#mainstayregionconflicts"},
     {"region-hold-low", "runbooks.md#mainstayregionholdlow"},
+    {"region-definitions-missing", "sites.md#when-homes-can-move"},
     {"region-homes-away", "sites.md#a-region-returns"},
     {"region-lag", "runbooks.md#mainstayregionlags"},
     {"region-lease-expired", "runbooks.md#mainstayregionleaseexpired"},

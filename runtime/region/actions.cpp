@@ -8,6 +8,7 @@
 #include "runtime/placement/rows.hpp"
 #include "runtime/record/region_commands.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/region/receiver.hpp"
 #include "runtime/region/status.hpp"
 
 namespace mainstay::region {
@@ -143,12 +144,32 @@ class Planner {
     effect("adapters_verify",
            "look up each pending outbound operation in the external system before sending it");
   }
-  void warn_unless_link_is_up() {
-    if (status_.link == LinkState::up && peer_is_receiving(status_)) return;
-    warn("link_not_up",
-         fmt::format("the link does not work in both directions. Neither region can write to the "
-                     "moved homes until region {} has received this change",
-                     peer_));
+  void require_able_peer(bool has_default_home) {
+    if (has_default_home) tell_of_adapters(peer_);
+    const bool is_linked = status_.link == LinkState::up && peer_is_receiving(status_);
+    const auto fault =
+        check_receiver(view_, pairing(), {pairing().peer, has_default_home, is_linked});
+    if (fault && fault->cause == Cause::outdated)
+      refuse("link_down", Errc::conflict,
+             fmt::format("cannot give a home to region {} while the link is down in either "
+                         "direction. Run `mainstay region status` in both regions to see why",
+                         peer_));
+    else if (fault)
+      refuse("definitions_missing", Errc::conflict,
+             "cannot hand over, because " + fault->detail + ". " + remedy_of(fault->cause, peer_));
+    else if (has_default_home && !read_report(view_, pairing()).peer_duties &&
+             !duties_of(view_).empty())
+      warn("peer_unchecked",
+           fmt::format("region {} has not reported which adapters and services it can run, which "
+                       "needs release 0.7.0. Check `mainstay flow status` and `mainstay service "
+                       "list` there",
+                       peer_));
+  }
+  // With the peer lost, part of the work is better than none, so the operator decides.
+  void warn_unless_able() {
+    if (const auto fault =
+            check_receiver(view_, pairing(), {pairing().self, !status_.is_primary()}))
+      warn("definitions_missing", fault->detail, {{"detail", json::Value::string(fault->detail)}});
   }
   void explain_isolation() {
     if (status_.link != LinkState::down || !status_.arbiter_fault ||
@@ -267,10 +288,7 @@ Plan plan_home(const record::StateReader& view, std::uint64_t now_millis,
   planner.effect(
       "move_home", fmt::format("move {} to region {}", home, region),
       {{"collection", json::Value::string(collection)}, {"to", json::Value::string(region)}});
-  if (region == planner.peer()) {
-    if (is_default) planner.tell_of_adapters(region);
-    planner.warn_unless_link_is_up();
-  }
+  if (region == planner.peer()) planner.require_able_peer(is_default);
   return planner.finish(fmt::format("{} is now region {}", home, region));
 }
 
@@ -287,9 +305,7 @@ Plan plan_hand_over(const record::StateReader& view, std::uint64_t now_millis, b
   planner.effect("give_homes", fmt::format("give {} to region {}", homes_text(count), peer),
                  number_param("count", count));
   const record::Home home = record::home_of(status.homes, record::default_home);
-  if (status.is_primary() && (!back || home.belongs == status.pairing.peer))
-    planner.tell_of_adapters(peer);
-  planner.warn_unless_link_is_up();
+  planner.require_able_peer(status.is_primary() && (!back || home.belongs == status.pairing.peer));
   return planner.finish(fmt::format("handed {} over to region {}", homes_text(count), peer));
 }
 
@@ -324,13 +340,16 @@ Plan plan_take_over(const record::StateReader& view, std::uint64_t now_millis, b
                   peer, seconds),
       number_param("seconds", seconds));
   planner.warn_if_arbiter_is_overridden();
+  planner.warn_unless_able();
   if (status.link == LinkState::stopped || status.link == LinkState::paused)
     planner.warn("peer_responds",
                  fmt::format("region {} may be running, because the link is {} and not down", peer,
                              to_string(status.link)));
   planner.warn(
       "peer_writes_missing",
-      fmt::format("writes that region {} has not sent are missing until it returns", peer));
+      fmt::format("writes that region {} has not sent are missing until it returns. They can be up "
+                  "to {} s old",
+                  peer, status.lag_ms.value_or(0) / 1000));
   return planner.finish(fmt::format("region {} has taken over from region {} and is the primary",
                                     planner.self(), peer));
 }

@@ -6,6 +6,7 @@
 
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/region/receiver.hpp"
 
 namespace mainstay::region {
 
@@ -14,6 +15,11 @@ namespace {
 // A write fails only if the peer has just written, so the second attempt usually succeeds.
 constexpr int round_attempts_max = 3;
 constexpr std::size_t arbiter_id_bytes_max = 64;
+// If the peer works for longer than this after this region has fallen behind, a person decides on a
+// take-over. A longer lease extends the time.
+constexpr std::uint64_t missed_work_ms_max = 30'000;
+// Storing InStep takes a commit, so it advances by this many renewals at once.
+constexpr std::uint64_t in_step_renewals = 4;
 
 // The arbiter's record, as one of the two regions sees it.
 struct ArbiterRecord {
@@ -99,7 +105,8 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
   pending_.ends_override = read_override(moment.view, pairing) == Override::take_over &&
                            pairing.has_lease(pairing.beat_millis);
   watch_renewals(moment, row->peer_counter);
-  const bool is_gone = is_peer_gone(moment, row->id, row->peer_counter);
+  check_fitness(moment, {row->id, row->peer_counter});
+  const bool is_gone = is_peer_gone(moment, row->id, row->peer_counter) && !obstacle_;
   if (row->lost == pairing.self && !pending_.ends_override) {
     finish(Fault{Cause::marked_lost});
     return std::nullopt;
@@ -148,6 +155,28 @@ bool ArbiterRounds::is_peer_gone(const Moment& moment, const std::string& arbite
          (has_stopped_renewing || MUTANT(region_arbiter_not_asked)) && peer_holds_a_home(moment);
 }
 
+// The peer raises its counter with each heartbeat. The counter therefore shows for how long the
+// peer has worked, even if this region was stopped meanwhile.
+void ArbiterRounds::check_fitness(const Moment& moment, const InStep& seen) {
+  const record::Pairing& pairing = moment.pairing;
+  if (!in_step_) in_step_ = read_report(moment.view, pairing).in_step;
+  const auto missed = [this, &seen] {
+    const bool is_known = in_step_->arbiter == seen.arbiter && in_step_->counter <= seen.counter;
+    return is_known ? seen.counter - in_step_->counter : UINT64_MAX;
+  };
+  if (missed() >= in_step_renewals && pairing.has_heard_peer() &&
+      lag_ms_of(pairing, pairing.beat_millis) < pairing.times.lease_ms)
+    in_step_ = seen;
+  const std::uint64_t missed_max =
+      std::max(std::min(missed_work_ms_max, pairing.times.hold_ms), pairing.times.lease_ms) /
+      static_cast<std::uint64_t>(heartbeat_interval(pairing).count());
+  obstacle_.reset();
+  if (peer_holds_a_home(moment))
+    obstacle_ =
+        check_receiver(moment.view, pairing,
+                       {pairing.self, !record::is_primary(moment.view), missed() <= missed_max});
+}
+
 // While this region is catching up, the pages carry old acknowledgements, which prove nothing.
 void ArbiterRounds::watch_renewals(const Moment& moment, std::uint64_t peer_counter) {
   const record::Pairing& pairing = moment.pairing;
@@ -162,8 +191,8 @@ void ArbiterRounds::watch_renewals(const Moment& moment, std::uint64_t peer_coun
 
 bool ArbiterRounds::is_peer_cut_off(const Moment& moment) const {
   const record::Pairing& pairing = moment.pairing;
-  const bool could_take_over = !fault_ && !last_arbiter_.empty() && pairing.peer_has_merged &&
-                               pairing.arbiter == last_arbiter_ &&
+  const bool could_take_over = !fault_ && !obstacle_ && !last_arbiter_.empty() &&
+                               pairing.peer_has_merged && pairing.arbiter == last_arbiter_ &&
                                pairing.peer_arbiter == last_arbiter_ &&
                                moment.now - watched_at_ < lease_duration(pairing);
   return could_take_over && pairing.acknowledged == renewals_.second &&

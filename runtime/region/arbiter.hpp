@@ -54,6 +54,10 @@ class ArbiterRounds {
   const std::optional<Fault>& fault() const { return fault_; }
   // Verdict::arbiter of the last round that had a verdict, or empty.
   const std::string& last_arbiter() const { return last_arbiter_; }
+  // Why this region would not take over from a lost peer, as of the last round.
+  const std::optional<Fault>& obstacle() const { return obstacle_; }
+  // To be stored in the report, where the rounds find it after a restart.
+  const std::optional<InStep>& in_step() const { return in_step_; }
 
  private:
   enum class Stage : std::uint8_t { idle, due, reading, read, writing };
@@ -61,6 +65,7 @@ class ArbiterRounds {
   std::optional<ArbiterCall> decide(const Moment& moment);
   bool is_peer_gone(const Moment& moment, const std::string& arbiter, std::uint64_t peer_counter);
   void watch_renewals(const Moment& moment, std::uint64_t peer_counter);
+  void check_fitness(const Moment& moment, const InStep& seen);
   void finish(std::optional<Fault> fault);
 
   Stage stage_ = Stage::idle;
@@ -70,6 +75,8 @@ class ArbiterRounds {
   std::optional<Verdict> verdict_;
   std::optional<Fault> fault_;
   std::string last_arbiter_;
+  std::optional<Fault> obstacle_;
+  std::optional<InStep> in_step_;
   // The peer's signs of life: a record, its counter there, and the position of its pages.
   std::tuple<std::string, std::uint64_t, record::Revision> watched_;
   MonotonicTime watched_since_{};  // unchanged since then

@@ -101,6 +101,15 @@ constexpr CauseWords cause_words[] = {
     {Cause::marked_lost, "marked_lost", false,
      "region {0} has marked this region as lost at the arbiter",
      "Restore the link to region {0}. The mark is removed when this region has caught up"},
+    {Cause::outdated, "outdated", false,
+     "region {0} kept working while its writes did not arrive here, so this region will not take "
+     "over automatically",
+     "Restore the link, or start region {0} again. If it is lost, and you can continue without "
+     "its unsent writes, run `mainstay region take-over --peer-is-stopped`"},
+    {Cause::definitions_missing, "definitions_missing", true,
+     "this region and region {0} cannot run the same adapters and services",
+     "Copy the missing definitions to that region, and check `mainstay flow status` and `mainstay "
+     "service list` there. To move without an adapter or a service, pause it"},
 };
 
 const CauseWords& words_of(Cause cause) {
@@ -111,7 +120,8 @@ const CauseWords& words_of(Cause cause) {
 
 // The errors behind these causes say the same as the table, and more.
 bool is_named_by_detail(Cause cause) {
-  return cause == Cause::wrong_peer || cause == Cause::clock_ahead || cause == Cause::peer_paused;
+  return cause == Cause::wrong_peer || cause == Cause::clock_ahead || cause == Cause::peer_paused ||
+         cause == Cause::definitions_missing;
 }
 
 Cause cause_of_peer(Errc code) {

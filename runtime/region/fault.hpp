@@ -39,6 +39,8 @@ enum class Cause : std::uint8_t {
   not_enrolled,
   peer_not_enrolled,
   marked_lost,
+  outdated,
+  definitions_missing,
 };
 std::string_view to_string(Cause cause);
 std::optional<Cause> cause_of(std::string_view name);

@@ -84,13 +84,14 @@ record::Command Keeper::leave_arbiter(const Moment& moment) {
 
 void Keeper::fill(Report& report, const record::Pairing& pairing) const {
   report.has_arbiter = has_arbiter_;
+  report.in_step = rounds_.in_step().value_or(report.in_step);
   if (!has_arbiter_)
     report.arbiter.reset();
   else if (rounds_.fault())
     report.arbiter = rounds_.fault();
   else if (rounds_.has_result())
     report.arbiter = pairing.arbiter.empty() || pairing.arbiter == rounds_.last_arbiter()
-                         ? std::nullopt
+                         ? rounds_.obstacle()
                          : std::optional{Fault{Cause::not_enrolled}};
 }
 

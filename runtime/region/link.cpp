@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "runtime/record/conflicts.hpp"
+#include "runtime/region/receiver.hpp"
 
 namespace mainstay::region {
 
@@ -20,7 +21,8 @@ constexpr const char* cut_off_detail =
 
 bool differs_only_in_details(const Report& a, const Report& b) {
   return has_same_cause(a.link, b.link) && has_same_cause(a.arbiter, b.arbiter) &&
-         a.has_arbiter == b.has_arbiter && a.clock_offset_ms == b.clock_offset_ms;
+         a.has_arbiter == b.has_arbiter && a.clock_offset_ms == b.clock_offset_ms &&
+         a.peer_duties == b.peer_duties && a.in_step == b.in_step;
 }
 
 // Whether the peer still acknowledges nothing new, and still depends on the arbiter for its lease.
@@ -46,6 +48,12 @@ Work Link::step(const record::StateReader& view, const record::RegionFacts& here
   work.merge = parts_->replicator.next_merge(moment);
   if (work.merge) work.merged_records = parts_->replicator.records_in_merge();
   work.fetch = parts_->replicator.next_fetch(moment);
+  if (pairing.peer_newest_version < duties_version) {
+    parts_->peer_duties.reset();
+  } else if (work.fetch && now >= duties_at_ && !parts_->replicator.fault()) {
+    work.wants_duties = true;
+    duties_at_ = now + heartbeat_interval(pairing) / 2;
+  }
   work.arbiter = parts_->keeper.next_call(moment);
   parts_->cut_off.reset();
   if (parts_->keeper.is_peer_cut_off(moment)) parts_->cut_off = pairing;
@@ -76,6 +84,7 @@ std::optional<record::Command> Link::next_report(const Moment& moment) {
       offset && (!stored.clock_offset_ms ||
                  std::abs(*offset - *stored.clock_offset_ms) >= clock_offset_step_ms))
     report.clock_offset_ms = offset;
+  if (parts_->peer_duties) report.peer_duties = parts_->peer_duties;
   parts_->keeper.fill(report, moment.pairing);
   if (report == stored || (moment.now < detail_at_ && differs_only_in_details(report, stored)))
     return std::nullopt;
@@ -118,6 +127,10 @@ void Link::on_upkeep(const Result<record::Outcome>& outcome) {
   is_in_upkeep_ = false;
   parts_->keeper.on_committed(outcome);
   if (outcome) parts_->replicator.on_committed();
+}
+
+void Link::on_duties(Duties duties) {
+  parts_->peer_duties = std::move(duties);
 }
 
 void Link::on_arbiter(Result<ArbiterAnswer> answer) {

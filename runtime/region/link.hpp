@@ -26,6 +26,7 @@ struct Work {
   std::size_t merged_records = 0;         // the changes in `merge`, for metrics
   std::optional<record::Command> upkeep;  // on_upkeep()
   std::optional<ArbiterCall> arbiter;     // on_arbiter()
+  bool wants_duties = false;  // on_duties(), but only if the endpoint of `fetch` tells them
   MonotonicTime wake_at{};
 };
 
@@ -41,6 +42,7 @@ class Link {
   void on_merged(const Result<record::Outcome>& outcome);
   void on_upkeep(const Result<record::Outcome>& outcome);
   void on_arbiter(Result<ArbiterAnswer> answer);
+  void on_duties(Duties duties);
 
  private:
   // The state for one pairing.
@@ -52,6 +54,7 @@ class Link {
     Replicator replicator;
     Keeper keeper;
     std::optional<record::Pairing> cut_off;  // as of the last step, while the peer is cut off
+    std::optional<Duties> peer_duties;
   };
 
   std::optional<record::Command> next_upkeep(const Moment& moment);
@@ -65,6 +68,7 @@ class Link {
   MonotonicTime report_at_{};  // the earliest time for the next report
   MonotonicTime detail_at_{};  // the same for a report that changes only details
   MonotonicTime cleanup_at_{};
+  MonotonicTime duties_at_{};
 };
 
 }  // namespace mainstay::region

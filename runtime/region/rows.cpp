@@ -1,8 +1,11 @@
 #include "runtime/region/rows.hpp"
 
+#include <algorithm>
 #include <charconv>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/region/receiver.hpp"
 
 namespace mainstay::region {
 
@@ -39,6 +42,26 @@ std::optional<Fault> stored_fault(const json::Value& row, const char* name, Caus
 
 }  // namespace
 
+std::uint64_t lag_ms_of(const record::Pairing& pairing, std::uint64_t now_millis) {
+  return now_millis - std::min(now_millis, pairing.heard_millis) + pairing.peer_clock_millis -
+         std::min(pairing.peer_clock_millis, pairing.position_millis);
+}
+
+void set_duties(json::Value& object, const Duties& duties) {
+  json::Array items;
+  for (const std::string& duty : duties) items.push_back(json::Value::string(duty));
+  object.set("duties", json::Value::array(std::move(items)));
+}
+
+std::optional<Duties> duties_in(const json::Value& object) {
+  const json::Value* items = json::find(object, "duties", json::Type::array);
+  if (items == nullptr) return std::nullopt;
+  Duties duties;
+  for (const json::Value& item : items->items())
+    if (item.is(json::Type::string)) duties.insert(item.text());
+  return duties;
+}
+
 Report read_report(const record::StateReader& view, const record::Pairing& pairing) {
   const auto row = row_of_pairing(view, pairing, report_key);
   if (!row) return {};
@@ -53,6 +76,8 @@ Report read_report(const record::StateReader& view, const record::Pairing& pairi
     std::from_chars(digits.data(), digits.data() + digits.size(), millis);
     report.clock_offset_ms = millis;
   }
+  if (pairing.peer_newest_version >= duties_version) report.peer_duties = duties_in(*row);
+  report.in_step = {text_of(*row, "in_step_arbiter"), json::number_at(*row, "in_step_counter")};
   return report;
 }
 
@@ -63,6 +88,11 @@ record::Action put_report(const record::Pairing& pairing, const Report& report) 
     row.set("clock_offset_ms", json::Value::number(*report.clock_offset_ms));
   if (report.has_arbiter) row.set("has_arbiter", json::Value::boolean(true));
   set_fault(row, "arbiter", report.arbiter);
+  if (report.peer_duties) set_duties(row, *report.peer_duties);
+  if (!report.in_step.arbiter.empty()) {
+    row.set("in_step_arbiter", json::Value::string(report.in_step.arbiter));
+    row.set("in_step_counter", json::Value::number(report.in_step.counter));
+  }
   return record::put_action(record::system_collection::regions, report_key, row);
 }
 

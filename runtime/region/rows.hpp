@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "runtime/record/pairing.hpp"
@@ -29,12 +30,31 @@ inline bool is_before_acknowledged(const record::Pairing& pairing, record::Revis
   return pairing.acknowledged > pairing.started_at && position < pairing.acknowledged;
 }
 
+// This region has every write that the peer made up to this long ago. REQUIRES: has_heard_peer().
+std::uint64_t lag_ms_of(const record::Pairing& pairing, std::uint64_t now_millis);
+
+// Adapters and services, such as "adapter shop".
+using Duties = std::set<std::string>;
+// These write and read the field `duties` of an object.
+void set_duties(json::Value& object, const Duties& duties);
+std::optional<Duties> duties_in(const json::Value& object);
+
+// The peer's counter in a record at the arbiter, at a time when this region had the peer's writes.
+struct InStep {
+  std::string arbiter;
+  std::uint64_t counter = 0;
+
+  bool operator==(const InStep&) const = default;
+};
+
 // What only the service knows. It is stored so that every node can show it.
 struct Report {
   std::optional<Fault> link;
   std::optional<std::int64_t> clock_offset_ms;  // the peer's time minus this region's
   bool has_arbiter = false;                     // in the settings of the service
   std::optional<Fault> arbiter;
+  std::optional<Duties> peer_duties = {};  // as last reported; release 0.6 reports none
+  InStep in_step = {};
 
   bool operator==(const Report&) const = default;
 };

@@ -8,6 +8,7 @@
 
 #include "runtime/base/time_text.hpp"
 #include "runtime/region/keeper.hpp"
+#include "runtime/region/receiver.hpp"
 
 namespace mainstay::region {
 
@@ -68,11 +69,12 @@ class ProblemFinder {
  public:
   explicit ProblemFinder(const Status& status) : status_{status}, peer_{status.pairing.peer_name} {}
 
-  std::vector<Problem> find() && {
+  std::vector<Problem> find(const record::StateReader& view) && {
     check_link();
     check_lag();
     check_acknowledgements();
     check_homes();
+    check_standby(view);
     check_conflicts();
     check_clock();
     check_version_clock();
@@ -169,6 +171,13 @@ class ProblemFinder {
         "Run `mainstay region hand-over --back` in this region");
   }
 
+  void check_standby(const record::StateReader& view) {
+    const record::Pairing& pairing = status_.pairing;
+    if (const auto fault =
+            check_receiver(view, pairing, {status_.is_primary() ? pairing.peer : pairing.self}))
+      add_fault("region-definitions-missing", false, "", *fault);
+  }
+
   void check_conflicts() {
     const std::uint64_t count = status_.conflicts.open;
     if (count == 0) return;
@@ -249,9 +258,7 @@ Status status_of(const record::StateReader& view, std::uint64_t now_millis) {
   const Report report = read_report(view, pairing);
   status.link_fault = link_fault_of(status, report);
   status.link = link_state_of(status.link_fault);
-  if (pairing.has_heard_peer())
-    status.lag_ms = millis_between(pairing.heard_millis, status.now_millis) +
-                    millis_between(pairing.position_millis, pairing.peer_clock_millis);
+  if (pairing.has_heard_peer()) status.lag_ms = lag_ms_of(pairing, status.now_millis);
   status.unacknowledged_ms = unacknowledged_ms_of(view, status);
   status.clock_offset_ms = report.clock_offset_ms;
   status.has_arbiter = report.has_arbiter || !pairing.arbiter.empty();
@@ -260,7 +267,7 @@ Status status_of(const record::StateReader& view, std::uint64_t now_millis) {
       taken.region == pairing.self && pairing.taken_at > pairing.started_at)
     status.taken_over_millis = taken.millis;
   status.conflicts = record::count_conflicts(view, counted_conflicts_max);
-  status.problems = ProblemFinder{status}.find();
+  status.problems = ProblemFinder{status}.find(view);
   return status;
 }
 

@@ -68,7 +68,8 @@ const char* arbiter_state_of(const std::optional<Fault>& fault) {
   if (!fault) return "ready";
   if (fault->cause == Cause::marked_lost) return "marked_lost";
   const bool is_waiting =
-      fault->cause == Cause::not_enrolled || fault->cause == Cause::peer_not_enrolled;
+      fault->cause == Cause::not_enrolled || fault->cause == Cause::peer_not_enrolled ||
+      fault->cause == Cause::outdated || fault->cause == Cause::definitions_missing;
   return is_waiting ? "waiting" : "failing";
 }
 

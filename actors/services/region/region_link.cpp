@@ -70,6 +70,7 @@ caf::behavior RegionLink::make_behavior() {
   return {
       [this](const service::Timer&) { step(); },
       [this](const PageFetched& fetched) { on_page_fetched(fetched); },
+      [this](const DutiesFetched& fetched) { on_duties_fetched(fetched); },
       [this](const ArbiterAnswered& answered) { on_arbiter_answered(answered); },
       [this](const service::Submitted& submitted) { on_submitted(submitted); },
   };
@@ -79,6 +80,7 @@ void RegionLink::step() {
   auto work = decide();
   if (!work) return self_.set_timer("step", view_again_after);
   if (work->fetch) fetch(*work->fetch);
+  if (work->fetch && work->wants_duties) fetch_duties(work->fetch->endpoint);
   if (work->merge) {
     records_in_merge_ = work->merged_records;
     self_.submit(merge_ticket, *std::move(work->merge), merge_within);
@@ -133,6 +135,11 @@ void RegionLink::fetch(const region::Fetch& wanted) {
              result_sender(self_, PageFetched{wanted.ticket, nullptr}));
 }
 
+void RegionLink::fetch_duties(std::size_t endpoint) {
+  peer_.send(endpoint, {http::Method::get, "/v1/region/duties"}, peer_responds_within,
+             result_sender(self_, DutiesFetched{}));
+}
+
 void RegionLink::ask_arbiter(const region::ArbiterCall& wanted) {
   http::Call call;
   call.target = fmt::format("/v1/collections/{}/records/{}", settings_.arbiter_collection,
@@ -162,6 +169,14 @@ void RegionLink::on_page_fetched(const PageFetched& fetched) {
                 static_cast<double>(result.reply.body.size()));
     link_.on_page(fetched.ticket, Bytes{std::move(result.reply.body)});
   }
+  step();
+}
+
+// After a failure, the last list stays, because it says what a lost peer was running.
+void RegionLink::on_duties_fetched(const DutiesFetched& fetched) {
+  const auto body = json::parse(fetched.result->reply.body);
+  if (!body) return;
+  if (auto duties = region::duties_in(*body)) link_.on_duties(*std::move(duties));
   step();
 }
 

@@ -16,6 +16,9 @@ struct PageFetched {
   std::uint64_t ticket = 0;
   std::shared_ptr<RemoteResult> result;
 };
+struct DutiesFetched {
+  std::shared_ptr<RemoteResult> result;
+};
 struct ArbiterAnswered {
   bool was_read = false;
   std::shared_ptr<RemoteResult> result;
@@ -33,8 +36,10 @@ class RegionLink {
   Result<region::Work> decide();
   void log_changes(const record::StateReader& view);
   void fetch(const region::Fetch& wanted);
+  void fetch_duties(std::size_t endpoint);
   void ask_arbiter(const region::ArbiterCall& wanted);
   void on_page_fetched(const PageFetched& fetched);
+  void on_duties_fetched(const DutiesFetched& fetched);
   void on_arbiter_answered(const ArbiterAnswered& answered);
   void on_submitted(const service::Submitted& submitted);
 
@@ -54,4 +59,5 @@ class RegionLink {
 }  // namespace mainstay::services
 
 MAINSTAY_OWN_MESSAGE(mainstay::services::PageFetched)
+MAINSTAY_OWN_MESSAGE(mainstay::services::DutiesFetched)
 MAINSTAY_OWN_MESSAGE(mainstay::services::ArbiterAnswered)

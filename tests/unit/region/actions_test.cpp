@@ -59,14 +59,13 @@ TEST_F(ActionsTest, AHandOverIsAdvisedOnlyWhileTheLinkWorks) {
               testing::AllOf(testing::HasSubstr("restore the link"), Not(advises_hand_over)));
 }
 
-TEST_F(ActionsTest, AHandOverWarnsIfThePeerReceivesNothing) {
+TEST_F(ActionsTest, AHandOverIsRefusedIfThePeerReceivesNothing) {
   run(5);
   EXPECT_THAT(codes_of(plan_hand_over(north.state, north.now, false).warnings), ElementsAre());
   at_south.reaches_peer = false;
   run(20);
   ASSERT_EQ(at_north.status().link, LinkState::up);
-  EXPECT_THAT(codes_of(plan_hand_over(north.state, north.now, false).warnings),
-              ElementsAre("link_not_up"));
+  EXPECT_EQ(reason_of(plan_hand_over(north.state, north.now, false)), "link_down");
 }
 
 TEST_F(ActionsTest, BothRegionsAdviseToWaitForTheArbiterIfThePrimaryCannotConnect) {

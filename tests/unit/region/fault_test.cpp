@@ -6,7 +6,7 @@ namespace mainstay::region {
 namespace {
 
 TEST(Fault, EveryCauseHasANameATextAndARemedy) {
-  for (auto number = 0; number <= static_cast<int>(Cause::marked_lost); ++number) {
+  for (auto number = 0; number <= static_cast<int>(Cause::definitions_missing); ++number) {
     const auto cause = static_cast<Cause>(number);
     EXPECT_EQ(cause_of(to_string(cause)), cause);
     EXPECT_THAT(describe({cause, "why"}, "south").text, testing::EndsWith("why"));

@@ -7,6 +7,7 @@
 
 #include "runtime/region/actions.hpp"
 #include "runtime/region/link.hpp"
+#include "runtime/region/receiver.hpp"
 #include "runtime/region/source.hpp"
 #include "runtime/region/status.hpp"
 #include "tests/unit/record/two_regions.hpp"
@@ -88,6 +89,8 @@ class LinkedRegions : public record::TwoRegions {
         site.fetch = work.fetch;
         site.fetch_ends = now + work.fetch->wait;
       }
+      if (work.wants_duties && site.reaches_peer && !other.is_down)
+        site.link->on_duties(duties_of(other.records.state));
       if (work.merge) site.link->on_merged(commit(*work.merge));
       if (work.upkeep) site.link->on_upkeep(commit(*work.upkeep));
       if (work.arbiter) site.link->on_arbiter(ask_arbiter(site, *work.arbiter));

@@ -91,6 +91,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
     '在两个地域运行 `mainstay time status` 检查时钟。时钟正确后，等集群时间追上即可恢复。'],
   'region-clock-offset': ['本地域与 {peer} 的时钟相差 {offset_ms}', '发生冲突时，较早的写入可能反而胜出。', '在两个地域的所有主机上启用 NTP 时间同步。'],
   'region-arbiter': ['仲裁节点不可用', '无法自动接管。如果链路也中断，租约就会过期。', '在站点页查看原因，并检查仲裁节点。'],
+  'region-definitions-missing': ['备用地域无法运行主地域的全部适配器和服务', '移交会被拒绝，也不会自动接管。', '运行 `mainstay region status`，把缺少的定义复制到备用地域。'],
   'region-homes-away': ['本地域仍持有属于 {peer} 的 {count} 项写入权', '对端不能写入相应的集合。', '对端追平后，运行 `mainstay region hand-over --back`。'],
   'not-seen': ['集群没有返回 {what}', '依赖该信息的检查已跳过，可能会遗漏问题。', '稍后重试，并先处理其他问题。'],
   'not-for-this-token': ['你的令牌无权读取 {what}', '依赖该信息的检查已跳过，可能会遗漏问题。', '使用不限集合的令牌登录。'],

@@ -30,6 +30,8 @@ export const arbiterReasons: Record<string, string> = {
   not_enrolled: '本地域还没有在仲裁节点上登记。',
   peer_not_enrolled: '对端还没有使用同一个仲裁节点。',
   marked_lost: '对端已把本地域标记为失联。',
+  outdated: '对端持续工作期间，其写入没有到达本地域，因此本地域不会自动接管。',
+  definitions_missing: '本地域无法运行对端的全部适配器和服务，因此不会自动接管。',
 };
 
 export const effects: Record<string, string> = {
@@ -41,7 +43,8 @@ export const effects: Record<string, string> = {
   renew_lease: '租约将续期，本地域可以重新写入它持有写入权的集合。',
   pause_link: '两个方向的复制都将暂停 {seconds}，之后自动恢复。',
   resume_link: '复制将立即恢复。',
-  link_not_up: '链路至少有一个方向不通。{peer} 收到这项变更之前，两个地域都不能写入相应的集合。',
+  peer_unchecked: '{peer} 没有报告它能运行哪些适配器和服务（需要 0.7.0 版本）。请在对端检查。',
+  definitions_missing: '本地域无法运行 {peer} 的全部适配器和服务：{detail}',
   unsent_writes: '{peer} 尚未确认本地域最近 {seconds}的写入。',
   peer_writes_missing: '{peer} 最后的写入可能还没有到达，要等它恢复后才能补齐。',
   peer_must_be_stopped: '{peer} 必须已经停止至少 {seconds}。否则库存可能低于下限，订单也可能重复发送。',
@@ -62,6 +65,7 @@ export const refusals: Record<string, string> = {
   not_holder: '这项写入权由对端持有，请在对端执行此操作。',
   nothing_to_move: '没有需要迁移的写入权。',
   link_down: '链路中断期间不能把写入权交给对端。',
+  definitions_missing: '对端无法运行本地域的全部适配器和服务。请把缺少的定义复制到对端，或者暂停相应的适配器或服务。',
   lease_expired: '本地域的租约已过期。',
   lease_valid: '租约仍然有效，不需要续租。',
   peer_not_silent: '不久前还收到过对端的数据，或者链路处于暂停状态。如果对端仍在运行，且链路双向正常，请改在对端执行移交；否则请先恢复链路。',

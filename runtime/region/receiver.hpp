@@ -1,0 +1,30 @@
+// Whether a region can do the work that would move to it. A hand-over, and thus a drill, the
+// arbiter and the status all use this one check. Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "runtime/region/rows.hpp"
+
+namespace mainstay::region {
+
+// A peer whose release knows this cluster version serves GET /v1/region/duties.
+inline constexpr record::ClusterVersion duties_version = 4;
+
+// What this region runs while it is the primary. Paused adapters and services do not count, nor do
+// those whose node fails `is_alive`.
+Duties duties_of(const record::StateReader& view,
+                 const std::function<bool(std::uint64_t node)>& is_alive = nullptr);
+
+struct Move {
+  record::RegionNumber to = 0;
+  bool has_default_home = true;     // so the adapters and services move too
+  bool is_receiver_current = true;  // it has been receiving the writes of the other region
+};
+// Why the homes must not move, if there is a reason. The duties are compared only if the peer has
+// reported its own.
+std::optional<Fault> check_receiver(const record::StateReader& view, const record::Pairing& pairing,
+                                    const Move& move);
+
+}  // namespace mainstay::region

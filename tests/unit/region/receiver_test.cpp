@@ -1,0 +1,128 @@
+#include "runtime/region/receiver.hpp"
+
+#include "runtime/placement/rows.hpp"
+#include "runtime/record/rows.hpp"
+#include "tests/unit/region/linked_regions.hpp"
+
+namespace mainstay::region {
+namespace {
+
+using testing::ElementsAre;
+
+class ReceiverTest : public LinkedRegions {
+ protected:
+  ReceiverTest() {
+    finalize();
+    use_arbiter();
+  }
+
+  static void put_row(TestRegion& region, const char* collection, const char* key,
+                      const json::Value& row) {
+    region.must(record::declaration("", collection));
+    region.must(record::single(record::put_action(collection, key, row)));
+  }
+  void define(TestRegion& region, const placement::Tables& tables, const char* kind) {
+    placement::Node node;
+    node.node = 1;
+    node.boot = "b";
+    node.candidates.push_back({"shop", kind, "hash", false, "", ""});
+    put_row(region, tables.nodes, "1", to_value(tables, node));
+    run(5);
+  }
+  Plan hand_over() const { return plan_hand_over(north.state, north.now, false); }
+};
+
+TEST_F(ReceiverTest, NothingMovesToARegionThatLacksADefinition) {
+  define(north, placement::adapters, "file");
+  define(north, placement::services, "low-stock");
+  EXPECT_THAT(hand_over().refusal.value().error.message,
+              testing::HasSubstr("south cannot run adapter shop, service shop"));
+  EXPECT_TRUE(plan_home(north.state, north.now, record::default_home, "south").refusal);
+  EXPECT_FALSE(plan_home(north.state, north.now, "stock", "south").refusal);
+  for (const Site* site : {&at_north, &at_south})
+    EXPECT_THAT(problems_of(site->status()), testing::Contains("region-definitions-missing"));
+  at_north.is_down = true;
+  at_south.restart(true);
+  run(60);
+  EXPECT_FALSE(at_south.acts());
+  EXPECT_THAT(codes_of(plan_take_over(south.state, south.now, true).warnings),
+              testing::Contains("definitions_missing"));
+  define(south, placement::adapters, "file");
+  define(south, placement::services, "low-stock");
+  EXPECT_TRUE(at_south.acts());
+}
+
+TEST_F(ReceiverTest, PausedAdaptersAndServicesOfOneRegionAreNotNeeded) {
+  define(north, placement::adapters, "file");
+  define(north, placement::services, "backup");
+  put_row(north, placement::adapters.placed, "shop", json::parse(R"({"paused":true})").value());
+  EXPECT_FALSE(hand_over().refusal);
+}
+
+TEST_F(ReceiverTest, DefinitionsOfDeadNodesAndOfTheBackupDoNotCount) {
+  define(north, placement::adapters, "file");
+  EXPECT_THAT(duties_of(north.state), ElementsAre("adapter shop"));
+  EXPECT_THAT(duties_of(north.state, [](std::uint64_t) { return false; }), ElementsAre());
+  north.must(record::remove_region());
+  north.must(record::pair_regions("north", "south"));
+  join(south, north, "south");
+  EXPECT_THAT(duties_of(south.state), ElementsAre());
+}
+
+TEST_F(ReceiverTest, APeerOfAnOlderReleaseGetsTheHomesWithAWarning) {
+  north.options.version = south.options.version = south.newest = record::regions_version;
+  define(north, placement::adapters, "file");
+  EXPECT_FALSE(hand_over().refusal);
+  EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre("peer_unchecked"));
+}
+
+TEST_F(ReceiverTest, NoHomeGoesToAPeerThatHasJustFailed) {
+  at_south.is_down = true;
+  run(2);
+  EXPECT_EQ(hand_over().refusal.value().reason, "link_down");
+  EXPECT_EQ(plan_home(north.state, north.now, "stock", "south").refusal.value().reason,
+            "link_down");
+}
+
+TEST_F(ReceiverTest, AnOutdatedRegionTakesOverOnlyAfterItHasCaughtUp) {
+  set_link(false);
+  run(50);
+  at_north.is_down = true;
+  run(60);
+  EXPECT_FALSE(at_south.acts());
+  EXPECT_EQ(at_south.arbiter_cause(), Cause::outdated);
+  at_north.is_down = false;
+  run(6);
+  EXPECT_TRUE(at_north.acts());
+  set_link(true);
+  run(6);
+  at_north.is_down = true;
+  run(40);
+  EXPECT_TRUE(at_south.acts());
+}
+
+TEST_F(ReceiverTest, ARegionThatWasStoppedWhileItsPeerWorkedNeedsAnOperator) {
+  at_south.is_down = true;
+  run(50);
+  std::swap(at_north.is_down, at_south.is_down);
+  at_south.restart(true);
+  run(60);
+  EXPECT_FALSE(at_south.acts());
+  carry_out(south, plan_take_over(south.state, south.now, true));
+  run(30);
+  EXPECT_TRUE(at_south.acts());
+  EXPECT_EQ(at_south.arbiter_cause(), std::nullopt);
+}
+
+TEST_F(ReceiverTest, ARegionThatStoppedTogetherWithItsPeerHasMissedNothing) {
+  run(60);
+  at_north.is_down = at_south.is_down = true;
+  run(600);
+  at_south.is_down = false;
+  at_south.restart(true);
+  run(40);
+  EXPECT_TRUE(at_south.acts());
+}
+
+}  // namespace
+}  // namespace mainstay::region
