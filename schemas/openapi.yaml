@@ -921,9 +921,31 @@ paths:
                         time: {type: string, description: The time of the write.}
                         value: {description: The value. It is absent for a deletion.}
                         deleted: {type: boolean, description: True if the write was a deletion.}
+                  may_lack_deletions: {type: boolean, description: True if deletions after `since` may have expired. Otherwise absent.}
                   next: {type: [string, "null"], description: "The value of `after` for the next page, or null on the last page."}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/region/duties:
+    get:
+      operationId: listRegionDuties
+      summary: List the adapters and services that this region runs while it is the primary
+      description: The other region reads this list to check that the work can move. Paused adapters and services are omitted.
+      tags: [regions]
+      x-role: region
+      responses:
+        "200":
+          description: The list.
+          headers: {Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [duties]
+                properties:
+                  duties: {type: array, items: {type: string}, description: Each item is `adapter NAME` or `service NAME`.}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/region/changes:
@@ -2968,6 +2990,17 @@ paths:
         "200": {$ref: "#/components/responses/Checks"}
         "503": {$ref: "#/components/responses/Checks"}
         default: {$ref: "#/components/responses/Problem"}
+  /primaryz:
+    get:
+      operationId: primary
+      summary: Check that the node is ready, and that its cluster is unpaired or the primary region with a valid lease
+      tags: [health]
+      x-role: open
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Checks"}
+        "503": {$ref: "#/components/responses/Checks"}
+        default: {$ref: "#/components/responses/Problem"}
   /sparez:
     get:
       operationId: canStop
@@ -3336,7 +3369,7 @@ components:
         instance: {type: string, description: The path of the request.}
         operation: {type: string, description: The idempotency key of the write.}
         pointer: {type: string, description: A JSON pointer to the rejected part of the request body.}
-        holder: {type: string, description: "With the error `wrong_region` for a write, the region that holds the home."}
+        holder: {type: string, description: "With the error `wrong_region` for a write, the region that holds the home, if known."}
         reason: {type: string, description: "For an action on a region or a conflict, a stable code for the cause of the rejection."}
         floor: {$ref: "#/components/schemas/Revision"}
         snapshot:
@@ -4202,7 +4235,7 @@ components:
         id: {type: string}
         collection: {type: string}
         key: {type: string}
-        kind: {enum: [concurrent_write, bound_broken, reversed_twice]}
+        kind: {enum: [concurrent_write, bound_broken, reversed_twice, fenced_write]}
         rule: {enum: [last_writer_wins, keep_both, home_region]}
         undecided: {type: boolean, description: "True if the conflict stays until a person settles it."}
         detected: {type: string}
@@ -4901,6 +4934,8 @@ components:
       properties:
         operation: {type: string}
         state: {type: string, enum: [committed, refused, fenced]}
+        only_in_region: {type: string, description: "In a pair, the region that has fenced or rejected the write. If the write was also sent
+            to the other region, it may be applied there."}
         revision: {type: integer, description: "For a committed write, the revision of the commit, or 0 if nothing changed."}
         results: {type: array, items: {$ref: "#/components/schemas/WriteResult"}, description: "For a committed operation, one result for
             each write. It is omitted if the token cannot access all changed collections."}

@@ -5,6 +5,8 @@
 #include "runtime/api/feed.hpp"
 #include "runtime/api/foreign_session.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/record/pairing.hpp"
+#include "runtime/record/restored.hpp"
 
 namespace mainstay::api {
 
@@ -189,6 +191,10 @@ Result<record::Revision> start_of(const record::StateReader& view, const FeedReq
                                      "recreated after that revision");
   if (request.collections)
     for (const std::string& name : *request.collections) TRY(collection_in(view, name));
+  if (request.after && record::last_restore(*request.after) > newest &&
+      (record::last_restore(newest) != 0 || record::read_pairing(view).self != 0))
+    return fail(Errc::compacted, "revision " + std::to_string(*request.after) +
+                                     " comes from another region, or from before a restore");
   if (request.after && *request.after > newest && request.need.level == ReadLevel::linearizable)
     return fail(Errc::invalid_argument, "revision " + std::to_string(*request.after) +
                                             " does not exist yet. The latest revision is " +

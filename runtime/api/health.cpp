@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "runtime/api/context.hpp"
+#include "runtime/api/regions.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/cluster/sparing.hpp"
@@ -54,6 +55,21 @@ void serve_readiness(const CallPtr& call) {
   call->answer(checks_response(call->backend().readiness()));
 }
 
+// A lease ends before the peer can take over, so even a node that is cut off stops passing in time.
+Check primary_check(const Call& call) {
+  const auto view = call.backend().view();
+  if (!view) return {"primary", false, view.error().message};
+  if (!record::is_primary(**view)) return {"primary", false, "the other region is the primary"};
+  const bool has_lease = record::read_pairing(**view).has_lease(region_facts_of(call).now_millis);
+  return {"primary", has_lease, has_lease ? "" : "this region's lease has expired"};
+}
+
+void serve_primacy(const CallPtr& call) {
+  std::vector<Check> checks = call->backend().readiness();
+  checks.push_back(primary_check(*call));
+  call->answer(checks_response(checks));
+}
+
 void serve_sparing(const CallPtr& call) {
   using json::Value;
   const ClusterView view = call->backend().cluster();
@@ -86,6 +102,7 @@ void serve_openapi(const CallPtr& call) {
 void add_health_routes(Routes& routes) {
   routes.add(Method::get, "/livez", plain<serve_liveness>);
   routes.add(Method::get, "/readyz", plain<serve_readiness>);
+  routes.add(Method::get, "/primaryz", plain<serve_primacy>);
   routes.add(Method::get, "/sparez", plain<serve_sparing>);
   routes.add(Method::get, "/startupz", plain<serve_startup>);
   if (routes.context().options.metrics) routes.add(Method::get, "/metrics", plain<serve_metrics>);

@@ -3,9 +3,11 @@
 
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/record/pairing.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/stored_outcome.hpp"
 #include "runtime/record/time_state.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::api {
 
@@ -35,6 +37,15 @@ std::uint64_t time_of_operation(const record::StateReader& view, const record::O
   return record::read_time_state(view).time_of(row.outcome.revision, row.recorded_millis);
 }
 
+// A region cannot rule out that its peer applies the write, and says so.
+Response operation_response(const record::StateReader& view, const record::Outcome& outcome,
+                            std::string object) {
+  if (const record::Pairing pairing = record::read_pairing(view);
+      pairing.is_paired() && outcome.refused)
+    object.insert(object.size() - 1, ",\"only_in_region\":" + json_string(pairing.self_name));
+  return http::json_response(200, std::move(object));
+}
+
 // Always linearizable: an operation that is not found then has not happened, though a copy of the
 // request may still be under way.
 void read_operation(const CallPtr& call) {
@@ -44,10 +55,11 @@ void read_operation(const CallPtr& call) {
         id = call->request.captures.at(0)](const record::StateReader& view) -> Result<Response> {
          const auto operation = view.find_operation(id);
          if (operation)
-           return http::json_response(
-               200, operation_json(id, record::answered_form(operation->outcome),
-                                   time_of_operation(view, *operation),
-                                   may_see_whole(call->principal, view, operation->outcome)));
+           return operation_response(
+               view, operation->outcome,
+               operation_json(id, record::answered_form(operation->outcome),
+                              time_of_operation(view, *operation),
+                              may_see_whole(call->principal, view, operation->outcome)));
          return fail(Errc::not_found,
                      "no operation with this idempotency key was found. Either the operation has "
                      "not been applied, or it is older than the retention window (48 hours by "
@@ -55,6 +67,13 @@ void read_operation(const CallPtr& call) {
                      "applied later, cancel it with POST /v1/operations/KEY/fence, where KEY is "
                      "the idempotency key");
        });
+}
+
+// Released clients replace a fenced write. If the lost peer has applied it, only a recent cluster
+// version reports that as a conflict.
+bool would_hide_duplicate(const Call& call, const record::StateReader& view) {
+  return record::read_pairing(view).awaits_return() &&
+         call.backend().cluster().cluster_version < record::distinct_histories_version;
 }
 
 void fence_operation(const CallPtr& call) {
@@ -75,9 +94,17 @@ void fence_operation(const CallPtr& call) {
       std::move(command), call->deadline, [call, id](const Result<record::Outcome>& told) {
         call->responder.post([call, id, outcome = told] {
           if (!outcome) return call->refuse(outcome.error(), id);
-          // Not looked up which collections it is about: the answer does not wait for a view.
+          const auto view = call->backend().view();
+          if (!view) return call->refuse(view.error(), id);
+          if (outcome->refused && would_hide_duplicate(*call, **view))
+            return call->refuse({Errc::wrong_region,
+                                 "this region will not apply the write, but the lost region may "
+                                 "have applied it. Fence the key in that region when it has "
+                                 "returned"},
+                                id);
           const bool whole = !call->principal.collections;
-          Response response = http::json_response(200, operation_json(id, *outcome, 0, whole));
+          Response response =
+              operation_response(**view, *outcome, operation_json(id, *outcome, 0, whole));
           response.headers.emplace_back(session_header, session_of(call->backend().revision()));
           call->answer(std::move(response));
         });

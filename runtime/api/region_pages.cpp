@@ -1,8 +1,10 @@
-// The pages of changes that the other region fetches, with a long poll.
+// What the other region fetches: pages of changes, with a long poll, and this region's duties.
+#include <algorithm>
 #include <limits>
 
 #include "runtime/api/reading.hpp"
 #include "runtime/api/regions.hpp"
+#include "runtime/region/receiver.hpp"
 #include "runtime/region/source.hpp"
 
 namespace mainstay::api {
@@ -92,10 +94,26 @@ void serve_page(const CallPtr& call) {
   (*poll)->begin();
 }
 
+void serve_duties(const CallPtr& call) {
+  if (auto query = check_query(call->request, {}); !query) return call->refuse(query.error());
+  read(call, {ReadLevel::linearizable, 0},
+       [call](const record::StateReader& view) -> Result<http::Response> {
+         const ClusterView cluster = call->backend().cluster();
+         const auto is_alive = [&cluster](std::uint64_t node) {
+           const auto member = std::ranges::find(cluster.members, NodeId{node}, &MemberView::id);
+           return member != cluster.members.end() && member->connected;
+         };
+         json::Value body = json::Value::object();
+         region::set_duties(body, region::duties_of(view, is_alive));
+         return http::json_response(200, json::to_text(body));
+       });
+}
+
 }  // namespace
 
 void add_region_page_routes(Routes& routes) {
   routes.add(http::Method::get, "/v1/region/changes", serve_page);
+  routes.add(http::Method::get, "/v1/region/duties", serve_duties);
 }
 
 }  // namespace mainstay::api

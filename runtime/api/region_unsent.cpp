@@ -8,6 +8,7 @@
 #include "runtime/api/times.hpp"
 #include "runtime/record/pairing.hpp"
 #include "runtime/record/restored.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::api {
 
@@ -77,6 +78,15 @@ void append_unsent(std::string& out, std::string_view collection, std::string_vi
   out += '}';
 }
 
+// Beyond the timeline, only a paired region of a recent cluster version keeps unsent deletions.
+bool has_all_deletions(const record::StateReader& view, const record::Pairing& pairing,
+                       record::Revision since) {
+  if (view.counters().floor <= since) return true;
+  const record::Revision kept_since = record::read_distinct_since(view);
+  return pairing.is_paired() && kept_since != 0 &&
+         std::max(kept_since, pairing.acknowledged) <= since;
+}
+
 // The pairing keeps its last values after it has ended, so this also works on an opened backup.
 Result<http::Response> unsent_response(const record::StateReader& view, const UnsentRequest& asked,
                                        const Principal& principal) {
@@ -108,7 +118,11 @@ Result<http::Response> unsent_response(const record::StateReader& view, const Un
                           append_unsent(page.begin_item(), *name, key, record);
                         return true;
                       });
-  return std::move(page).finish(json_string(last));
+  http::Response response = std::move(page).finish(json_string(last));
+  if (!has_all_deletions(view, pairing, since))
+    response.body =
+        Bytes{std::string{response.body.view()}.insert(1, R"("may_lack_deletions":true,)")};
+  return response;
 }
 
 void list_unsent(const CallPtr& call) {

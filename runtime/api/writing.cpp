@@ -25,7 +25,10 @@ std::string holder_for(const record::StateReader* view, const record::Command& c
   const record::Pairing pairing = record::read_pairing(*view);
   if (!pairing.is_paired()) return {};
   const std::string& collection = command.actions[outcome->position].collection;
-  return pairing.name_of(record::home_of(record::read_homes(*view), collection).holder);
+  const record::RegionNumber holder = record::home_of(record::read_homes(*view), collection).holder;
+  // A silent peer may have taken over, so the holder is unknown.
+  if (holder == pairing.self && pairing.is_peer_silent(view->counters().stamp.millis)) return {};
+  return pairing.name_of(holder);
 }
 
 http::Response response_of(const Call& call, const Write& write,

@@ -64,5 +64,49 @@ TEST_F(RegionsTest, AnOperationThatWasSentToTheWrongRegionSaysSo) {
   EXPECT_EQ(text_of(ask(Method::get, "/v1/operations/op-1"), "error"), "wrong_region");
 }
 
+TEST_F(RegionsTest, OnlyAPrimaryWithALeasePassesThePrimaryCheck) {
+  EXPECT_EQ(ApiFixture{}.ask(Method::get, "/primaryz").status, 200);
+  EXPECT_EQ(ask(Method::get, "/primaryz").status, 200);
+  pair.pass(Millis{16'000});
+  EXPECT_EQ(ask(Method::get, "/primaryz").status, 503);
+  pair.exchange();
+  ASSERT_EQ(ask(Method::post, "/v1/region/hand-over").status, 200);
+  EXPECT_EQ(ask(Method::get, "/primaryz").status, 503);
+  EXPECT_EQ(ask(Method::get, "/readyz").status, 200);
+}
+
+TEST_F(RegionsTest, ARegionThatMayHaveBeenTakenOverNamesNoHolder) {
+  pair.pass(Millis{16'000});
+  EXPECT_EQ(text_of(ask(Method::put, "/v1/collections/counters/records/k", "1"), "holder"),
+            "north");
+  pair.pass(Millis{16'000});
+  const auto answer = ask(Method::put, "/v1/collections/counters/records/k", "1");
+  EXPECT_EQ(problem_of(answer), "wrong_region");
+  EXPECT_THAT(std::string{answer.body.view()}, testing::Not(testing::HasSubstr("holder")));
+}
+
+TEST_F(RegionsTest, AFenceSaysThatItHoldsOnlyInThisRegion) {
+  const auto fenced = ask(Method::post, "/v1/operations/op-1/fence");
+  EXPECT_EQ(text_of(fenced, "state"), "fenced");
+  EXPECT_EQ(text_of(fenced, "only_in_region"), "north");
+  EXPECT_EQ(text_of(ask(Method::get, "/v1/operations/op-1"), "only_in_region"), "north");
+}
+
+TEST_F(RegionsTest, AFeedPositionOfThePeerAsksForAReload) {
+  const std::string feed =
+      "/v1/changes?after=" + std::to_string(pair.south.state.counters().revision);
+  EXPECT_EQ(ask(Method::get, feed).status, 410);
+  EXPECT_EQ(ask(Method::get, feed + "&level=local").status, 410);
+  EXPECT_EQ(ask(Method::get, "/v1/changes?after=99999").status, 400);
+}
+
+TEST_F(RegionsTest, AFenceAfterATakeOverSucceedsOnlyIfADuplicateWouldBeReported) {
+  pair.pass(Millis{30'000});
+  pair.in_north(record::take_over());
+  EXPECT_EQ(problem_of(ask(Method::post, "/v1/operations/op-1/fence")), "wrong_region");
+  backend.cluster_view.cluster_version = record::newest_version();
+  EXPECT_EQ(text_of(ask(Method::post, "/v1/operations/op-1/fence"), "state"), "fenced");
+}
+
 }  // namespace
 }  // namespace mainstay::api
