@@ -15,7 +15,7 @@ struct ConflictOptions {
   std::string id, collection, after, operation;
   std::uint64_t limit = 100;
   std::optional<std::uint64_t> version;
-  bool undecided = false, all = false;
+  bool undecided = false, all = false, whole_record = false;
 };
 
 std::string conflict_target(const std::string& id) {
@@ -81,13 +81,42 @@ Result<int> show_conflict(Run& run, const ConflictOptions& options) {
   return print(run, conflict, table);
 }
 
+// The IDs of the other conflicts of the same record.
+Result<std::vector<std::string>> conflicts_beside(Run& run, const std::string& id) {
+  TRY_ASSIGN(const json::Value chosen, run.get(conflict_target(id)));
+  std::vector<std::string> others;
+  TRY(each_item(run, "/v1/conflicts?limit=1000", "conflicts", "", [&](const json::Value& other) {
+    const auto same = [&](const char* name) {
+      return text_of(other, name) == text_of(chosen, name);
+    };
+    if (same("collection") && same("key") && !same("id")) others.push_back(text_of(other, "id"));
+    return true;
+  }));
+  return others;
+}
+
+// The chosen conflict comes first, so that nothing is dropped if that decision is rejected.
 Result<int> settle_conflict(Run& run, const ConflictOptions& options, const char* action) {
+  std::vector<std::string> others;
+  if (options.whole_record) {
+    TRY_ASSIGN(others, conflicts_beside(run, options.id));
+  }
   json::Value body = json::Value::object();
   if (options.version) body.set("version", number(*options.version));
-  return run_planned_action(run, {.method = http::Method::post,
-                                  .target = conflict_target(options.id) + "/" + action,
-                                  .body = json::to_text(body),
-                                  .operation = options.operation});
+  TRY(run_planned_action(run, {.method = http::Method::post,
+                               .target = conflict_target(options.id) + "/" + action,
+                               .body = json::to_text(body),
+                               .operation = options.operation}));
+  if (!run.plan)
+    for (const std::string& id : others) {
+      const auto dropped = send_write(
+          run, {http::Method::post, conflict_target(id) + "/drop", "{}", "application/json"});
+      if (!dropped && dropped.error().code != Errc::not_found) return Failure{dropped.error()};
+    }
+  if (options.whole_record)
+    tell_notice(run, (run.plan ? "would drop " : "dropped ") +
+                         count_text(others.size(), "other conflict") + " of the same record");
+  return 0;
 }
 
 }  // namespace
@@ -133,6 +162,9 @@ void add_conflict_commands(CLI::App& app, Run& run) {
   CLI::App* drop = with_id("drop",
                            "Settle a conflict by discarding the record version that lost. The "
                            "current record does not change.");
+  for (CLI::App* command : {take, drop})
+    command->add_flag("--whole-record", options->whole_record,
+                      "Also drop all other conflicts of the same record.");
   add_operation(run, drop, options->operation);
   on(run, drop, [&run, options] { return settle_conflict(run, *options, "drop"); });
 }

@@ -1,10 +1,15 @@
 // drill region: a switchover, a cut link and a conflict, rehearsed on a running pair.
+#include <algorithm>
+#include <map>
+
 #include <fmt/format.h>
 
 #include "runtime/base/ids.hpp"
 #include "runtime/http/target.hpp"
+#include "runtime/placement/region_role.hpp"
 #include "runtime/tool/drill.hpp"
 #include "runtime/tool/held_signals.hpp"
+#include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/region_compare.hpp"
 
@@ -38,10 +43,42 @@ Result<void> check_ready_for_drill(const RegionStatus& status) {
   return {};
 }
 
+Result<void> check_hand_over(const Side& primary) {
+  TRY_ASSIGN(const json::Value plan,
+             post_json(*primary.run, "/v1/region/hand-over?dry_run=true", "{}"));
+  const json::Value* refusal = json::find(plan, "refusal", json::Type::object);
+  if (refusal == nullptr) return {};
+  return fail(Errc::conflict, text_of(*refusal, "detail"));
+}
+
 Result<void> drill_write(const Side& side, http::Method method, const std::string& target,
                          const std::string& body = {}) {
   TRY(send_write(*side.run, {method, target, body, body.empty() ? "" : "application/json"}));
   return {};
+}
+
+// The adapters and services that a region runs as the primary, by names such as "adapter shop".
+using DrilledDuties = std::map<std::string, json::Value>;
+
+Result<DrilledDuties> drilled_duties(const Side& side) {
+  DrilledDuties duties;
+  for (const std::string noun : {"adapter", "service"})
+    TRY(each_item(*side.run, "/v1/" + noun + "s", noun + "s", "", [&](const json::Value& one) {
+      if (!flag_at(one, "paused") && !items_at(one, "candidates").empty() &&
+          !placement::runs_in_both_regions(text_of(one, "kind")))
+        duties.emplace(noun + " " + text_of(one, noun), one);
+      return true;
+    }));
+  return duties;
+}
+
+// Whether it works, and each of its paths has had a heartbeat in the last `age_max`.
+bool shows_life(const json::Value& duty, Millis age_max) {
+  const std::string state = text_of(duty, "state");
+  return (state == "running" || state == "verifying" || state == "misconfigured") &&
+         std::ranges::all_of(items_at(duty, "paths"), [age_max](const json::Value& path) {
+           return path.find("arrived") != nullptr && Millis{number_at(path, "age_ms")} <= age_max;
+         });
 }
 
 class RegionDrill {
@@ -61,6 +98,7 @@ class RegionDrill {
     pair_.ignore_signals();
     if (is_paused_) note(resume_link());
     if (is_handed_over_) note(timed("hand_back_seconds", &RegionDrill::hand_back));
+    if (drilled_.problem.empty()) note(await_duties(primary_));
     remove_probes();
     return drilled_;
   }
@@ -74,6 +112,10 @@ class RegionDrill {
     if (!result->differences.empty())
       note(fail(Errc::corrupt,
                 "the regions hold different data. Run `mainstay region compare` to list it"));
+    else if (!result->changing.empty())
+      note(
+          fail(Errc::busy, count_text(result->changing.size(), "item") +
+                               " could not be compared. Run `mainstay region compare` for a list"));
   }
 
   const Drilled& drilled() const { return drilled_; }
@@ -91,11 +133,53 @@ class RegionDrill {
     return {};
   }
 
+  MonotonicTime now() const { return primary_.run->world.clock.monotonic(); }
+
+  // The homes must also be able to return, and nodes of release 0.6 check neither direction.
+  Result<void> find_duties() {
+    TRY_ASSIGN(duties_, drilled_duties(primary_));
+    TRY_ASSIGN(const DrilledDuties others, drilled_duties(standby_));
+    for (const DrilledDuties* list : {&std::as_const(duties_), &others})
+      for (const auto& [name, duty] : *list)
+        if (duties_.contains(name) != others.contains(name))
+          return fail(Errc::conflict,
+                      fmt::format("region {} cannot run {}. Copy its definition there, or pause it",
+                                  others.contains(name) ? primary_.name : standby_.name, name));
+    drilled_.figures.set("adapters_and_services", number(duties_.size()));
+    return await_duties(primary_);
+  }
+
+  Result<void> await_duties(const Side& side) const {
+    std::string obstacle;
+    const auto all_work = [&](const RegionStatus&) {
+      const auto found = drilled_duties(side);
+      const Millis age_max =
+          moved_at_ ? std::chrono::ceil<Millis>(now() - *moved_at_) : Millis::max();
+      obstacle = found ? "" : found.error().message;
+      for (auto duty = duties_.begin(); duty != duties_.end() && obstacle.empty(); ++duty) {
+        const auto seen = found->find(duty->first);
+        if (seen == found->end() || !shows_life(seen->second, age_max) ||
+            (items_at(seen->second, "paths").empty() && !items_at(duty->second, "paths").empty()))
+          obstacle = fmt::format("{} did not work in region {} within --wait-max: {}", duty->first,
+                                 side.name,
+                                 seen == found->end() || text_of(seen->second, "detail").empty()
+                                     ? "it has no new heartbeat"
+                                     : text_of(seen->second, "detail"));
+      }
+      return obstacle.empty();
+    };
+    auto waited = pair_.wait_for(side, "run its adapters and services", all_work);
+    if (waited || waited.error().code != Errc::deadline_exceeded || obstacle.empty()) return waited;
+    return fail(Errc::not_ready, obstacle);
+  }
+
   Result<void> rehearse() {
+    TRY(find_duties());
     TRY(declare_probes(*primary_.run));
     TRY(drill_write(primary_, http::Method::put, collection_target(home_probes),
                     R"({"conflict":"home_region"})"));
     TRY(timed("hand_over_seconds", &RegionDrill::hand_over));
+    TRY(await_duties(standby_));
     TRY(write_on_both_sides());
     TRY(timed("converge_seconds", &RegionDrill::converge));
     return settle_probe_conflict();
@@ -126,6 +210,7 @@ class RegionDrill {
   }
 
   Result<void> hand_over() {
+    moved_at_ = now();
     const auto sent = drill_write(primary_, http::Method::post, "/v1/region/hand-over", "{}");
     is_handed_over_ = sent || sent.error().code == Errc::outcome_unknown;
     TRY(sent);
@@ -133,9 +218,10 @@ class RegionDrill {
   }
 
   Result<void> hand_back() {
-    auto done = pair_.wait_for(standby_, "receive the homes", [](const RegionStatus& now) {
-      return now.is_primary && now.has_lease;
+    auto done = pair_.wait_for(standby_, "receive the homes", [](const RegionStatus& status) {
+      return status.is_primary && status.has_lease && status.link == "up";
     });
+    moved_at_ = now();
     if (done)
       done = drill_write(standby_, http::Method::post, "/v1/region/hand-over", R"({"back":true})");
     if (done) return confirm_move(standby_, primary_);
@@ -212,22 +298,20 @@ class RegionDrill {
   const Side &primary_, &standby_;  // their roles before and after the drill
   const std::string key_;
   Drilled drilled_;
+  DrilledDuties duties_;
+  std::optional<MonotonicTime> moved_at_;  // when the homes last began to move
   bool is_handed_over_ = false;
   bool is_paused_ = false;
 };
 
 std::string region_drill_text(const json::Value& figures) {
-  const std::uint64_t changing = number_at(figures, "changing");
-  const std::string caveat = changing == 0 ? ""
-                                           : ", apart from " + count_text(changing, "item") +
-                                                 " that changed too often to be compared";
   return fmt::format(
       "region {} took the homes in {} s and returned them in {} s\nconflicting writes converged in "
       "{} s, and the losing version was kept\nthe regions show no difference in {} compared "
-      "items{}",
+      "items",
       text_of(figures, "standby"), cell_of(figures.find("hand_over_seconds")),
       cell_of(figures.find("hand_back_seconds")), cell_of(figures.find("converge_seconds")),
-      number_at(figures, "compared"), caveat);
+      number_at(figures, "compared"));
 }
 
 Result<int> drill_region(Run& run, RegionDrillOptions options) {
@@ -237,6 +321,7 @@ Result<int> drill_region(Run& run, RegionDrillOptions options) {
   TRY(check_ready_for_drill(here));
   TRY(check_ready_for_drill(there));
   TRY(prepare_evidence(run, options.common));
+  if (run.plan) TRY(check_hand_over(here.is_primary ? pair.here() : pair.there()));
   if (run.plan)
     return tell_plan(
         run,

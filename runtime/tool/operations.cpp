@@ -20,6 +20,9 @@ int print_operation(const Run& run, const json::Value& operation) {
   if (results.size() > 1) text += " and " + std::to_string(results.size() - 1) + " more";
   if (number_at(operation, "revision") != 0)
     text += (results.empty() ? ": revision " : ", revision ") + cell_of(operation.find("revision"));
+  if (const std::string region = text_of(operation, "only_in_region"); !region.empty())
+    tell_notice(run, "this outcome holds only in region " + region +
+                         ". If the write was sent to the other region, fence it there too");
   return print(run, operation, text);
 }
 

@@ -1,4 +1,5 @@
 // The commands below `mainstay region`. The nodes plan and check every action.
+#include <algorithm>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -8,6 +9,7 @@
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/region_compare.hpp"
+#include "runtime/tool/sparing.hpp"
 
 namespace mainstay::tool {
 
@@ -38,9 +40,33 @@ Result<int> show_region(Run& run) {
   return is_current && is_healthy ? 0 : exit_code_of(Errc::not_ready);
 }
 
+// The nodes judge the peer by what they heard last, which can be seconds old. This waits for a new
+// acknowledgement, or until the nodes have noticed that none comes. They then decide.
+Result<void> await_news_of_peer(Run& run) {
+  TRY_ASSIGN(const json::Value first, get_region(run));
+  const json::Value* lease = first.find("lease");
+  if (lease == nullptr) return {};
+  const Millis longest{number_at(*lease, "duration_ms")};
+  TRY(poll_until(run, longest, [&](Millis passed) -> Result<bool> {
+    TRY_ASSIGN(const json::Value now, get_region(run));
+    const json::Value* link = now.find("link");
+    if (link == nullptr) return true;
+    const bool lacks_definitions =
+        std::ranges::any_of(items_at(now, "problems"), [](const json::Value& problem) {
+          return text_of(problem, "code") == "region-definitions-missing";
+        });
+    if (text_of(*link, "state") != "up") return passed >= longest / 3;
+    return number_at(*link, "acknowledged") >= number_at(first, "revision") &&
+           (!lacks_definitions || passed >= longest / 3);
+  }));
+  return {};
+}
+
 Result<int> act_on_region(Run& run, const RegionOptions& options, http::Method method,
                           const std::string& path, const json::Value& body) {
   TRY(get_region(run, "?level=local"));
+  if (!run.plan && (path == "hand-over" || path.starts_with("homes/")))
+    TRY(await_news_of_peer(run));
   return run_planned_action(run, {.method = method,
                                   .target = "/v1/region/" + path,
                                   .body = method == http::Method::remove ? "" : json::to_text(body),
@@ -99,6 +125,12 @@ Result<int> export_unsent(Run& run, const RegionOptions& options) {
   }));
   tell_notice(run, "exported " + count_text(count, "record") +
                        " that the other region has not acknowledged");
+  TRY_ASSIGN(const json::Value page, run.get(target));
+  if (flag_at(page, "may_lack_deletions"))
+    tell_notice(run,
+                "the export may be incomplete, because older deletions and token revocations have "
+                "expired. Compare the keys of both regions with `mainstay list` and `mainstay "
+                "token list` before you discard this region's data");
   if (declarations != 0)
     tell_notice(run, "the export includes " + count_text(declarations, "declaration") +
                          ", in the lines of the collection _collections");

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/decimal.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/record/pairing.hpp"
 #include "runtime/tool/print.hpp"
@@ -77,17 +78,24 @@ std::string listing_target(const ListedKind& kind, const std::string& collection
   return collection_target(collection) + "/" + std::string{kind.list};
 }
 
+// The query parameters that select a balance, or its entries.
+Result<std::string> balance_filter(const Candidate& item) {
+  TRY_ASSIGN(const json::Value dimensions, json::parse(item.key));
+  std::string filter;
+  for (const auto& [field, value] : dimensions.members()) {
+    const std::string name = field.starts_with("dimensions[") ? field : "dimensions[" + field + "]";
+    filter += "&" + http::percent_encode(name) + "=" + http::percent_encode(value.text());
+  }
+  return filter;
+}
+
 // The request for the first page of a list that starts with the item, if the item exists.
 Result<std::string> lookup_target(const Candidate& item) {
   if (item.kind == &listed_declarations) return collection_target(item.collection);
   std::string target = listing_target(*item.kind, item.collection) + "?limit=1";
   if (item.kind != &listed_balances) return target + "&prefix=" + http::percent_encode(item.key);
-  TRY_ASSIGN(const json::Value dimensions, json::parse(item.key));
-  for (const auto& [field, value] : dimensions.members()) {
-    const std::string name = field.starts_with("dimensions[") ? field : "dimensions[" + field + "]";
-    target += "&" + http::percent_encode(name) + "=" + http::percent_encode(value.text());
-  }
-  return target;
+  TRY_ASSIGN(const std::string filter, balance_filter(item));
+  return target + filter;
 }
 
 Result<std::optional<Sighting>> look_up_again(const Side& side, const Candidate& item) {
@@ -100,6 +108,54 @@ Result<std::optional<Sighting>> look_up_again(const Side& side, const Candidate&
     if (listed_key_of(*item.kind, found) == item.key)
       return std::optional{sighting_of(*item.kind, found)};
   return std::optional<Sighting>{};
+}
+
+// Whether a region went on from its own sighting of a record to the value of the other sighting.
+Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t own) {
+  const std::optional<Sighting>& wanted = item.seen.at(1 - own);
+  const std::uint64_t since = item.seen.at(own).value_or(Sighting{}).revision;
+  const std::string history = record_target(item.collection, item.key) + "/history?limit=1000";
+  for (std::string target = history;;) {
+    TRY_ASSIGN(const json::Value page, side.run->get(target));
+    for (const json::Value& version : items_at(page, "versions")) {
+      const Sighting seen = sighting_of(listed_records, version);
+      if (seen.revision <= since) return false;
+      if (wanted ? seen.value == wanted->value : text_of(version, "type") == "delete") return true;
+    }
+    if (number_at(page, "next") == 0) return false;
+    target = fmt::format("{}&before={}", history, number_at(page, "next"));
+  }
+}
+
+// Whether a balance equals the sum of its entries at some revision during its reading.
+Result<bool> matches_its_entries(const Side& side, const Candidate& item) {
+  TRY_ASSIGN(const std::string filter, balance_filter(item));
+  TRY_ASSIGN(const std::uint64_t first, newest_revision(*side.run));
+  TRY_ASSIGN(const auto seen, look_up_again(side, item));
+  TRY_ASSIGN(const std::uint64_t last, newest_revision(*side.run));
+  std::map<std::uint64_t, Decimal> changes{{first, {}}};  // by revision
+  const auto add = [&changes, first](const json::Value& entry) -> Result<void> {
+    Decimal& total = changes[std::max(first, number_at(entry, "revision"))];
+    TRY_ASSIGN(const Decimal change, Decimal::parse(text_of(entry, "change")));
+    TRY_ASSIGN(total, total.plus(change));
+    return {};
+  };
+  Result<void> added;
+  TRY(each_item(*side.run, listing_target(listed_entries, item.collection) + "?limit=1000" + filter,
+                "entries", "", [&](const json::Value& entry) {
+                  added = add(entry);
+                  return added.has_value();
+                }));
+  TRY(added);
+  Decimal sum;
+  for (const auto& [revision, change] : changes) {
+    if (revision > last) break;
+    TRY_ASSIGN(sum, sum.plus(change));
+    const json::Value balance = json::Value::object({{"quantity", text(sum.to_string())}});
+    if (seen ? seen->value == sighting_of(listed_balances, balance).value : sum.is_zero())
+      return true;
+  }
+  return false;
 }
 
 // The replicated collections of one region, by name.
@@ -225,6 +281,8 @@ class RegionComparer {
           if (item.has_unlisted_contents) TRY(list_contents(item.collection, seen));
           continue;
         }
+        TRY_ASSIGN(const bool is_in_step, changes_in_step(item, seen, round));
+        if (is_in_step) continue;
         item.quiet_rounds = seen == item.seen ? item.quiet_rounds + 1 : 0;
         item.seen = seen;
         if (item.quiet_rounds == quiet_rounds_needed)
@@ -236,6 +294,19 @@ class RegionComparer {
     }
     for (const Candidate& item : batch) result_.changing.push_back(difference_of(item));
     return {};
+  }
+
+  // A busy item may never be seen with the same value in both regions. Its past proves that they
+  // agree. For a balance, that means reading the whole ledger again, so it is the last resort.
+  Result<bool> changes_in_step(const Candidate& item, const Sightings& now, int round) const {
+    if (item.kind == &listed_balances && round == recheck_rounds_max - 1) {
+      TRY_ASSIGN(const bool matches_here, matches_its_entries(*sides_[0], item));
+      return matches_here ? matches_its_entries(*sides_[1], item) : false;
+    }
+    if (item.kind != &listed_records || now[0] == item.seen[0] || now[1] == item.seen[1])
+      return false;
+    TRY_ASSIGN(const bool has_followed_here, has_followed(*sides_[0], item, 0));
+    return has_followed_here ? true : has_followed(*sides_[1], item, 1);
   }
 
   RegionDifference difference_of(const Candidate& item) const {

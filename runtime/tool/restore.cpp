@@ -261,7 +261,8 @@ void tell_next_steps(const Run& run, const RestoredCluster& restored) {
     tell_notice(run, "the backup is of region " + restored.source_region +
                          ", but the new cluster is not paired with region " + restored.source_peer +
                          ". If that region still runs, do not resume this cluster. Instead, pair "
-                         "that region again and restore its backup with --as-region");
+                         "that region again and restore its backup with --as-region. To take both "
+                         "regions back in time, stop that region, and let it join this cluster");
   tell_notice(run,
               "adapters and services are paused. Make sure that the old site is shut down, then "
               "run `mainstay restore resume`");

@@ -1,7 +1,10 @@
 // The commands for regions, against two real state machines. Pages cross when the tool waits.
+#include "runtime/base/time_text.hpp"
+#include "runtime/placement/rows.hpp"
 #include "runtime/record/conflicts.hpp"
 #include "runtime/record/region_commands.hpp"
 #include "runtime/record/restored.hpp"
+#include "runtime/record/rows.hpp"
 #include "runtime/tool/document.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
@@ -90,6 +93,41 @@ class RegionCommandTest : public ToolTest {
     in(south_, {"put", "kept", "K", R"("south")"});
     replicate();
     return text_of(json::parse(in(north_, {"conflict", "list", "--json"})).value(), "id");
+  }
+
+  // Gives the node an adapter. With `works`, the adapter has a heartbeat.
+  void define_adapter(FakeNode& node, bool works) {
+    const auto put = [&](const char* collection, const char* key, const json::Value& row) {
+      node.backend.declare(collection, "{}");
+      commit(node, record::single(record::put_action(collection, key, row)));
+    };
+    put("hub-nodes", "1",
+        to_value(placement::adapters,
+                 placement::Node{1, "b", false, {{"shop", "file", "h", false, "", ""}}, {}}));
+    put("hub-adapters", "shop",
+        to_value(placement::adapters, placement::Placement{"shop", 1, "b", 1, false, 0, ""}));
+    const json::Value now = text(mainstay::time_text(node.clock.wall()));
+    if (works)
+      put("hub-paths", "shop/source",
+          json::Value::object({{"adapter", text("shop")},
+                               {"path", text("source")},
+                               {"every_ms", number(10'000)},
+                               {"sent", now},
+                               {"arrived", now}}));
+  }
+  // North changes a record and a balance after each exchange, so south is always behind.
+  Ran with_load(Words words) {
+    words.insert(words.end(), {"--peer-endpoint", south_.address()});
+    const auto load = [this](Millis) {
+      replicate();
+      const std::string count = std::to_string(operations_);
+      commit(north_, record::single({record::ActionKind::put, "orders", "busy", Bytes{count}}));
+      json::Value entry = json::parse(region_test_entry).value();
+      entry.erase("id");
+      commit(north_, record::single(record::post_action("moves", count, entry)));
+    };
+    load({});
+    return run_tool(words, {{"MAINSTAY_ENDPOINTS", north_.address()}}, "", false, load);
   }
 
   FakeNode& north_ = node_;
@@ -360,6 +398,70 @@ TEST_F(RegionCommandTest, TheDrillFailsOnDivergedDataAndRefusesHomesThatAreAway)
   in(north_, {"region", "hand-over"});
   replicate();
   EXPECT_THAT(with_peer({"drill", "region"}).err, HasSubstr("hand-over --back` in region south"));
+}
+
+TEST_F(RegionCommandTest, TheDrillNeedsAHeartbeatOfEachAdapterInTheStandby) {
+  pair();
+  define_adapter(north_, true);
+  EXPECT_THAT(with_peer({"drill", "region"}).out, HasSubstr("south cannot run adapter shop"));
+  define_adapter(south_, false);
+  EXPECT_THAT(with_peer({"drill", "region"}).out, HasSubstr("shop did not work in region south"));
+  replicate();
+  EXPECT_TRUE(record::is_primary(*north_.backend.state));
+  define_adapter(south_, true);
+  const Ran ran = with_peer({"drill", "region"});
+  EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+}
+
+TEST_F(RegionCommandTest, TheDrillComparesItemsThatKeepChanging) {
+  pair();
+  const Ran busy = with_load({"drill", "region", "--json"});
+  EXPECT_EQ(busy.code, 0) << busy.out << busy.err;
+  EXPECT_THAT(busy.out, HasSubstr(R"("changing":0)"));
+  south_.backend.state->erase_balance("moves", std::string{"A\0x\0", 4});
+  const Ran damaged = with_load({"drill", "region"});
+  EXPECT_EQ(damaged.code, 1);
+  EXPECT_THAT(damaged.out, HasSubstr("1 item could not be compared"));
+}
+
+TEST_F(RegionCommandTest, AHandOverWaitsForAPeerThatHasOnlyJustStopped) {
+  pair();
+  const Ran ran = run_tool({"region", "hand-over"}, {{"MAINSTAY_ENDPOINTS", north_.address()}}, "",
+                           false, [this](Millis pause) {
+                             north_.clock.passed += pause;
+                             commit(north_, record::region_heartbeat());
+                           });
+  EXPECT_THAT(ran.err, HasSubstr("while the link is down"));
+  EXPECT_TRUE(record::is_primary(*north_.backend.state));
+}
+
+TEST_F(RegionCommandTest, OneDecisionSettlesAllConflictsOfARecord) {
+  pair();
+  for (const char* key : {"K", "K", "K", "other"}) in(north_, {"put", "kept", key, "1"});
+  south_.clock.passed += Millis{100};
+  for (const char* key : {"K", "other"}) in(south_, {"put", "kept", key, "2"});
+  replicate();
+  std::string id;
+  record::scan_conflicts(*north_.backend.state, "", [&id](const record::Conflict& conflict) {
+    if (conflict.key == "K") id = conflict.id;
+    return true;
+  });
+  in(north_, {"conflict", "drop", id, "--whole-record", "--dry-run"});
+  EXPECT_EQ(run_in(north_, {"conflict", "take", id, "--whole-record", "--if-version", "99"}).code,
+            4);
+  EXPECT_EQ(record::count_conflicts(*north_.backend.state).open, 4U);
+  in(north_, {"conflict", "take", id, "--whole-record"});
+  EXPECT_EQ(record::count_conflicts(*north_.backend.state).open, 1U);
+  EXPECT_EQ(in(north_, {"get", "kept", "K"}), "1\n");
+}
+
+TEST_F(RegionCommandTest, UnsentWarnsIfDeletionsMayHaveExpired) {
+  pair();
+  EXPECT_THAT(run_in(north_, {"region", "unsent"}).err, Not(HasSubstr("incomplete")));
+  record::Counters counters = north_.backend.state->counters();
+  counters.floor = counters.revision;
+  north_.backend.state->set_counters(counters);
+  EXPECT_THAT(run_in(north_, {"region", "unsent"}).err, HasSubstr("may be incomplete"));
 }
 
 }  // namespace
