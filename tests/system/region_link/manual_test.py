@@ -38,11 +38,14 @@ class SitesManualTest(unittest.TestCase):
         self.north.arbiter_settings = self.south.arbiter_settings = {}
         self.write_contexts()
         self.pair.start_north()
+        for collection in ("orders", "parts"):
+            self.north.declare(collection, indexes=[{"name": "by-item", "pointer": "/item"}])
         self.pair.backups.wait_running()
         self.stands_for = {"--this north": " ".join(["--this north", *times]), "-o mainstay -g mainstay ": ""}
         self.prepare_join(self.south, self.pair.backups)
         (self.south.node_directory(1) / "data").mkdir(exist_ok=True)
         self.follow(PAGE["Set up regions"], {"north region status": self.start_joined})
+        self.assertEqual(1, len(self.south.read("/v1/collections/orders")["declaration"]["indexes"]))
 
     def write_contexts(self):
         token = self.place / "token"
@@ -164,6 +167,31 @@ class SitesManualTest(unittest.TestCase):
         self.assertLessEqual({("parts", "unsent"), ("_tokens", token)}, {(row["collection"], row["key"]) for row in unsent})
         self.assertNotIn(token, self.north.run_tool("token", "list"))
         self.write(self.north, "orders", "primary-again")
+
+    def test_back_to_an_earlier_time(self):
+        self.set_up_regions()
+        self.write(self.south, "parts", "kept")
+        self.pair.wait_caught_up()
+        self.write(self.north, "orders", "kept")
+        self.stands_for["TIME"] = self.north.read("/v1/collections/orders/records/kept/history")["versions"][0]["time"]
+        self.pair.wait_caught_up()
+        lost = [region.put("parts", "bad", region.region).json()["version"] for region in (self.north, self.south)]
+        self.north.delete("orders", "kept")
+        self.pair.wait_caught_up()
+
+        def stop_south():
+            self.south.kill_all()
+            self.prepare_join(self.north, self.pair.backups)
+        self.follow(PAGE["Take a pair back to an earlier time"],
+                    {"systemctl stop": stop_south, "restore resume": self.north.launch, "region add": self.pair.backups.wait_running})
+        self.prepare_join(self.south, self.pair.backups)
+        self.stands_for[".before-join"] = ".before-second-join"
+        steps = PAGE["Set up regions"]
+        self.follow(steps[steps.index("systemctl stop mainstayd"):], {"north region status": self.start_joined})
+        for region in (self.north, self.south):
+            self.assertEqual(({"kept": "north"}, {"kept": "south"}), (region.records("orders"), region.records("parts")))
+        for region in 2 * [self.north, self.south]:
+            self.assertNotIn(region.put("parts", "bad", "anew").json()["version"], lost)
 
 
 if __name__ == "__main__":
