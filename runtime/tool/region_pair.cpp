@@ -10,7 +10,7 @@ namespace mainstay::tool {
 namespace {
 
 // The peer's token and CA default to the tool's own, because tokens are replicated. A named context
-// stands alone: the environment's connection settings are those of this region.
+// borrows only a missing token: the environment's other settings are those of this region.
 Result<Context> peer_context_of(const Run& run, const PeerOptions& options) {
   if (options.endpoints.empty() && options.context.empty())
     return fail(Errc::invalid_argument,
@@ -31,7 +31,10 @@ Result<Context> peer_context_of(const Run& run, const PeerOptions& options) {
     flags.token.clear();
     flags.token_file = options.token_file;
   }
-  return find_context(flags, environment);
+  TRY_ASSIGN(Context peer, find_context(flags, environment));
+  if (peer.token.empty())
+    peer.token = find_context(run.flags, run.world.environment).value_or(Context{}).token;
+  return peer;
 }
 
 Failure peer_failure(const std::string& peer, const Error& error) {

@@ -310,6 +310,20 @@ TEST_F(RegionCommandTest, APeerContextIsNotOverriddenByTheEnvironment) {
   EXPECT_EQ(ran.code, 0) << ran.err;
 }
 
+TEST_F(RegionCommandTest, APeerContextWithoutATokenUsesTheOwnOne) {
+  pair();
+  const std::string made = in(north_, {"token", "create", "own", "--role", "reader", "--json"});
+  replicate();
+  const GuardedAddress south{south_};
+  const Ran ran = run_tool(
+      {"region", "compare", "--peer-context", "south"},
+      {{"MAINSTAY_ENDPOINTS", north_.address()},
+       {"MAINSTAY_TOKEN", text_of(json::parse(made).value(), "token")},
+       {"MAINSTAY_CONTEXT_FILE",
+        write_file("context.toml", "[south]\nendpoints = \"" + south.address() + "\"\n")}});
+  EXPECT_EQ(ran.code, 0) << ran.err;
+}
+
 TEST_F(RegionCommandTest, UnsentListsOwnUnacknowledgedWritesAlsoAfterRemoval) {
   EXPECT_THAT(run_in(north_, {"region", "unsent"}).err, HasSubstr("never been paired"));
   pair();
