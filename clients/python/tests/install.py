@@ -16,7 +16,7 @@ PAGE = SOURCE.parents[1] / "docs" / "clients.md"
 
 def make_repository(place):
     """What a reader has cloned, as far as it matters here."""
-    shutil.copytree(SOURCE, place / "clients/python", ignore=shutil.ignore_patterns("__pycache__", "*.egg-info"))
+    shutil.copytree(SOURCE, place / "clients/python", symlinks=True, ignore=shutil.ignore_patterns("__pycache__", "*.egg-info"))
     for words in (["init"], ["add", "."], ["-c", "user.name=test", "-c", "user.email=test", "commit", "-m", "The client"]):
         subprocess.run(["git", *words, "--quiet"] if words[0] != "add" else ["git", *words], cwd=place, check=True)
 

@@ -1,23 +1,35 @@
-"""Kept connections to the nodes, with asyncio streams; for one event loop."""
+"""Kept connections to the nodes, with asyncio streams."""
 from __future__ import annotations
 
 import asyncio
+import contextlib
+import os
 import ssl
 from typing import Awaitable, Mapping, TypeVar
 
 from . import _http1
-from ._core import AttemptFailed, Request, Response, not_connected
+from ._core import AttemptFailed, Request, Response, check_belongs, not_connected, split_prefix
 
 LINE_BYTES_MAX = 8 * 1024 * 1024
 T = TypeVar("T")
+_Owner = tuple[int, asyncio.AbstractEventLoop]
+
+
+def _caller() -> _Owner:
+    return os.getpid(), asyncio.get_running_loop()
 
 
 class _Connection:
-    def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, host: str):
-        self.reader, self.writer, self.host = reader, writer, host
+    """Only the process and the event loop that opened a connection may use it."""
+
+    def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter):
+        self.reader, self.writer, self.owner = reader, writer, _caller()
 
     def close(self) -> None:
-        self.writer.transport.abort()
+        # A child shares its parent's selector, and would remove the socket from it for both.
+        if self.owner[0] == os.getpid():
+            with contextlib.suppress(RuntimeError):  # The loop is closed.
+                self.writer.transport.abort()
 
 
 class AsyncTransport:
@@ -27,7 +39,17 @@ class AsyncTransport:
 
     def __init__(self, tls: ssl.SSLContext | None):
         self._tls = tls
-        self._idle: dict[str, list[_Connection]] = {}
+        self._pools: dict[_Owner, dict[str, list[_Connection]]] = {}
+
+    @property
+    def _idle(self) -> dict[str, list[_Connection]]:
+        """The caller's idle connections, by node. Those of closed event loops are dropped."""
+        for owner in list(self._pools):
+            if owner[1].is_closed():
+                for pool in self._pools.pop(owner, {}).values():
+                    for connection in pool:
+                        connection.close()
+        return self._pools.setdefault(_caller(), {})
 
     async def send(self, node: str, request: Request, headers: Mapping[str, str],
                    timeout: float, connect_timeout: float) -> Response:
@@ -38,6 +60,7 @@ class AsyncTransport:
         try:
             async with asyncio.timeout(timeout):
                 response, left = await _ask(connection, kept, request, headers, node)
+                check_belongs(request, response)
                 body = await _body(connection, left)
         except BaseException as error:
             connection.close()
@@ -88,14 +111,14 @@ class AsyncTransport:
         return await self._connect(node, timeout), False
 
     async def _connect(self, node: str, timeout: float) -> _Connection:
-        host, _, port = node.rpartition(":")
+        host, _, port = split_prefix(node)[0].rpartition(":")
         try:
             async with asyncio.timeout(timeout):
                 reader, writer = await asyncio.open_connection(
                     host.strip("[]"), int(port), ssl=self._tls, limit=LINE_BYTES_MAX)
         except OSError as error:
             raise not_connected(error) from error
-        return _Connection(reader, writer, node)
+        return _Connection(reader, writer)
 
     def _keep(self, node: str, connection: _Connection) -> None:
         pool = self._idle.setdefault(node, [])
@@ -112,6 +135,8 @@ class AsyncStream:
 
     async def line(self, timeout: float) -> bytes:
         """The next whole line; b"" at the end of the stream. Raises AttemptFailed."""
+        if self._connection.owner != _caller():
+            return b""  # The caller must open a stream of its own.
         try:
             async with asyncio.timeout(timeout):
                 while True:
@@ -145,8 +170,8 @@ class AsyncStream:
 async def _ask(connection: _Connection, kept: bool, request: Request, headers: Mapping[str, str],
                node: str) -> tuple[Response, int | None]:
     """The head of the answer, and how much of its body is to come (see body_length)."""
-    head = _http1.request_head(request.method, request.target, connection.host, headers,
-                               request.body)
+    host, prefix = split_prefix(node)
+    head = _http1.request_head(request.method, prefix + request.target, host, headers, request.body)
     try:
         connection.writer.write(head + (request.body or b""))
         await connection.writer.drain()

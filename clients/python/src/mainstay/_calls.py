@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import Any, Callable, Generic, Iterable, Mapping, Sequence, TypeVar
 
 from . import _json, errors, model
-from ._core import JSON_TYPE, Request, Response, checked_operation, path, query
+from ._core import BODY_BYTES_MAX, JSON_TYPE, Request, Response, checked_operation, path, query
 from ._feed import change_of, time_of
 from .model import JSON, Entry, Level, Transaction
 
@@ -154,7 +154,7 @@ def _entry(said: Mapping[str, Any]) -> Entry:
     shared = {name: value for name, value in content.items() if name not in _ENTRY_MEMBERS}
     return Entry(said["id"], Decimal(content["quantity"]), shared, content.get("from", {}),
                  content.get("to", {}), content.get("data"), content.get("reverses"),
-                 said.get("revision", 0))
+                 said.get("revision", 0), time_of(said.get("time")))
 
 
 def entries(ledger: str, *, prefix: str | None, after: str | None, limit: int | None,
@@ -202,6 +202,7 @@ def commit(transaction: Transaction, operation: str | None) -> Call[model.Commit
 
 
 BATCH_MAX = 1000
+VALUE_BYTES_MAX = 1024 * 1024
 
 
 def batch_items(writes: Sequence[Transaction], operation: str | None) -> list[dict[str, JSON]]:
@@ -217,6 +218,17 @@ def batch_items(writes: Sequence[Transaction], operation: str | None) -> list[di
         item["operation"] = checked_operation(f"{base}/{place}")
         items.append(item)
     return items
+
+
+def batch_length(sizes: Iterable[int]) -> int:
+    """How many of the items with these encoded sizes the next request takes. An item whose value may
+    be too large goes alone, because the node would reject the other items with it."""
+    count, room = 0, BODY_BYTES_MAX - len('{"operations":[]}')
+    for size in sizes:
+        if count == BATCH_MAX or size > min(room, VALUE_BYTES_MAX):
+            break
+        count, room = count + 1, room - size - len(",")
+    return max(count, 1)
 
 
 def batch(items: Sequence[Mapping[str, JSON]]) -> Call[list[model.BatchOutcome]]:
@@ -284,6 +296,13 @@ def declare(name: str, declaration: Mapping[str, JSON],
             operation: str | None) -> Call[model.Written]:
     return Call(Request("PUT", path("collections", name), _json.dumps(dict(declaration)),
                         operation=checked_operation(operation)), _written)
+
+
+def patch_declaration(name: str, patch: Mapping[str, JSON], version: int | None,
+                      operation: str | None) -> Call[model.Written]:
+    headers = {**_conditions(version, None), "Content-Type": "application/merge-patch+json"}
+    return Call(Request("PATCH", path("collections", name), _json.dumps(dict(patch)), headers,
+                        checked_operation(operation)), _written)
 
 
 def drop(name: str, operation: str | None) -> Call[model.Written]:

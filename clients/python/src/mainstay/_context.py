@@ -32,6 +32,7 @@ class Context:
     secure: bool                # over TLS
     token: str | None = None
     ca: str | None = None       # a PEM file; None: the system's authorities
+    token_file: pathlib.Path | None = None  # where `token` was read
 
 
 def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: str | None = None,
@@ -55,10 +56,10 @@ def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: s
     if nodes is None:
         nodes = (listed or file.get("endpoints") or STANDARD_NODE).split(",")
     addresses = [address_of(node) for node in nodes if node.strip()]
+    token, token_file = (token, None) if token is not None else _token(environment, file)
     return Context([address for address, _ in addresses],
                    _is_secure({scheme for _, scheme in addresses}, wants_tls),
-                   token if token is not None else _token(environment, file),
-                   _at_home(authority, environment) if authority else None)
+                   token, _at_home(authority, environment) if authority else None, token_file)
 
 
 def _is_secure(schemes: set[str], wants_tls: bool) -> bool:
@@ -74,18 +75,28 @@ def _at_home(path: str, environment: Mapping[str, str]) -> str:
     return environment.get("HOME", "") + path[1:] if path.startswith("~/") else path
 
 
-def _token(environment: Mapping[str, str], file: Mapping[str, str]) -> str | None:
-    """Of the first place that has one, as text or as a file."""
+def token_now_in(path: pathlib.Path | None) -> str:
+    """The current content of a token file, or "" if it cannot be read again, as with a pipe."""
+    try:
+        return path.read_text(encoding="utf-8").strip() if path and path.is_file() else ""
+    except (OSError, ValueError):
+        return ""
+
+
+def _token(environment: Mapping[str, str],
+           file: Mapping[str, str]) -> tuple[str | None, pathlib.Path | None]:
+    """The token of the first place that has one, and its file if it has one."""
     for text, path in ((environment.get("MAINSTAY_TOKEN"), environment.get("MAINSTAY_TOKEN_FILE")),
                        (file.get("token"), file.get("token_file"))):
         if text:
-            return text
+            return text, None
         if path:
-            token = pathlib.Path(_at_home(path, environment)).read_text(encoding="utf-8").strip()
+            source = pathlib.Path(_at_home(path, environment)).absolute()
+            token = source.read_text(encoding="utf-8").strip()
             if not token:
                 raise ValueError(f"{path} contains no token")
-            return token
-    return None
+            return token, source
+    return None, None
 
 
 def _file(environment: Mapping[str, str]) -> pathlib.Path | None:

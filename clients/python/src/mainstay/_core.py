@@ -2,9 +2,9 @@
 an answer means. Client and AsyncClient carry its decisions out; tests drive it by hand."""
 from __future__ import annotations
 
+import re
 import secrets
 import ssl
-import threading
 import time
 from dataclasses import dataclass, field
 from random import Random
@@ -12,10 +12,12 @@ from typing import Collection, Iterable, Mapping
 from urllib.parse import quote, urlencode
 
 from . import _json, errors
+from ._lock import ProcessLock
 from ._route import LeaderRoute
 from .errors import MainstayError
 
 OPERATION_BYTES_MAX = 128
+BODY_BYTES_MAX = 2 * 1024 * 1024  # Every release of the nodes has this limit.
 DEADLINE_MS_MAX = 60_000
 JSON_TYPE = "application/json"
 ROUTED_BYTES_MAX = 64 * 1024  # A larger write may need more time than the leader's attempt gets.
@@ -114,15 +116,42 @@ def checked_operation(operation: str | None) -> str:
     return operation
 
 
+def check_size(request: Request) -> None:
+    """Raises TooLarge. A node hangs up on such a request, which would look like a lost response."""
+    size = max(len(request.body or b""), len(request.target))
+    if size > BODY_BYTES_MAX:
+        raise errors.from_problem(413, {
+            "type": "/errors/too_large", "title": "The request was not sent", "status": 413,
+            "detail": f"it has {size} bytes, and a node accepts at most {BODY_BYTES_MAX}"},
+            operation=request.operation)
+
+
+def check_belongs(request: Request, response: Response) -> None:
+    """Raises AttemptFailed if the response is that of another write."""
+    named = response.headers.get("mainstay-operation")
+    if request.operation and named and request.operation not in named.split(", "):
+        raise AttemptFailed(f"the response belongs to another operation, {named}", sent=True)
+
+
+_ADDRESS = re.compile(r"(?:(https?)://)?([^/@?#\s]+?)(?::([0-9]+))?(/[^?#]*)?")
+
+
 def address_of(text: str) -> tuple[str, str]:
-    """("host:port", "https"); the scheme is "" where there is none."""
-    scheme, separator, rest = text.strip().rpartition("://")
-    if separator and scheme not in ("http", "https"):
-        raise ValueError(f"{text}: expected host:port, http://host:port or https://host:port")
-    host, colon, port = rest.rstrip("/").rpartition(":")
-    if not colon or not host or not port.isdigit() or not 0 < int(port) < 65536:
-        raise ValueError(f"{text}: expected an address as host:port")
-    return f"{host}:{port}", scheme
+    """("host:port", "https"); the scheme is "" where there is none. A gateway's path prefix follows
+    the port."""
+    found = _ADDRESS.fullmatch(text.strip())
+    scheme, host, port, prefix = found.groups("") if found else ("", "", "", "")
+    if not port and (":" not in host or host.endswith("]")):
+        port = {"http": "80", "https": "443"}.get(scheme, "")
+    if not port or not 0 < int(port) < 65536:
+        raise ValueError(f"{text}: expected an address as host:port or http(s)://host[:port][/prefix]")
+    return f"{host}:{port}" + quote(prefix.rstrip("/"), safe="/%:@+=;"), scheme
+
+
+def split_prefix(node: str) -> tuple[str, str]:
+    """("host:port", "/prefix") of an address. The prefix is usually empty."""
+    authority, slash, rest = node.partition("/")
+    return authority, slash + rest
 
 
 class Session:
@@ -130,7 +159,7 @@ class Session:
 
     def __init__(self) -> None:
         self.token: str | None = None
-        self._lock = threading.Lock()
+        self._lock = ProcessLock()
 
     def saw(self, token: str | None) -> None:
         if not token:
@@ -161,7 +190,7 @@ class Nodes:
         self._behind: dict[str, float] = {}
         self._looked = float("-inf")
         self._random = random
-        self._lock = threading.Lock()
+        self._lock = ProcessLock()
 
     @property
     def all(self) -> list[str]:

@@ -2,9 +2,10 @@
 ID in their responses to writes, so a server can never direct the client to another address."""
 from __future__ import annotations
 
-import threading
 from dataclasses import dataclass
 from typing import Iterable, Mapping
+
+from ._lock import ProcessLock
 
 # Seconds for which an address that failed is avoided. The time doubles with each further failure.
 AVOID_FIRST, AVOID_MAX = 1.0, 300.0
@@ -30,7 +31,7 @@ class LeaderRoute:
         self._reads_locally = False
         self._written = 0                    # the revision of the newest write
         self._written_at: str | None = None  # who answered that write, if it was routed
-        self._lock = threading.Lock()
+        self._lock = ProcessLock()
 
     def pick(self, usual: str, now: float) -> str | None:
         """Where to send a write instead of `usual`: to the leader, or to an address that has not

@@ -2,13 +2,14 @@
 from __future__ import annotations
 
 import http.client
+import os
 import socket
 import ssl
-import threading
 import time
 from typing import Mapping
 
-from ._core import AttemptFailed, Request, Response, not_connected
+from ._core import AttemptFailed, Request, Response, check_belongs, not_connected, split_prefix
+from ._lock import ProcessLock
 
 LINE_BYTES_MAX = 8 * 1024 * 1024
 
@@ -21,18 +22,22 @@ class SyncTransport:
     def __init__(self, tls: ssl.SSLContext | None):
         self._tls = tls
         self._idle: dict[str, list[http.client.HTTPConnection]] = {}
-        self._lock = threading.Lock()
+        self._process = os.getpid()  # The idle connections belong to this process.
+        self._lock = ProcessLock()
 
     def send(self, node: str, request: Request, headers: Mapping[str, str],
              timeout: float, connect_timeout: float) -> Response:
         """The whole answer within `timeout` seconds. Raises AttemptFailed."""
         until = time.monotonic() + timeout
+        if self._process != os.getpid():
+            self.close()  # This closes only the child's copies of the sockets, and sends nothing.
         # A kept connection may be closed already; what must not be sent twice takes a new one.
         connection, kept = (self._connect(node, connect_timeout), False) if request.once else \
             self._connection(node, connect_timeout)
         try:
-            answer = _ask(connection, kept, request, headers, until)
-            body = _body(connection, answer, until)
+            answer = _ask(connection, kept, request, headers, node, until)
+            response = Response(answer.status, _names(answer), _body(connection, answer, until), node)
+            check_belongs(request, response)
         except BaseException:
             connection.close()
             raise
@@ -40,7 +45,7 @@ class SyncTransport:
             connection.close()
         else:
             self._keep(node, connection)
-        return Response(answer.status, _names(answer), body, node)
+        return response
 
     def open(self, node: str, request: Request, headers: Mapping[str, str],
              timeout: float, connect_timeout: float) -> SyncStream:
@@ -48,7 +53,7 @@ class SyncTransport:
         connection = self._connect(node, connect_timeout)
         until = time.monotonic() + timeout
         try:
-            answer = _ask(connection, False, request, headers, until)
+            answer = _ask(connection, False, request, headers, node, until)
             body = b"" if answer.status == 200 else _body(connection, answer, until)
         except BaseException:
             connection.close()
@@ -63,6 +68,7 @@ class SyncTransport:
         with self._lock:
             kept = [connection for pool in self._idle.values() for connection in pool]
             self._idle.clear()
+            self._process = os.getpid()
         for connection in kept:
             connection.close()
 
@@ -74,7 +80,7 @@ class SyncTransport:
         return self._connect(node, timeout), False
 
     def _connect(self, node: str, timeout: float) -> http.client.HTTPConnection:
-        host, _, port = node.rpartition(":")
+        host, _, port = split_prefix(node)[0].rpartition(":")
         connection = http.client.HTTPConnection(host.strip("[]"), int(port), timeout=timeout) \
             if self._tls is None else \
             http.client.HTTPSConnection(host.strip("[]"), int(port), timeout=timeout,
@@ -99,9 +105,12 @@ class SyncStream:
     def __init__(self, connection: http.client.HTTPConnection, answer: http.client.HTTPResponse,
                  response: Response):
         self._connection, self._answer, self.response = connection, answer, response
+        self._process = os.getpid()
 
     def line(self, timeout: float) -> bytes:
         """The next whole line; b"" at the end of the stream. Raises AttemptFailed."""
+        if self._process != os.getpid():
+            return b""  # The lines are the parent's, so the caller must open another stream.
         try:
             _allow(self._connection, time.monotonic() + timeout)
             line = self._answer.readline(LINE_BYTES_MAX)
@@ -116,10 +125,10 @@ class SyncStream:
 
 
 def _ask(connection: http.client.HTTPConnection, kept: bool, request: Request,
-         headers: Mapping[str, str], until: float) -> http.client.HTTPResponse:
+         headers: Mapping[str, str], node: str, until: float) -> http.client.HTTPResponse:
     try:
         _allow(connection, until)
-        connection.request(request.method, request.target, request.body, dict(headers))
+        connection.request(request.method, split_prefix(node)[1] + request.target, request.body, dict(headers))
         return connection.getresponse()
     except TimeoutError as error:
         raise AttemptFailed("the node did not respond in time", sent=True) from error

@@ -8,12 +8,12 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import AsyncIterator, Iterable, Mapping, Sequence, TypeVar
 
-from . import _calls, _feed, errors
+from . import _calls, _feed, _json, errors
 from ._async_transport import AsyncStream, AsyncTransport
 from ._calls import UNSET, ChangePage, Page
-from ._context import find_context, trust
+from ._context import find_context, token_now_in, trust
 from ._core import (AttemptFailed, Attempts, Nodes, Pause, Policy, Request, Response, Session,
-                    error_of)
+                    check_size, error_of, split_prefix)
 from ._route import LeaderRoute
 from .model import (JSON, Balance, BatchOutcome, Change, Cluster, Committed, Entry, Level,
                     OperationState, Posting, Quantity, Record, Region, RegionConflict, Reset, Token,
@@ -34,7 +34,7 @@ class AsyncClient:
                  level: Level | str = Level.LINEARIZABLE,
                  discover: bool = True, shuffle: bool = True, policy: Policy = Policy(),
                  leader_writes: bool = True):
-        """`nodes`: "host:port" or "https://host:port". `token`: an API token. `ca`: a PEM file with
+        """`nodes`: "host:port" or "https://host[:port][/prefix]". `token`: an API token. `ca`: a PEM file with
         the authority that the nodes' certificates are from, or `tls`: a context of your own. What is
         not given comes from the settings of the tool `mainstay`: $MAINSTAY_ENDPOINTS,
         $MAINSTAY_TOKEN, $MAINSTAY_TOKEN_FILE, $MAINSTAY_CA, then its context file, of which
@@ -51,8 +51,9 @@ class AsyncClient:
         self._policy = policy
         self._timeout = policy.timeout if timeout is None else timeout
         self._level = Level(level)
-        self._discover = discover
-        self._token = found.token
+        # A path prefix names a gateway, which the members' own addresses would bypass.
+        self._discover = discover and not any(split_prefix(node)[1] for node in found.nodes)
+        self._token, self._token_file = found.token, found.token_file
         self._random = random.Random()
         self._nodes = Nodes(found.nodes, self._random, shuffle)
         self._route = LeaderRoute(found.nodes) if leader_writes else None
@@ -104,16 +105,19 @@ class AsyncClient:
         `error` with its own operation id. Raises Refused only when the first request is refused as
         a whole, before any write."""
         items = _calls.batch_items(writes, operation)
+        sizes = [len(_json.dumps(item)) for item in items]
         until = time.monotonic() + (self._timeout if timeout is None else timeout)
         outcomes: dict[int, BatchOutcome] = {}
         pending = list(range(len(items)))
         while pending:
-            places, pending = pending[:_calls.BATCH_MAX], pending[_calls.BATCH_MAX:]
+            count = _calls.batch_length(sizes[place] for place in pending)
+            places, pending = pending[:count], pending[count:]
             sent = [items[place] for place in places]
             try:
                 answer = await self._run(_calls.batch(sent), until - time.monotonic())
             except errors.MainstayError as error:
-                if not outcomes and isinstance(error, errors.Refused):
+                of_one_item = isinstance(error, errors.TooLarge) and count == 1 < len(items)
+                if not outcomes and isinstance(error, errors.Refused) and not of_one_item:
                     raise
                 answer = [_calls.unanswered(item, error) for item in sent]
             for place, outcome in zip(places, answer):
@@ -169,6 +173,9 @@ class AsyncClient:
                 self._nodes.failed(stream.response.node, time.monotonic())
             except errors.TryAgain:
                 self._nodes.retire(stream.response.node)
+            except errors.Unauthorized:
+                if self._token_file is None:  # With a file, opening the feed again tries its token.
+                    raise
             finally:
                 await stream.close()
             if place.after == reached and not place.done:
@@ -312,6 +319,7 @@ class AsyncClient:
                    least: float = 0.0) -> T:
         """`least`: the first attempt may take so long in any case."""
         seconds = self._timeout if timeout is None else timeout
+        check_size(call.request)
         headers = self._headers(call.request, call.level)
         response = await self._attempt(call.request, headers, seconds, least)
         if response.status >= 400:
@@ -334,7 +342,15 @@ class AsyncClient:
             headers["Mainstay-Session"] = self._session.token
         return headers
 
-    async def _attempt(self, request: Request, headers: Mapping[str, str], seconds: float,
+    def _renew_token(self, response: Response, headers: dict[str, str]) -> bool:
+        """True if the node rejected the token, and `headers` now has another from the token file."""
+        token = token_now_in(self._token_file) if response.status == 401 else ""
+        if not token or headers.get("Authorization") == f"Bearer {token}":
+            return False
+        self._token, headers["Authorization"] = token, f"Bearer {token}"
+        return True
+
+    async def _attempt(self, request: Request, headers: dict[str, str], seconds: float,
                        least: float) -> Response:
         attempts = Attempts(request, self._nodes, self._policy, time.monotonic() + seconds,
                             self._random, least, self._route)
@@ -349,7 +365,7 @@ class AsyncClient:
             except AttemptFailed as failure:
                 attempts.failed(step.node, time.monotonic(), failure)
                 continue
-            if attempts.answered(time.monotonic(), response):
+            if not self._renew_token(response, headers) and attempts.answered(time.monotonic(), response):
                 return replace(response, unsure=attempts.may_happen)
 
     async def _look(self, node: str) -> None:
@@ -382,7 +398,7 @@ class AsyncClient:
             except AttemptFailed as failure:
                 attempts.failed(step.node, time.monotonic(), failure)
                 continue
-            if attempts.answered(time.monotonic(), stream.response):
+            if not self._renew_token(stream.response, headers) and attempts.answered(time.monotonic(), stream.response):
                 if stream.response.status == 200:
                     place.history = _calls.history_of(stream.response)
                     return stream
@@ -412,6 +428,12 @@ class AsyncCollection:
         if description is not None:
             declaration["description"] = description
         return await self.client._run(_calls.declare(self.name, declaration, operation), timeout)
+
+    async def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
+                                operation: str | None = None, timeout: float | None = None) -> Written:
+        """Changes only the given settings, such as {"indexes": {"by-item": "/item"}}. None restores a
+        default. With `version`, the declaration must have that version. Needs release 0.7.0."""
+        return await self.client._run(_calls.patch_declaration(self.name, patch, version, operation), timeout)
 
     async def declaration(self, *, timeout: float | None = None) -> dict[str, JSON]:
         """The declaration, the size and the indexes, as the API has them."""
@@ -530,6 +552,11 @@ class AsyncLedger:
         declaration: dict[str, JSON] = {"kind": "ledger", "ledger": ledger, **more}
         return await self.client._run(_calls.declare(self.name, declaration, operation), timeout)
 
+    async def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
+                                operation: str | None = None, timeout: float | None = None) -> Written:
+        """Changes only the given settings, such as {"ledger": {"never_below": "0"}}."""
+        return await self.client._run(_calls.patch_declaration(self.name, patch, version, operation), timeout)
+
     async def post(self, entry: Entry, *entries: Entry, operation: str | None = None,
                    timeout: float | None = None) -> Posting:
         """One entry, or several all or nothing. The same entry again changes nothing; the same id
@@ -565,14 +592,12 @@ class AsyncLedger:
 
     async def balance(self, where: Where, *, level: Level | str | None = None) -> Decimal:
         """The sum of all balances with these values, at one moment. Raises TooLarge where more than
-        200 000 balances would be looked at: those that begin with the values given for the first
-        dimensions of the ledger."""
+        200 000 balances have these values, or more than 2 000 000 would be looked at."""
         if not where:
             raise ValueError("pass at least one dimension, because all balances sum to 0")
-        total = Decimal(0)
-        async for one in self.balances(where, by=where, level=level):
-            total += one.quantity
-        return total
+        # The node returns one total at most. Any arithmetic here would round it to 28 digits.
+        totals = [one.quantity async for one in self.balances(where, by=where, level=level)]
+        return totals[0] if totals else Decimal(0)
 
     async def balances(self, where: Where = {}, *, by: Iterable[str] | None = None,
                        level: Level | str | None = None) -> AsyncIterator[Balance]:

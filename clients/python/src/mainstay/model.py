@@ -162,6 +162,7 @@ class Entry:
     data: JSON = None
     reverses: str | None = None
     revision: int = 0  # as read: of the commit that posted it
+    time: datetime.datetime | None = field(default=None, compare=False)  # as read: when it was posted
 
     def content(self) -> dict[str, JSON]:
         """As the API takes it, without the id."""
