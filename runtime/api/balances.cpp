@@ -16,14 +16,28 @@ using http::Response;
 using record::Balance;
 using record::LedgerDeclaration;
 
-// Sums over dimensions that are not the last ones have to see every balance: at most so many.
+// A total is exact only if it comes from one view, so it cannot be continued on another page. These
+// limits bound its memory and its time. A balance that a filter skips costs no memory.
 constexpr std::size_t summed_rows_max = 200'000;
-Failure too_many_summed() {
-  return fail(Errc::too_large,
-              "the query would sum more than " + std::to_string(summed_rows_max) +
-                  " balances. Narrow the query with a filter such as DIMENSION=VALUE. Start with "
-                  "the first dimension that the ledger declares");
-}
+constexpr std::size_t examined_rows_max = 2'000'000;
+// A page of groups in stored order ends with the first group that reaches this number of rows.
+constexpr std::size_t ordered_page_rows = 200'000;
+
+class SumBudget {
+ public:
+  Result<void> count(bool is_summed) {
+    summed_ += is_summed ? 1 : 0;
+    if (++examined_ <= examined_rows_max && summed_ <= summed_rows_max) return {};
+    return fail(Errc::too_large,
+                "the query would sum more than " + std::to_string(summed_rows_max) +
+                    " balances, or search more than " + std::to_string(examined_rows_max) +
+                    ". Narrow the query with a filter such as DIMENSION=VALUE. Start with "
+                    "the first dimension that the ledger declares");
+  }
+
+ private:
+  std::size_t examined_ = 0, summed_ = 0;
+};
 
 constexpr std::string_view own_parameters[] = {"by", "after", "limit", "level"};
 
@@ -56,6 +70,7 @@ struct BalanceRequest {
   std::vector<std::string> by;  // empty: all
   std::string after;            // the group of the page before
   std::size_t limit = 0;
+  bool wants_all = false;  // The request gives no limit, or the highest one.
   ReadNeed need;
 };
 
@@ -83,6 +98,8 @@ Result<BalanceRequest> balance_request_of(const Request& request) {
     TRY_ASSIGN(balances.after, with_filter_hint(place_of_token(*after), "after"));
   }
   TRY_ASSIGN(balances.limit, with_filter_hint(limit_of(request), "limit"));
+  balances.wants_all =
+      request.parameter("limit") == nullptr || balances.limit == limits::list_records_max;
   TRY_ASSIGN(balances.need, with_filter_hint(need_of(request), "level"));
   return balances;
 }
@@ -97,6 +114,7 @@ struct Plan {
   };
   std::vector<Dimension> dimensions;
   bool in_order = true;  // those that are kept come first: groups are next to each other
+  std::size_t kept = 0;  // the number of kept dimensions
 };
 
 Result<Plan> plan_of(const LedgerDeclaration& ledger, const BalanceRequest& request) {
@@ -129,6 +147,7 @@ Result<Plan> plan_of(const LedgerDeclaration& ledger, const BalanceRequest& requ
   for (const Plan::Dimension& dimension : plan.dimensions) {
     plan.in_order = plan.in_order && !(dropped && dimension.kept);
     dropped = dropped || !dimension.kept;
+    plan.kept += dimension.kept ? 1 : 0;
   }
   return plan;
 }
@@ -177,44 +196,69 @@ Result<void> add(Balance& sum, const Balance& balance) {
   return {};
 }
 
+// The first `count` values of a position, or all of them if it has fewer.
+std::string_view leading_values(std::string_view position, std::size_t count) {
+  std::size_t size = 0;
+  while (count != 0 && size < position.size()) count -= position[size++] == '\0' ? 1 : 0;
+  return position.substr(0, size);
+}
+
+// A cursor of another grouping would start in the middle of a total. A cursor past the filter would
+// give an empty last page.
+bool is_own_cursor(const Plan& plan, std::string_view cursor) {
+  if (!cursor.ends_with('\0') ||
+      static_cast<std::size_t>(std::count(cursor.begin(), cursor.end(), '\0')) != plan.kept)
+    return false;
+  std::string start;
+  for (const Plan::Dimension& dimension : plan.dimensions) {
+    if (!dimension.kept) continue;
+    if (dimension.wanted == nullptr) break;
+    start += *dimension.wanted + '\0';
+  }
+  return cursor.substr(0, start.size()) <= start;
+}
+
 // Groups that come one after the other: a page of them needs only its own rows.
 class OrderedGroups {
  public:
   OrderedGroups(const Plan& plan, Page& page) : plan_{plan}, page_{page} {}
 
-  // False: enough.
+  // False: enough. A page ends only between two groups.
   bool take(std::string_view position, const Balance& balance) {
-    // A sum is not cut: only whole groups count as rows of the page.
-    if (++rows_ > summed_rows_max) {
-      failed_ = too_many_summed();
-      return false;
-    }
-    const auto group = group_of(plan_, position);
-    if (!group) return true;
-    if (!open_ || *group != group_) {
+    if (const std::string_view group = leading_values(position, plan_.kept); group != group_) {
       close();
-      if (!page_.take_row()) return false;
-      open_ = true;
-      group_ = *group;
-      sum_ = balance;
-      return true;
+      if (rows_ >= ordered_page_rows) {
+        page_.end_early();
+        return false;
+      }
+      group_ = group;
+      budget_ = {};
     }
-    failed_ = add(sum_, balance);
-    return failed_.has_value();
+    ++rows_;
+    const bool matches = group_of(plan_, position).has_value();
+    failed_ = budget_.count(matches);
+    if (!failed_ || !matches) return failed_.has_value();
+    if (sum_)
+      failed_ = add(*sum_, balance);
+    else if (page_.take_row())
+      sum_ = balance;
+    return failed_ && !page_.full();
   }
   void close() {
-    if (open_) append_group(page_.begin_item(), plan_, group_, sum_);
-    open_ = false;
+    if (sum_) append_group(page_.begin_item(), plan_, group_, *sum_);
+    sum_.reset();
+    finished_ = group_;
   }
-  const std::string& last() const { return group_; }
+  // The last group that was read to its end, whether or not the filter matched it.
+  const std::string& last() const { return finished_; }
   const Result<void>& result() const { return failed_; }
 
  private:
   const Plan& plan_;
   Page& page_;
-  bool open_ = false;
-  std::string group_;
-  Balance sum_;
+  std::string group_, finished_;
+  std::optional<Balance> sum_;
+  SumBudget budget_;
   std::size_t rows_ = 0;
   Result<void> failed_;
 };
@@ -229,29 +273,37 @@ Result<std::string> ordered_page(const record::StateReader& view, const BalanceR
                        return groups.take(position, balance);
                      });
   TRY(groups.result());
-  groups.close();
+  if (!page.full()) groups.close();
   return groups.last();
 }
 
+// Each page costs a pass over all balances, so it carries as many groups as the request allows.
 Result<std::string> summed_page(const record::StateReader& view, const BalanceRequest& request,
                                 const Plan& plan, Page& page) {
   std::map<std::string, Balance> sums;
-  std::size_t rows = 0;
+  SumBudget budget;
   Result<void> failed;
   view.scan_balances(request.collection, prefix_of(plan), "",
                      [&](std::string_view position, const Balance& balance) {
-                       if (++rows > summed_rows_max) failed = too_many_summed();
                        const auto group = group_of(plan, position);
-                       if (!failed || !group) return failed.has_value();
+                       failed = budget.count(group.has_value());
+                       if (!failed || !group || *group <= request.after) return failed.has_value();
                        const auto [at, inserted] = sums.emplace(*group, balance);
                        if (!inserted) failed = add(at->second, balance);
                        return failed.has_value();
                      });
   TRY(failed);
   std::string last;
-  for (auto at = sums.upper_bound(request.after); at != sums.end() && page.take_row(); ++at) {
-    append_group(page.begin_item(), plan, at->first, at->second);
-    last = at->first;
+  std::size_t bytes = 0;
+  for (const auto& [group, sum] : sums) {
+    if (request.wants_all ? bytes >= page_bytes_max : !page.take_row()) {
+      page.end_early();
+      break;
+    }
+    std::string& body = page.begin_item();
+    append_group(body, plan, group, sum);
+    bytes = body.size();
+    last = group;
   }
   return last;
 }
@@ -259,6 +311,7 @@ Result<std::string> summed_page(const record::StateReader& view, const BalanceRe
 Result<Response> balances_response(const record::StateReader& view, const BalanceRequest& request) {
   TRY_ASSIGN(const LedgerDeclaration ledger, ledger_in(view, request.collection));
   TRY_ASSIGN(const Plan plan, plan_of(ledger, request));
+  if (!request.after.empty() && !is_own_cursor(plan, request.after)) return foreign_cursor();
   Page page{"balances", request.limit};
   TRY_ASSIGN(const std::string last, plan.in_order ? ordered_page(view, request, plan, page)
                                                    : summed_page(view, request, plan, page));

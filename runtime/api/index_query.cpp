@@ -162,7 +162,10 @@ Result<void> scan_query(const record::StateReader& view, const std::string& coll
   const Bounds bounds = bounds_of(query);
   std::pair<std::string, std::string> begin{bounds.from, ""};
   if (!query.after.empty()) {
-    TRY_ASSIGN(begin, split_place(query.after));
+    TRY_ASSIGN(const auto place, split_place(query.after));
+    // An empty last page would claim that the query has no results.
+    if (bounds.behind(place.first)) return foreign_cursor();
+    begin = std::max(begin, place);
   }
   std::string last;
   view.scan_index(row->id, index->id, begin.first, begin.second,

@@ -71,6 +71,12 @@ Result<record::LedgerDeclaration> ledger_in(const record::StateReader& view,
   return ledger;
 }
 
+Failure foreign_cursor() {
+  return fail(Errc::invalid_argument,
+              "the parameter 'after' belongs to another query. When you change a query, start "
+              "again without 'after'");
+}
+
 Page::Page(std::string_view name, std::size_t limit)
     : body_{"{\"" + std::string{name} + "\":["}, limit_{limit} {}
 

@@ -42,6 +42,9 @@ Result<std::optional<record::Collection>> collection_in(const record::StateReade
 Result<record::LedgerDeclaration> ledger_in(const record::StateReader& view,
                                             const std::string& name);
 
+// The error for a cursor that cannot have come from the query that it is sent with.
+Failure foreign_cursor();
+
 // The rows of a page, as JSON: an array under `name` and `next`.
 class Page {
  public:
@@ -49,7 +52,8 @@ class Page {
 
   // False: the page is full, and this row is the first of the next one.
   bool take_row();
-  std::string& begin_item();  // to append the item's JSON to
+  std::string& begin_item();          // to append the item's JSON to
+  void end_early() { full_ = true; }  // More rows follow, so the page gets a cursor.
   bool full() const { return full_; }
   // `next` as JSON: null when the page is not full.
   http::Response finish(const std::string& next) &&;

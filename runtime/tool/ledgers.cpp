@@ -51,16 +51,23 @@ Result<json::Array> collect(Run& run, const std::string& member, const std::stri
   const std::uint64_t wanted = options.all ? UINT64_MAX : options.limit;
   json::Array items;
   std::string next = options.after;
-  do {
-    std::string target = fmt::format(
-        "{}/{}?limit={}{}", collection_target(options.collection), member,
-        std::min<std::uint64_t>(wanted - items.size(), limits::list_records_max), filters);
+  std::uint64_t page_max = limits::list_records_max;
+  for (bool has_more = true; has_more && items.size() < wanted;) {
+    std::string target =
+        fmt::format("{}/{}?limit={}{}", collection_target(options.collection), member,
+                    std::min<std::uint64_t>(wanted - items.size(), page_max), filters);
     if (!next.empty()) target += "&after=" + http::percent_encode(next);
     TRY_ASSIGN(const json::Value page, run.get(target));
     const json::Array& more = items_at(page, member);
+    // With the highest limit, a node may return all totals at once. It obeys any lower limit.
+    if (more.size() > wanted - items.size() && page_max == limits::list_records_max) {
+      --page_max;
+      continue;
+    }
     items.insert(items.end(), more.begin(), more.end());
     next = text_of(page, "next");
-  } while (!next.empty() && items.size() < wanted);
+    has_more = !next.empty();
+  }
   if (!next.empty())
     tell_notice(run, "more results are available. Use --after '" + next + "', or --all");
   return items;

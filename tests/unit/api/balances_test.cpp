@@ -52,6 +52,16 @@ class BalancesTest : public testing::Test, protected ApiFixture {
     }
     return {"endless"};
   }
+  // Stores one piece of each of so many lots of item A at the location OUT.
+  void fill_lots(int count) {
+    for (int lot = 0; lot < count; ++lot)
+      backend.state->put_balance("stock",
+                                 std::string{'A', '\0'} + std::to_string(lot) + '\0' + "OUT" + '\0',
+                                 {Decimal{10, 1}, 1});
+  }
+  http::Response page_of(const std::string& parameters) {
+    return ask(Method::get, std::string{path} + "?" + parameters);
+  }
 
   int entries = 0;
 };
@@ -165,6 +175,34 @@ TEST_F(BalancesTest, AgreeWithAPlainSearch) {
     const std::string limit = std::to_string(*rc::gen::inRange(1, 5));
     RC_ASSERT(balances("limit=" + limit + "&" + by) == expected);
   }));
+}
+
+TEST_F(BalancesTest, ABinIsFoundInALedgerWithALongPast) {
+  fill_lots(200'010);
+  move("A", "L1", "OUT", "R1", "5");
+  EXPECT_TRUE(items_of(page_of("location=R1"), "balances").empty()) << "a page has bounded work";
+  EXPECT_THAT(balances("location=R1"), ElementsAre("A/L1/R1/ 5.0"));
+  EXPECT_THAT(balances("location=R1&by=item"), ElementsAre("A/ 5.0"));
+  EXPECT_THAT(balances("location=R1&by=location"), ElementsAre("R1/ 5.0"));
+  EXPECT_EQ(problem_of(page_of("by=item")), "too_large");
+}
+
+TEST_F(BalancesTest, TotalsThatNeedAWholePassComeInOneResponse) {
+  fill_lots(21'000);
+  for (const char* parameters : {"by=lot", "by=lot&limit=1000"}) {
+    const auto page = page_of(parameters);
+    EXPECT_EQ(items_of(page, "balances").size(), 21'000U);
+    EXPECT_EQ(text_of(page, "next"), "");
+  }
+  EXPECT_EQ(items_of(page_of("by=lot&limit=999"), "balances").size(), 999U);
+}
+
+TEST_F(BalancesTest, ACursorOfAnotherQueryGivesNoWrongTotal) {
+  for (const char* item : {"A", "B", "C"}) move(item, "L1", "OUT", "R1", "5");
+  const std::string after = "&after=" + text_of(page_of("item=B&limit=1"), "next");
+  for (const char* parameters : {"by=item", "by=lot", "item=A"})
+    EXPECT_EQ(problem_of(page_of(parameters + after)), "invalid_argument") << parameters;
+  EXPECT_THAT(balances("item=C" + after), ElementsAre("C/L1/OUT/ -5.0", "C/L1/R1/ 5.0"));
 }
 
 }  // namespace

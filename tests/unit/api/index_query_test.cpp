@@ -138,5 +138,16 @@ TEST_F(IndexQueryTest, AgreesWithAPlainSearch) {
   }));
 }
 
+TEST_F(IndexQueryTest, ACursorOfAnotherQueryDoesNotChangeTheFilter) {
+  for (const std::string key : {"1a", "1b", "2a", "3a", "3b"})
+    put(key, R"({"n":)" + key.substr(0, 1) + "}");
+  const std::string low = text_of(query("index=by-n&value=1&limit=1"), "next");
+  EXPECT_THAT(keys("index=by-n&value=3&after=" + low), ElementsAre("3a", "3b"));
+  EXPECT_THAT(keys("index=by-n&from=2&after=" + low), ElementsAre("2a", "3a", "3b"));
+  EXPECT_THAT(keys("prefix=3&after=1a"), ElementsAre("3a", "3b"));
+  const std::string high = text_of(query("index=by-n&value=3&limit=1"), "next");
+  EXPECT_EQ(problem_of(query("index=by-n&value=1&after=" + high)), "invalid_argument");
+}
+
 }  // namespace
 }  // namespace mainstay::api

@@ -207,5 +207,16 @@ TEST_F(TokenTest, TheFirstTokenMakesTheOthers) {
   EXPECT_EQ(tool({"put", "orders", "k", "1"}, writer).code, 7) << "taken back";
 }
 
+TEST_F(DataTest, TheLimitHoldsAlthoughTheNodeOffersAllTotals) {
+  ok({"collection", "declare", "bins",
+      R"({"kind":"ledger","ledger":{"dimensions":["item","bin"]}})"});
+  for (int bin = 0; bin < 1200; ++bin)
+    node_.backend.state->put_balance("bins", std::string{'A', '\0'} + std::to_string(bin) + '\0',
+                                     {Decimal{1, 0}, 1});
+  const std::string rows =
+      ok({"ledger", "balances", "bins", "--by", "bin", "--limit", "1100", "--json"});
+  EXPECT_EQ(std::count(rows.begin(), rows.end(), '\n'), 1100);
+}
+
 }  // namespace
 }  // namespace mainstay::tool

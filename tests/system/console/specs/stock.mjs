@@ -60,3 +60,13 @@ test('stock: balances are exact, can be grouped and filtered by any dimension, a
   await visit(page, '#/stock/none');
   await see(page, 'This ledger does not exist');
 });
+
+test('stock: an empty page of balances is not the end of the list', async () => {
+  await api('PUT', 'v1/collections/aged', { kind: 'ledger', ledger: { dimensions: ['bin'] } });
+  await api('POST', 'v1/collections/aged/entries', { id: '1', quantity: '5', from: { bin: 'A' }, to: { bin: 'B' } });
+  const page = await open('#/nodes', { role: 'reader' });
+  const afterBinA = Buffer.from('A\0').toString('hex');
+  await page.route(/aged\/balances\?(?!.*after=)/, (route) => route.fulfill({ json: { balances: [], next: afterBinA } }));
+  await visit(page, '#/stock/aged');
+  await expectRows(page, 'Balances', [0, 1], [['B', '5']]);
+});

@@ -17,12 +17,14 @@ interface ScanOptions {
   wanted: number;
   after?: string;
   raw?: string[];
+  /** The milliseconds between two reloads. By default, the list is loaded once. */
+  every?: number;
 }
 
 const pageRowsMax = 1000;
 
 /** Follows the pages until it has the wanted number of rows, and shows the rows as they arrive. */
-export function useScan<Row>(path: string, { field, parameters, wanted, after, raw }: ScanOptions): Loaded<Scan<Row>> {
+export function useScan<Row>(path: string, { field, parameters, wanted, after, raw, every = 0 }: ScanOptions): Loaded<Scan<Row>> {
   const identity = path + query({ ...parameters, after, limit: wanted });
   const [partial, setPartial] = useState<{ identity: string; data: Scan<Row>; at: number }>();
   const load = async (read: Read): Promise<Scan<Row>> => {
@@ -37,7 +39,7 @@ export function useScan<Row>(path: string, { field, parameters, wanted, after, r
       setPartial({ identity, data: { rows, next, searching: true }, at: now() });
     }
   };
-  const loaded = useReads(identity, load, 0);
+  const loaded = useReads(identity, load, every);
   const unfinished = loaded.at === undefined && loaded.error === undefined && partial?.identity === identity;
   return unfinished ? { ...loaded, data: partial.data, at: partial.at } : loaded;
 }

@@ -1,12 +1,11 @@
 // The balances of a ledger, filtered and grouped by any of its dimensions.
 import { useEffect, useState } from 'react';
 import {
-  Button, Card, CheckField, type Column, Empty, Form, LinkButton, Load, Mono, Notice, Pager, Table, TextField,
-  href, navigate, useApi, usePaging, useRoute,
+  Button, Card, CheckField, type Column, Empty, Form, LinkButton, Load, Mono, Notice, Pager, Status, Table, TextField,
+  href, navigate, url, usePaging, useRoute,
 } from '../../kit';
-import {
-  type Balance, type BalancePage, type Filters, type Ledger, Quantity, addressFilters, balancesPath, isZero, useFilters, valueOf,
-} from './ledger';
+import { useScan } from '../records/scan';
+import { type Balance, type Filters, type Ledger, Quantity, addressFilters, apiFilters, isZero, useFilters, valueOf } from './ledger';
 import { useTexts } from './texts';
 
 const pageSize = 50;
@@ -97,19 +96,20 @@ export function Balances({ ledger }: { ledger: Ledger }) {
   const kept = ledger.dimensions.filter((name) => wanted.includes(name));
   const selection = { ledger, filters, by: kept.length > 0 ? kept : ledger.dimensions };
   const summed = ledger.dimensions.filter((name) => !selection.by.includes(name) && !new Map(filters).has(name));
-  const path = balancesPath(ledger, filters, kept, { limit: pageSize, after: paging.after });
-  const page = useApi<BalancePage>(path, { every: 10_000, local: true });
+  const parameters = { ...apiFilters(filters), by: kept.join() };
+  const options = { field: 'balances', parameters, wanted: pageSize, after: paging.after, every: 10_000 };
+  const page = useScan<Balance>(url`v1/collections/${ledger.name}/balances`, options);
   return (
     <Card title={t.balances} note={<a href={href(['records', ledger.name])}>{t.ledgerSize(ledger.name, ledger.entries)}</a>} of={page}>
       <FilterForm {...selection} />
       <Load of={page}>
-        {({ balances, next }) => (
+        {({ rows: balances, next, searching }) => (
           <>
             {balances.length > 0 && balances.every((row) => isZero(row.quantity)) && (
               <Notice tone="neutral" title={t.allZero}>{t.allZeroAdvice}</Notice>
             )}
-            <BalanceTable {...selection} balances={balances} />
-            <Pager paging={paging} next={next} />
+            {(balances.length > 0 || !searching) && <BalanceTable {...selection} balances={balances} />}
+            {searching ? <Status tone="busy">{t.searching}</Status> : <Pager paging={paging} next={next} />}
             {balances.length > 0 && <p className="muted">{summed.length > 0 && t.summedOver(summed)}{t.signs}</p>}
           </>
         )}
