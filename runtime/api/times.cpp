@@ -5,27 +5,19 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/time_text.hpp"
 
 namespace mainstay::api {
 
 namespace {
 
-using std::chrono::day;
-using std::chrono::month;
 using std::chrono::sys_days;
-using std::chrono::year;
 
 constexpr std::uint64_t day_ms = 24ULL * 3600 * 1000;
-
-// ".25Z" -> 250; -1 for any other text. "Z" -> 0.
-int millis_of_end(std::string_view end) {
-  if (end == "Z") return 0;
-  if (end.size() < 3 || end.size() > 5 || end.front() != '.' || end.back() != 'Z') return -1;
-  const std::size_t digits = end.size() - 2;
-  int millis = digits_at(end, 1, digits);
-  for (std::size_t i = digits; millis >= 0 && i < 3; ++i) millis *= 10;
-  return millis;
-}
+// The calendar repeats itself after 400 years.
+constexpr int cycle_years = 400;
+constexpr std::chrono::days cycle_length{146'097};
+constexpr Millis year_10000{253'402'300'800'000};
 
 }  // namespace
 
@@ -40,26 +32,26 @@ std::string time_text(std::uint64_t millis) {
 
 Result<std::uint64_t> millis_of_time(std::string_view text) {
   const auto refused = [&] {
-    return fail(Errc::invalid_argument,
-                "'" + std::string{text} +
-                    "' is not a valid time. Use a time in UTC, such as 2036-01-01T00:00:00Z");
+    return fail(Errc::invalid_argument, "'" + std::string{text} +
+                                            "' is not a valid time. Use an RFC 3339 time, such as "
+                                            "2036-01-01T00:00:00Z or 2036-01-01T08:00:00+08:00");
   };
-  if (text.size() < 20 || text[4] != '-' || text[7] != '-' || text[10] != 'T' || text[13] != ':' ||
-      text[16] != ':')
+  constexpr std::size_t seconds_end = 19;
+  const int written_year = text.size() > seconds_end ? digits_at(text, 0, 4) : 0;
+  if (written_year < 1970) return refused();
+  // time_of() ends with the year 2261, but a token may be valid until 9999.
+  const int cycles = (written_year - 1800) / cycle_years;
+  const std::string moved =
+      std::to_string(written_year - cycles * cycle_years).append(text.substr(4));
+  const std::string local = moved.substr(0, seconds_end);
+  const auto time = mainstay::time_of(moved), as_utc = mainstay::time_of(local + "Z");
+  // A time such as 25:61 does not come back as it was written.
+  if (!time || !as_utc || !lower(mainstay::time_text(*as_utc)).starts_with(lower(local)))
     return refused();
-  const int years = digits_at(text, 0, 4), months = digits_at(text, 5, 2),
-            days = digits_at(text, 8, 2), hours = digits_at(text, 11, 2),
-            minutes = digits_at(text, 14, 2), seconds = digits_at(text, 17, 2);
-  const int millis = millis_of_end(text.substr(19));
-  if (years < 1970 || months < 1 || days < 1 || hours < 0 || hours > 23 || minutes < 0 ||
-      minutes > 59 || seconds < 0 || seconds > 59 || millis < 0)
-    return refused();
-  const std::chrono::year_month_day date{year{years}, month{static_cast<unsigned>(months)},
-                                         day{static_cast<unsigned>(days)}};
-  if (!date.ok()) return refused();
-  const auto since = sys_days{date}.time_since_epoch().count();
-  return static_cast<std::uint64_t>(since) * day_ms +
-         static_cast<std::uint64_t>((hours * 3600 + minutes * 60 + seconds) * 1000 + millis);
+  const Millis millis =
+      std::chrono::floor<Millis>(time->time_since_epoch()) + cycles * cycle_length;
+  if (millis < Millis{0} || millis >= year_10000) return refused();
+  return static_cast<std::uint64_t>(millis.count());
 }
 
 }  // namespace mainstay::api

@@ -12,8 +12,8 @@ namespace mainstay::api {
 // "2026-11-22T22:47:05.123Z" of milliseconds since 1970.
 std::string time_text(std::uint64_t millis);
 
-// The reverse; without or with up to three digits of a fraction. Errors: invalid_argument (not such
-// a time, not in UTC, before 1970).
+// Reads an RFC 3339 time with any offset. Digits after the milliseconds are ignored. Errors:
+// invalid_argument (not such a time, or outside the years 1970 to 9999).
 Result<std::uint64_t> millis_of_time(std::string_view text);
 
 }  // namespace mainstay::api
