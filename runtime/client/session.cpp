@@ -1,11 +1,14 @@
 #include "runtime/client/session.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <future>
 
+#include "runtime/base/ascii.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/http/problem.hpp"
+#include "runtime/sys/file.hpp"
 
 namespace mainstay::client {
 
@@ -17,6 +20,7 @@ constexpr Millis attempt_min{250};
 constexpr Millis pause_min{20};
 // A larger write may need more time than the leader's attempt gets.
 constexpr std::size_t routed_bytes_max = 64 * limits::kib;
+constexpr std::size_t token_file_bytes_max = 64 * limits::kib;
 
 // A reply that is a problem is an error that names who said it.
 Result<void> judge(const config::Endpoint& endpoint, const http::Reply& reply) {
@@ -56,24 +60,45 @@ Session::Session(Options options, const sys::Clock& clock, Pause pause)
   ASSERT(options_.home < options_.endpoints.size());
 }
 
-http::Call Session::complete(http::Call call, Millis wait) const {
+std::string Session::token() const {
+  const std::lock_guard lock{token_mutex_};
+  return token_;
+}
+
+bool Session::renew_token(const std::string& rejected) {
+  std::error_code error;
+  // A pipe cannot be read twice.
+  if (!std::filesystem::is_regular_file(options_.token_file, error)) return false;
+  const std::string content =
+      sys::read_file(options_.token_file, token_file_bytes_max).value_or("");
+  const std::string_view found = trimmed(content, " \t\r\n");
+  if (found.empty() || found == rejected) return false;
+  const std::lock_guard lock{token_mutex_};
+  token_ = found;
+  return true;
+}
+
+http::Call Session::complete(const config::Endpoint& endpoint, http::Call call, Millis wait) const {
+  if (const auto prefix = options_.prefixes.find(to_string(endpoint));
+      prefix != options_.prefixes.end())
+    call.target.insert(0, prefix->second);
   const auto millis =
       std::clamp<std::int64_t>(wait.count(), 1, std::int64_t{limits::request_ms_max});
   call.headers.emplace_back("Mainstay-Deadline-Ms", std::to_string(millis));
-  if (!options_.token.empty())
-    call.headers.emplace_back("Authorization", "Bearer " + options_.token);
+  if (const std::string bearer = token(); !bearer.empty())
+    call.headers.emplace_back("Authorization", "Bearer " + bearer);
   return call;
 }
 
 void Session::send(const config::Endpoint& endpoint, http::Call call, Millis wait,
                    http::Client::Done done) {
-  client_.send(endpoint, complete(std::move(call), wait),
+  client_.send(endpoint, complete(endpoint, std::move(call), wait),
                clock_.monotonic() + wait + options_.answer_slack, std::move(done));
 }
 
 Result<http::Reply> Session::attempt(const config::Endpoint& endpoint, http::Call call,
                                      Millis wait) {
-  return client_.call(endpoint, complete(std::move(call), wait),
+  return client_.call(endpoint, complete(endpoint, std::move(call), wait),
                       clock_.monotonic() + wait + options_.answer_slack);
 }
 
@@ -99,8 +124,8 @@ std::optional<Answer> Session::try_leader(const http::Call& call, const Terms& t
   const auto place = route_.pick(first_, now);
   if (!place) return std::nullopt;
   const config::Endpoint& endpoint = options_.endpoints[*place];
-  auto reply =
-      client_.call(endpoint, complete(call, terms.deadline), now + options_.leader_attempt);
+  auto reply = client_.call(endpoint, complete(endpoint, call, terms.deadline),
+                            now + options_.leader_attempt);
   const auto good = reply ? judge(endpoint, *reply) : Result<void>{Failure{reply.error()}};
   if (reply && (good || is_definite(good.error()))) {
     learn_leader(*place, *reply);
@@ -127,6 +152,13 @@ void Session::stay_at(std::size_t endpoint) {
 }
 
 Result<Answer> Session::seek(const http::Call& call, const Terms& terms) {
+  const std::string used = token();
+  auto answer = try_endpoints(call, terms);
+  if (answer && answer->reply.status == 401 && renew_token(used)) return try_endpoints(call, terms);
+  return answer;
+}
+
+Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms) {
   const std::vector<config::Endpoint>& endpoints = options_.endpoints;
   const MonotonicTime begin = clock_.monotonic();
   const MonotonicTime end = begin + terms.deadline;

@@ -5,7 +5,9 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -38,6 +40,10 @@ struct Options {
   // to the node that responded, so that its status and local reads include the write.
   bool leader_writes = false;
   Millis leader_attempt{300};
+  // The path prefixes of gateways, such as "/mainstay", by "host:port".
+  std::map<std::string, std::string> prefixes = {};
+  // If a node rejects the token, seek() and ask() look for a new one in this file. May be empty.
+  std::string token_file = {};
 };
 
 // Whether a request may be sent again after it may have been carried out.
@@ -89,7 +95,11 @@ class Session {
  private:
   Result<http::Reply> attempt(const config::Endpoint& endpoint, http::Call call, Millis wait);
   // With what every request says of itself.
-  http::Call complete(http::Call call, Millis wait) const;
+  http::Call complete(const config::Endpoint& endpoint, http::Call call, Millis wait) const;
+  std::string token() const;
+  // True if the token file holds another token than `rejected`. Later requests then use it.
+  bool renew_token(const std::string& rejected);
+  Result<Answer> try_endpoints(const http::Call& call, const Terms& terms);
   bool is_definite(const Error& error) const;
   bool may_route(const http::Call& call, const Terms& terms) const;
   // Sets `perhaps_done` if the write may have been applied although there is no answer.
@@ -104,6 +114,8 @@ class Session {
   std::atomic<std::size_t> first_;  // the place of the endpoint that is asked first
   std::atomic<MonotonicTime> away_since_{MonotonicTime{}};
   LeaderRoute route_;
+  mutable std::mutex token_mutex_;
+  std::string token_ = options_.token;
 };
 
 // The problem document of a reply as an Error.

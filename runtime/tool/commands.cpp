@@ -30,6 +30,8 @@ Result<void> Run::open(Context context, const char* ca_option) {
   has_token = !context.token.empty();
   client::Options options{std::move(context.endpoints), std::move(context.token)};
   options.leader_writes = true;
+  options.prefixes = std::move(context.prefixes);
+  options.token_file = std::move(context.token_file);
   if (context.tls) {
     TRY_ASSIGN(options.tls, tls::ClientContext::load(context.ca, ca_option));
   }

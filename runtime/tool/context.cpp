@@ -1,5 +1,6 @@
 #include "runtime/tool/context.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -74,6 +75,25 @@ std::optional<bool> take_scheme(std::string& address) {
   return std::nullopt;
 }
 
+// `address` has no scheme and no final slash.
+Result<void> add_endpoint(const std::string& address, std::optional<bool> tls, Context& context) {
+  std::string host = address.substr(0, address.find('/'));
+  const std::string prefix = address.substr(host.size());
+  if (tls && (host.find(':') == std::string::npos || host.ends_with(']')))
+    host += *tls ? ":443" : ":80";
+  const auto is_plain = [](char c) { return c > ' ' && c <= '~' && c != '?' && c != '#'; };
+  if (!std::all_of(prefix.begin(), prefix.end(), is_plain))
+    return fail(Errc::invalid_argument, "'" + prefix +
+                                            "' is not a valid path prefix. Remove any query, and "
+                                            "percent-encode special characters");
+  TRY_ASSIGN(config::Endpoint endpoint, config::parse_endpoint(host));
+  if (context.prefixes.emplace(to_string(endpoint), prefix).first->second != prefix)
+    return fail(Errc::invalid_argument,
+                "the endpoint " + host + " is given with two path prefixes. Use only one of them");
+  context.endpoints.push_back(std::move(endpoint));
+  return {};
+}
+
 // What an address says of itself holds. One without a scheme is spoken to over TLS when there is an
 // authority, or when another one asks for TLS.
 Result<void> add_endpoints(const std::string& list, Context& context) {
@@ -85,8 +105,7 @@ Result<void> add_endpoints(const std::string& list, Context& context) {
     part.erase(part.find_last_not_of("/ ") + 1);
     if (part.empty()) continue;
     (!tls ? open : *tls ? secure : plain) = true;
-    TRY_ASSIGN(config::Endpoint endpoint, config::parse_endpoint(part));
-    context.endpoints.push_back(std::move(endpoint));
+    TRY(add_endpoint(part, tls, context));
   }
   secure = secure || (open && !context.ca.empty());
   if (plain && secure)
@@ -150,7 +169,8 @@ Result<Context> find_context(const ContextFlags& flags, const config::Settings& 
   for (const auto& [text, from] : tokens) {
     context.token = text;
     if (text.empty() && !from.empty()) {
-      TRY_ASSIGN(context.token, read_token(expand_home(from, environment)));
+      context.token_file = expand_home(from, environment);
+      TRY_ASSIGN(context.token, read_token(context.token_file));
     }
     if (!context.token.empty()) break;
   }

@@ -7,10 +7,11 @@
 //     [plant-b]                                                   chosen by --context plant-b
 //     endpoints = "https://10.1.0.1:7400"
 //
-// Endpoints are host:port or http(s)://host:port; with a `ca`, host:port is taken for https.
+// Endpoints are host:port or http(s)://host[:port][/prefix]; with a `ca`, host:port is https.
 // If no endpoint is given anywhere, the tool uses the node on this host (local_node.hpp).
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -22,8 +23,10 @@ namespace mainstay::tool {
 struct Context {
   std::vector<config::Endpoint> endpoints;
   bool tls = false;
-  std::string token;  // "" none
-  std::string ca;     // file (PEM); "": the system's authorities
+  std::string token;                                 // "" none
+  std::string ca;                                    // file (PEM); "": the system's authorities
+  std::map<std::string, std::string> prefixes = {};  // of gateways' paths, by "host:port"
+  std::string token_file = {};                       // where `token` was read, or ""
 };
 
 // As given on the command line; "" not given.

@@ -83,5 +83,35 @@ TEST_F(ContextTest, TheAuthorityMustBeThere) {
   EXPECT_EQ(ran.code, 3) << ran.err;
 }
 
+TEST_F(ContextTest, ASchemeImpliesItsPort) {
+  const auto found = [](const char* endpoints) {
+    return find_context({}, {{"MAINSTAY_ENDPOINTS", endpoints}});
+  };
+  EXPECT_EQ(text_of(found("https://a,https://[::1]/it/").value()), "a:443 [::1]:443 ");
+  EXPECT_EQ(text_of(found("http://a").value()), "a:80 ");
+  for (const char* wrong : {"a", "http://a:", "http://a/b?c", "http://a/b,http://a/c"})
+    EXPECT_FALSE(found(wrong)) << wrong;
+}
+
+TEST_F(ContextTest, AGatewayGetsItsPrefixAndTheRotatedToken) {
+  const std::string file = write_file("token", "old\n");
+  http::ServerOptions options;
+  options.listen = {"127.0.0.1", 0};
+  options.threads = 1;
+  const auto gateway =
+      http::Server::start(options, sys::system_clock(),
+                          [this](http::Request request, const http::Responder& responder) {
+                            write_file("token", "new\n");
+                            if (request.headers.find("Authorization") != "Bearer new")
+                              return responder.answer(http::json_response(401, "{}"));
+                            EXPECT_THAT(request.target, testing::StartsWith("/it/v1/"));
+                            request.target.erase(0, 3);
+                            node_.router(std::move(request), responder);
+                          });
+  ok({"put", "orders", "A", "7", "--token-file", file, "--endpoint",
+      "http://" + to_string(gateway.value()->endpoint()) + "/it/"});
+  EXPECT_EQ(ok({"get", "orders", "A"}), "7\n");
+}
+
 }  // namespace
 }  // namespace mainstay::tool
