@@ -8,10 +8,12 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/ascii.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/text/table.hpp"
 #include "runtime/tool/commands.hpp"
+#include "runtime/tool/import_source.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {
@@ -29,6 +31,7 @@ struct ExportOptions {
   bool spreadsheet = false;          // of CSV
   bool resume = false, replace = false;
   bool csv = false, ledger = false;  // found out
+  std::string time_column;           // of a ledger
 
   std::string id_member() const { return ledger ? "id" : "key"; }
   const json::Value* content_of(const json::Value& record) const {
@@ -208,7 +211,9 @@ class Export {
     const std::string key = text_of(record, options_.id_member());
     const json::Value* value = options_.content_of(record);
     std::vector<std::string> row{options_.cell_of_text(key)};
-    for (const std::string& column : options_.columns) row.push_back(field_of(value, column));
+    for (const std::string& column : options_.columns)
+      row.push_back(options_.ledger && column == options_.time_column ? field_of(&record, "time")
+                                                                      : field_of(value, column));
     out_ << text::table_line(row, ',', "\n");
     if (chosen_ || value == nullptr) return;
     // A record that came since the columns were found, or since the file was begun.
@@ -238,18 +243,26 @@ class Export {
   std::map<std::string, std::string> left_out_;  // members, with the first record's key
 };
 
-bool is_csv(const ExportOptions& options) {
+Result<bool> is_csv(const ExportOptions& options) {
   if (!options.format.empty()) return options.format == "csv";
-  const std::string ending = fs::path{options.file}.extension().string();
-  return ending.size() == 4 && (ending == ".csv" || ending == ".CSV" || ending == ".Csv");
+  const std::string ending = lower(fs::path{options.file}.extension().string());
+  constexpr std::string_view others[] = {".xlsx", ".xlsm", ".xlsb", ".xls",     ".ods", ".tsv",
+                                         ".xml",  ".html", ".pdf",  ".parquet", ".zip", ".gz"};
+  if (std::find(std::begin(others), std::end(others), ending) == std::end(others))
+    return ending == ".csv";
+  return fail(Errc::invalid_argument,
+              "cannot export to a " + ending +
+                  " file, because the command writes only CSV and NDJSON. For Excel, export to a "
+                  ".csv file with --spreadsheet. To keep this name, add --format");
 }
 
 Result<int> export_file(Run& run, ExportOptions options) {
-  options.csv = is_csv(options);
+  TRY_ASSIGN(options.csv, is_csv(options));
   if (options.file == "-") options.file.clear();
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.collection)));
   if (const json::Value* declaration = collection.find("declaration"))
     options.ledger = text_of(*declaration, "kind") == "ledger";
+  options.time_column = entry_time_column(collection);
   if (options.key.empty()) options.key = options.id_member();
   if (options.file.empty()) {
     TRY(Export(run, options, run.world.out, 0).all({}));
@@ -295,8 +308,10 @@ void add_export_command(CLI::App& app, Run& run) {
   command->add_option("--prefix", options->prefix,
                       "Include only keys that start with this prefix.");
   command
-      ->add_option("--columns", options->columns,
-                   "Export only these fields, separated by commas (CSV only). Default: all fields.")
+      ->add_option(
+          "--columns", options->columns,
+          "Export only these fields, separated by commas (CSV only). Default: all fields. For a "
+          "ledger, you can also name `time`, the time at which each entry was posted.")
       ->delimiter(',');
   command->add_option(
       "--key", options->key,

@@ -224,6 +224,7 @@ Result<int> import_file(Run& run, ImportCommand options) {
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.source.collection)));
   if (const json::Value* declaration = collection.find("declaration"))
     options.source.ledger = text_of(*declaration, "kind") == "ledger";
+  options.source.time_column = entry_time_column(collection);
   PositionFile place{options.source.file, run.world.environment, options.source.sheet};
   TRY_ASSIGN(ImportPosition from, where_to_begin(run, options, place));
   TRY_ASSIGN(ImportSource source, ImportSource::open(options.source, run.world.in));

@@ -139,6 +139,14 @@ const json::Value* exported_value(const json::Value& object, const std::string& 
 
 }  // namespace
 
+std::string entry_time_column(const json::Value& collection) {
+  const json::Value* ledger = json::find(collection, "/declaration/ledger");
+  if (ledger == nullptr) return {};
+  for (const json::Value& dimension : items_at(*ledger, "dimensions"))
+    if (dimension.text() == "time") return "@time";
+  return "time";
+}
+
 const json::Value& ImportItem::value() const {
   return *write.find("put")->find("value");
 }
@@ -324,6 +332,9 @@ Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
     TRY_ASSIGN(auto row, table.next());
     if (!row) return std::optional<Line>{};
     if (table.is_sheet() && notice_.empty()) notice_ = notice_about(table, *row);
+    if (options_.ledger && notice_.empty() && table.column(options_.time_column))
+      notice_ = "the column '" + options_.time_column +
+                "' is not imported, because an entry gets the time at which it is posted";
     line.number = row->line;
     const auto object = object_of(std::move(*row));
     (object ? line.text : line.fault) = object ? json::to_text(*object) : object.error().message;
@@ -367,6 +378,8 @@ Result<void> ImportSource::fill(ImportItem& item, const std::string& found) cons
   } else {
     content = std::move(*object);
     content.erase(key_name);
+    if (options_.ledger && std::holds_alternative<text::Table>(reader_))
+      content.erase(options_.time_column);
   }
   if (json::to_text(content).size() > limits::record_value_bytes_max)
     return fail(Errc::too_large, "the record's value exceeds the size limit of 1 MiB");

@@ -32,7 +32,12 @@ struct ImportOptions {
   // Excel workbooks
   std::string sheet;  // Its name or position. Empty: the only one that has the key column.
   std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
+  std::string time_column = {};  // Of a ledger's export. It is not part of the entries.
 };
+
+// The CSV column for the time at which an entry was posted: "time", or "@time" if the ledger has a
+// dimension of that name. Empty for documents. `collection` is as the API describes it.
+std::string entry_time_column(const json::Value& collection);
 
 struct ImportItem {
   std::uint64_t line = 0;  // its first, from 1

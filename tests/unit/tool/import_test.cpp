@@ -433,5 +433,28 @@ TEST(ImportPosition, ComesBack) {
   EXPECT_EQ(parse_position("junk", "c").error().code, Errc::corrupt);
 }
 
+TEST_F(ImportTest, ALedgersTableCanHoldTheTimeAndIsImportedAgain) {
+  for (const auto& [name, column] :
+       {std::pair<std::string, std::string>{"item", "time"}, {"time", "@time"}}) {
+    ok({"collection", "declare", name,
+        R"({"kind":"ledger","ledger":{"dimensions":["bin",")" + name + R"("]}})"});
+    ok({"ledger", "post", name,
+        R"({"id":"1","quantity":"5","from":{"bin":"S"},"to":{"bin":"R"},")" + name + R"(":"A"})"});
+    const std::string file = path(name + ".csv");
+    ok({"export", name, file, "--columns", name, "--columns", column + ",quantity,from,to"});
+    EXPECT_THAT(read_file(file), HasSubstr("\n1,A,2023-11-14T"));
+    const Ran again = tool({"import", name, file, "--as-json", "from,to"});
+    EXPECT_THAT(again.out, HasSubstr("1 were there already"));
+    EXPECT_THAT(again.err, HasSubstr("'" + column + "' is not imported"));
+  }
+}
+
+TEST_F(ImportTest, AnExportDoesNotPretendToHaveAnotherFormat) {
+  const std::string file = write_file("report.XLSX", "a workbook");
+  EXPECT_EQ(tool({"export", "orders", file, "--replace"}).code, 2);
+  EXPECT_EQ(read_file(file), "a workbook");
+  ok({"export", "orders", file, "--replace", "--format", "csv"});
+}
+
 }  // namespace
 }  // namespace mainstay::tool
