@@ -57,6 +57,7 @@ export function newIdempotencyKey(): string {
 const slots = { free: 4, waiting: [] as (() => void)[] };
 const neverQueued = /^v1\/(identity|nodes|doctor)(\?|$)/;
 const timeoutMs = 65_000;
+const bodyBytesMax = 2 * 1024 * 1024;
 
 async function inSlot<T>(work: () => Promise<T>): Promise<T> {
   if (slots.free > 0) slots.free -= 1;
@@ -107,6 +108,8 @@ export async function request(method: Method, path: string, options: Options = {
   // A browser resolves these segments, so a request for the record ".." would reach its collection instead.
   if (/(^|\/)\.\.?(\/|$)/.test(path.split('?')[0] ?? '')) throw new ApiError(400, 'dot_segment', '');
   const init = { method, headers: headersOf(method, options), body: options.body === undefined ? undefined : serializeJson(options.body) };
+  // A node hangs up on a larger request, which would look like a write with an unknown outcome.
+  if (new Blob([init.body ?? '']).size > bodyBytesMax) throw new ApiError(413, 'too_large', '');
   const work = () => exchange(path, init, options.signal);
   const reply = await (neverQueued.test(path) ? work() : inSlot(work));
   if (reply.status === 401 && path !== 'v1/identity') rejections.set(rejections.get() + 1);
