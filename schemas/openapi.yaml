@@ -476,7 +476,9 @@ paths:
       summary: List or sum the balances of a ledger
       description: >-
         To filter the balances, use ?dimensions[item]=A&dimensions[location]=R1. The short form ?item=A&location=R1 works for every
-        dimension that is not named by, after, limit or level. Zero balances are not stored or returned.
+        dimension that is not named by, after, limit or level. Zero balances are not stored or returned. A page can be empty and still
+        have a `next` value. If `by` names other dimensions than the ledger's first ones, and `limit` is absent or 1000, the page holds all
+        totals that fit into 4 MiB.
       tags: [ledgers]
       x-role: reader
       parameters:
@@ -3930,7 +3932,7 @@ components:
               role: {type: string, enum: [open, reader, writer, operator, admin, region], description: The role that the route requires.}
               allowed: {type: boolean}
               reason: {type: string, enum: [role, collection]}
-              collection: {type: string, description: The collection to which the token has no access.}
+              collection: {type: string, description: "The collection to which the token has no access, or * if the route needs all."}
               detail: {type: string, description: The message with which the route would reject the request.}
     AuditPage:
       type: object
@@ -3948,6 +3950,7 @@ components:
               id: {type: string, description: The entry's key in the collection _audit.}
               time: {$ref: "#/components/schemas/Time"}
               who: {type: string, description: The name of the token.}
+              token: {type: string, description: "The ID of the token. It is empty if the caller had no stored token, or before 0.7.0."}
               what: {type: string}
               target: {type: string}
               outcome: {type: string}
@@ -5342,7 +5345,7 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         collections: {type: array, minItems: 1, maxItems: 64, items: {type: string, pattern: "^[a-z0-9_-]*\\*?$"}, description: "Limit the
             token to these collections or name prefixes, such as wms-*. The default is all collections."}
-        expires: {oneOf: [{type: string, format: date-time}, {type: "null"}], description: "The expiry time in UTC, such as
+        expires: {oneOf: [{type: string, format: date-time}, {type: "null"}], description: "The expiry time with any UTC offset, such as
             2036-01-01T00:00:00Z. If it is null or absent, the token never expires."}
     Token:
       type: object

@@ -146,6 +146,15 @@ bool fits(std::string_view pattern, std::string_view name) {
   return pattern == name;
 }
 
+// Moving the leadership, like draining a node, puts no data at risk.
+bool affects_all_collections(const Access& access) {
+  const std::string_view path = access.pattern;
+  if (access.method == Method::get || access.collection || path == "/v1/cluster/transfer")
+    return false;
+  return path.starts_with("/v1/cluster/") || path.starts_with("/v1/region/") ||
+         path.starts_with("/v1/zones/");
+}
+
 Failure unknown_token() {
   return fail(Errc::unauthorized, "the token is unknown or has been revoked");
 }
@@ -196,13 +205,20 @@ Result<void> Principal::need_collection(std::string_view collection) const {
                       "token '" + name + "' is limited to some collections. Use /v1/conflicts")
                : need(Role::admin);
   if (collection.starts_with('_') || role == Role::region) return need(Role::operating);
-  if (!collections) return {};
-  const bool granted =
-      std::any_of(collections->begin(), collections->end(),
-                  [&](const std::string& pattern) { return fits(pattern, collection); });
-  if (granted) return {};
+  if (covers(collection)) return {};
   return fail(Errc::forbidden,
               "token '" + name + "' has no access to collection '" + std::string{collection} + "'");
+}
+
+bool Principal::covers(std::string_view grant) const {
+  return !collections || std::any_of(collections->begin(), collections->end(),
+                                     [&](const std::string& own) { return fits(own, grant); });
+}
+
+Result<void> Principal::need_scope(const Access& access) const {
+  if (!affects_all_collections(access) || covers("*")) return {};
+  return fail(Errc::forbidden, "this request affects all collections, but token '" + name +
+                                   "' is restricted to some. Use a token without a restriction");
 }
 
 Principal anybody() {
@@ -292,10 +308,11 @@ Result<Principal> authenticate(const TokenLookup& look_up, std::string_view toke
   if (kept.expires) {
     TRY_ASSIGN(const std::uint64_t expires, millis_of_time(*kept.expires));
     if (expires <= options.now_millis)
-      return fail(Errc::unauthorized, "this token expired at " + *kept.expires);
+      return fail(Errc::unauthorized, "token '" + kept.name + "' (" + std::string{*id} +
+                                          ") expired at " + *kept.expires);
   }
   return Principal{std::move(kept.name), kept.role, std::move(kept.collections),
-                   std::move(kept.expires)};
+                   std::move(kept.expires), std::string{*id}};
 }
 
 Result<std::string> bearer_of(const http::Request& request) {

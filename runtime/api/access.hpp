@@ -40,6 +40,7 @@ struct Principal {
   // Names of collections, or beginnings of names ("wms-*"); nothing: all.
   std::optional<std::vector<std::string>> collections;
   std::optional<std::string> expires = {};  // Of the token, if it has an expiry time.
+  std::string id = {};                      // Of a stored token. Unlike the name, it is unique.
 
   // Errors: forbidden, naming the role that is needed.
   Result<void> need(Role needed) const;
@@ -47,6 +48,11 @@ struct Principal {
   // own collections need a role: _tokens admin, the others operator. Errors: forbidden.
   Result<void> need_collection(std::string_view collection) const;
   bool may_see(std::string_view collection) const;
+  // Whether the token may access every collection that fits this name or pattern.
+  bool covers(std::string_view grant) const;
+  // A token that is restricted to some collections may not use a route that changes where or for
+  // how long all collections are kept. Errors: forbidden.
+  Result<void> need_scope(const Access& access) const;
 };
 
 // With authentication off.

@@ -4,6 +4,7 @@
 #include "runtime/api/audit.hpp"
 #include "runtime/api/context.hpp"
 #include "runtime/api/monitoring.hpp"
+#include "runtime/api/origin.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/base/log.hpp"
@@ -14,6 +15,8 @@ namespace {
 
 using http::Request;
 using http::Responder;
+
+constexpr std::size_t target_bytes_max = 256;
 
 struct Admission {
   ContextPtr context;
@@ -38,7 +41,6 @@ void tell_denial(const Admission& admission, const Request& request, const Respo
   const MonotonicTime now = context->clock.monotonic();
   const auto left_out = context->strangers->tell_denial(now);
   if (!left_out) return;
-  constexpr std::size_t target_bytes_max = 256;
   AuditEntry entry;
   entry.what = "denied";
   entry.target = std::string{http::to_string(request.method)} + " " +
@@ -51,8 +53,35 @@ void tell_denial(const Admission& admission, const Request& request, const Respo
   write_audit(call, entry, [] {});
 }
 
+// For callers that have not authenticated. A token's ID is no secret, and it is all that remains
+// of a revoked token.
+void log_rejection(const Context& context, const Request& request, const Responder& responder,
+                   const Error& error) {
+  const auto left_out = context.rejections->tell_denial(context.clock.monotonic());
+  if (!left_out) return;
+  const std::string token = bearer_of(request).value_or("");
+  const auto id = token_id_of(token);
+  std::string line = fmt::format("rejected {} {} from {}{}{}: {}", http::to_string(request.method),
+                                 request.path().substr(0, target_bytes_max), request.from,
+                                 id ? " with token " : "", id.value_or(""), error.message);
+  if (*left_out != 0) line += fmt::format(" ({} earlier rejections were not logged)", *left_out);
+  // Writing to the log may wait.
+  responder.post([line = std::move(line)] { log_info("api", "{}", line); });
+}
+
+void refuse_other_origin(const Context& context, const Request& request,
+                         const Responder& responder) {
+  const Error error{Errc::forbidden,
+                    "a web page of another origin may not make changes without a token. Serve the "
+                    "page from the same origin as the API, or send a token"};
+  log_rejection(context, request, responder, error);
+  answer_refused(request, responder, error);
+}
+
 void deny(const Admission& admission, const Request& request, const Responder& responder,
           Principal principal, const Error& error) {
+  if (error.code == Errc::unauthorized)
+    log_rejection(*admission.context, request, responder, error);
   answer_refused(request, responder, error);
   if (error.code == Errc::unauthorized || error.code == Errc::forbidden)
     tell_denial(admission, request, responder, std::move(principal), error);
@@ -87,6 +116,7 @@ void take_name_from_query(std::string_view pattern, Request& request) {
 void hand_over(const Admission& admission, Request request, const Responder& responder,
                Principal principal, MonotonicTime deadline) {
   auto allowed = principal.need(admission.role);
+  if (allowed) allowed = principal.need_scope(admission.access);
   if (allowed && admission.access.collection)
     allowed = principal.need_collection(request.captures.at(0));
   if (!allowed) {
@@ -174,6 +204,8 @@ void admit(const Admission& admission, Request request, const Responder& respond
   auto time = deadline_of(request, context.options.deadline_default);
   if (!time) return answer_refused(request, responder, time.error());
   const MonotonicTime deadline = context.clock.monotonic() + *time;
+  if (!context.options.auth_enabled && is_cross_origin_change(request))
+    return refuse_other_origin(context, request, responder);
   if (!context.options.auth_enabled)
     return hand_over(admission, std::move(request), responder, anybody(), deadline);
   auto token = bearer_of(request);

@@ -39,11 +39,11 @@ record::Command audit_command(const Call& call, const AuditEntry& entry, std::ui
   action.collection = audit;
   const std::string made = call.backend().make_operation_id();
   action.key = key_of(now, made);
-  action.value =
-      Bytes{fmt::format(R"({{"time":"{}","who":{},"what":{},"target":{},"outcome":{},"from":{}}})",
-                        time_text(now), json_string(call.principal.name), json_string(entry.what),
-                        json_string(well_formed(entry.target)), json_string(entry.outcome),
-                        json_string(call.request.from))};
+  action.value = Bytes{fmt::format(
+      R"({{"time":"{}","who":{},"what":{},"target":{},"outcome":{},"from":{},"token":{}}})",
+      time_text(now), json_string(call.principal.name), json_string(entry.what),
+      json_string(well_formed(entry.target)), json_string(entry.outcome),
+      json_string(call.request.from), json_string(call.principal.id))};
   record::Command command = record::single(std::move(action));
   command.operation = entry.operation.empty() ? made : operation_of(entry);
   return command;
@@ -84,8 +84,9 @@ std::string outcome_text(const Result<record::Outcome>& outcome) {
 
 void write_audit(const CallPtr& call, const AuditEntry& entry, std::function<void()> then) {
   const std::uint64_t now = sys::millis_of(call->context->clock.wall());
-  log_info("audit", "{} from {}: {} {}: {}", call->principal.name, call->request.from, entry.what,
-           entry.target, entry.outcome);
+  log_info("audit", "{} from {}: {} {}: {}{}", call->principal.name, call->request.from, entry.what,
+           entry.target, entry.outcome,
+           call->principal.id.empty() ? "" : " (token " + call->principal.id + ")");
   call->backend().submit(
       audit_command(*call, entry, now),
       std::min(call->deadline, call->context->clock.monotonic() + entry_deadline),

@@ -19,7 +19,8 @@ using json::Value;
 constexpr std::size_t audit_time_digits = 13;
 constexpr std::uint64_t audit_time_end = 10'000'000'000'000;
 constexpr std::size_t audit_window_keys_max = 256;
-constexpr const char* audit_fields[] = {"time", "who", "what", "target", "outcome", "from"};
+constexpr const char* audit_fields[] = {"time",    "who",  "what", "target",
+                                        "outcome", "from", "token"};
 
 struct AuditQuery {
   std::string after;

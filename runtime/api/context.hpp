@@ -21,6 +21,8 @@ struct Context {
       std::make_shared<integration::LetterCounter>();
   std::shared_ptr<integration::LetterIndex> letter_index =
       std::make_shared<integration::LetterIndex>();
+  // Limits the log lines about rejected requests, which must not use up the audit log's entries.
+  std::shared_ptr<StrangerLimits> rejections = std::make_shared<StrangerLimits>();
 };
 using ContextPtr = std::shared_ptr<const Context>;
 

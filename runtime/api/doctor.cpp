@@ -6,8 +6,10 @@
 
 #include "runtime/api/nodes.hpp"
 #include "runtime/api/request_parts.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/doctor/collect.hpp"
 #include "runtime/doctor/diagnosis.hpp"
+#include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {
 
@@ -82,6 +84,26 @@ class LocalReader {
   const http::Headers& headers_;
 };
 
+// Only an admin may list tokens, but monitoring runs as a reader and must see an expiry coming. So
+// every caller learns IDs and times, and those who may read the audit log also learn the names.
+void collect_tokens(const Call& call, doctor::Evidence& evidence) {
+  if (!call.context->options.auth_enabled) return;
+  const auto view = call.backend().view();
+  if (!view) return evidence.unseen.push_back({"/v1/tokens", view.error().message});
+  const bool knows_names = call.principal.may_see(record::system_collection::audit);
+  const auto add = [&](std::string_view id, const record::Record& record) {
+    if (record.tombstone) return true;
+    const auto token = parse_token_record(record.value.view());
+    if (!token)
+      evidence.unseen.push_back({"/v1/tokens", token.error().message});
+    else if (const auto expires = mainstay::time_of(token->expires.value_or("")))
+      evidence.tokens.push_back(
+          {std::string{id}, knows_names || id == call.principal.id ? token->name : "", *expires});
+    return true;
+  };
+  (*view)->scan_records(record::system_collection::tokens, "", "", add);
+}
+
 void show_diagnosis(const CallPtr& call) {
   const auto strict = [&call]() -> Result<bool> {
     TRY(check_query(call->request, {"strict"}));
@@ -94,6 +116,7 @@ void show_diagnosis(const CallPtr& call) {
   const LocalReader reader{*call};
   const doctor::Fetch fetch = [&reader](const std::string& target) { return reader.get(target); };
   doctor::collect_stored_state(fetch, evidence);
+  collect_tokens(*call, evidence);
   const auto upgrade = doctor::collect_upgrade(fetch, evidence);
   doctor::Diagnosis diagnosis = doctor::diagnose(survey, evidence);
   if (!upgrade)

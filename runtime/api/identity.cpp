@@ -78,6 +78,11 @@ Value permission_value(const Principal& principal, const Access& access, const s
     deny("role", allowed.error());
     return value;
   }
+  if (const auto allowed = principal.need_scope(access); !allowed) {
+    deny("collection", allowed.error());
+    value.set("collection", Value::string("*"));
+    return value;
+  }
   for (const std::string& collection : collections_needed(access, asked))
     if (const auto allowed = principal.need_collection(collection); !allowed) {
       deny("collection", allowed.error());

@@ -1,4 +1,6 @@
 // Tokens: made, listed, taken back. Only their hashes are kept.
+#include <algorithm>
+
 #include "runtime/api/audit.hpp"
 #include "runtime/api/body.hpp"
 #include "runtime/api/reading.hpp"
@@ -61,7 +63,7 @@ Result<void> take_expiry(TokenRecord& token, Members& members, std::uint64_t now
   if (expires == nullptr || expires->is(json::Type::null)) return {};
   const Place place = members.at("expires");
   if (!expires->is(json::Type::string))
-    return place.wrong("must be a time in UTC, such as 2036-01-01T00:00:00Z, or null");
+    return place.wrong("must be a time, such as 2036-01-01T00:00:00Z, or null");
   TRY_ASSIGN(const std::uint64_t millis, place.check(millis_of_time(expires->text())));
   if (millis <= now) return place.wrong("must be in the future");
   token.expires = time_text(millis);
@@ -75,6 +77,9 @@ Result<TokenRecord> token_of(const Request& request, std::uint64_t now, std::str
   TRY_ASSIGN(token.name, members.text("name"));
   if (token.name.empty() || token.name.size() > name_bytes_max)
     return members.at("name").wrong("must be 1 to 64 bytes long");
+  if (token.name == "bootstrap" || token.name == anybody().name || token.name == "(unknown)")
+    return members.at("name").wrong(
+        "is reserved for other callers in the audit log. Choose another name");
   TRY_ASSIGN(const std::string role, members.text("role"));
   if (!role_of(role))
     return members.at("role").wrong("must be reader, writer, operator, admin or region");
@@ -139,10 +144,29 @@ Response made_response(const Call& call, const NewToken& made, const record::Out
   return response;
 }
 
+// A restricted admin manages only tokens that reach no other collections than its own.
+bool may_manage(const Principal& admin, const TokenRecord& token) {
+  const auto grants = token.collections.value_or(std::vector<std::string>{"*"});
+  return std::all_of(grants.begin(), grants.end(),
+                     [&](const std::string& grant) { return admin.covers(grant); });
+}
+
+void refuse_wider_token(const CallPtr& call) {
+  const std::string target =
+      std::string{http::to_string(call->request.method)} + " " + call->instance();
+  write_audit(call, {"denied", target, "forbidden", ""}, [call] {
+    call->refuse({Errc::forbidden,
+                  "token '" + call->principal.name +
+                      "' is restricted to some collections. It can create and revoke only tokens "
+                      "that are restricted to the same collections or to fewer"});
+  });
+}
+
 void make_token(const CallPtr& call) {
   std::string wrong_at;
   auto made = new_token_of(*call, wrong_at);
   if (!made) return call->refuse(made.error(), {}, wrong_at);
+  if (!may_manage(call->principal, made->record)) return refuse_wider_token(call);
   Write write = std::move(made->write);
   const std::string target =
       made->id + " (" + made->record.name + ", " + std::string{to_string(made->record.role)} + ")";
@@ -173,8 +197,21 @@ Result<Write> removal_of(const Call& call) {
 void delete_token(const CallPtr& call) {
   auto write = removal_of(*call);
   if (!write) return call->refuse(write.error());
-  submit(call, std::move(*write), written_response,
-         audited(call, "delete token", call->request.captures.at(0)));
+  const std::string id = call->request.captures.at(0);
+  const auto revoke = [call, id, write = std::move(*write)] {
+    submit(call, write, written_response, audited(call, "delete token", id));
+  };
+  if (call->principal.covers("*") || id.size() != token_id_size) return revoke();
+  // Another node may have created the token a moment ago.
+  when_shown(call, {ReadLevel::linearizable, 0}, [call, id, revoke] {
+    const auto found = call->backend().look_up(tokens, id);
+    if (!found) return call->refuse(found.error());
+    if (found->record && !found->record->tombstone) {
+      const auto token = parse_token_record(found->record->value.view());
+      if (!token || !may_manage(call->principal, *token)) return refuse_wider_token(call);
+    }
+    revoke();
+  });
 }
 
 Result<Response> tokens_response(const record::StateReader& view, const ListRequest& list) {

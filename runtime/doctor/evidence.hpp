@@ -127,6 +127,13 @@ struct RegionProblemSeen {
   json::Object params = {};
 };
 
+// An API token that has an expiry time.
+struct TokenSeen {
+  std::string id;
+  std::string name;  // Empty if the caller may not know it.
+  WallTime expires;
+};
+
 struct FileMissing {
   std::string option, path, problem;
   bool denied = false;  // to whoever runs doctor
@@ -203,6 +210,7 @@ struct Evidence {
   std::optional<upgrade::Plan> upgrade;  // the last one
   std::vector<HostSeen> hosts;
   NodeId observer = {};  // The node that collected this evidence. None if the tool collected it.
+  std::vector<TokenSeen> tokens = {};  // Only a node collects these.
 };
 
 // The view with the highest term that knows a leader, else any; null when no node answered.

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 
@@ -210,6 +211,31 @@ TEST_F(AccessTest, GrantsLimitTheCollections) {
   ask(Method::put, "/v1/collections/secrets/records/k", "1", with("bootstrap"));
   const auto feed = ask(Method::get, "/v1/changes", "", with(narrow));
   EXPECT_EQ(body_of(feed).at("changes").as_array().size(), 2U) << feed.body.view();
+}
+
+TEST_F(AccessTest, ARestrictedTokenCannotPutOtherCollectionsAtRisk) {
+  const Fields narrow = with(token("narrow00", Role::admin, {{"orders"}}));
+  const Fields all = with(token("all00000", Role::admin, {{"*"}}));
+  for (const auto& [method, target] : {std::pair{Method::remove, "/v1/cluster/members/2"},
+                                       {Method::put, "/v1/cluster/retention"},
+                                       {Method::post, "/v1/region/take-over"},
+                                       {Method::post, "/v1/region/peer"}}) {
+    EXPECT_EQ(ask(method, target, "", narrow).status, 403) << target;
+    EXPECT_NE(ask(method, target, "", all).status, 403) << target;
+  }
+  EXPECT_EQ(ask(Method::put, "/v1/collections/orders", "{}", narrow).status, 200);
+  EXPECT_LT(ask(Method::post, "/v1/nodes/3/drain", "", narrow).status, 300);
+}
+
+TEST_F(AccessTest, AnExpiredTokenIsNamedInTheLogAtALimitedRate) {
+  const Fields old = with(token("scanner0", Role::writer, {}, "2023-01-02T00:00:00.000Z"));
+  start_logging({});
+  testing::internal::CaptureStderr();
+  for (int i = 0; i < 50; ++i) ask(Method::put, "/v1/collections/orders/records/k", "1", old);
+  const std::string log = testing::internal::GetCapturedStderr();
+  EXPECT_THAT(log, testing::HasSubstr("'scanner0-name' (scanner0) expired"));
+  EXPECT_THAT(log, testing::Not(testing::HasSubstr(std::string{secret})));
+  EXPECT_EQ(std::count(log.begin(), log.end(), '\n'), std::ptrdiff_t{limits::denial_entries_max});
 }
 
 TEST_F(AccessTest, SystemCollectionsNeedARole) {

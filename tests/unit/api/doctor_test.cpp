@@ -41,5 +41,22 @@ TEST_F(DoctorRouteTest, OnlyStrictAsksForBackups) {
   EXPECT_THAT(diagnosis("?strict=true"), HasSubstr("backup-none"));
 }
 
+TEST_F(DoctorRouteTest, WarnsOfATokensExpiryUntilItIsRevoked) {
+  const std::string id =
+      text_of(send(http::Method::post, "/v1/tokens",
+                   R"({"name":"scanner","role":"writer","expires":"2023-11-15T06:13:21+08:00"})"),
+              "id");
+  EXPECT_THAT(diagnosis(),
+              HasSubstr(R"("token-expiring","severity":"warning","subject":"token scanner)"));
+  clock.passed = Millis{1000};
+  use_limited_token();
+  EXPECT_THAT(diagnosis(),
+              HasSubstr(R"("token-expired","severity":"warning","subject":"token )" + id));
+  EXPECT_THAT(diagnosis(), Not(HasSubstr("scanner")));
+  token = "bootstrap";
+  send(http::Method::remove, "/v1/tokens/" + id);
+  EXPECT_THAT(diagnosis(), Not(HasSubstr(id)));
+}
+
 }  // namespace
 }  // namespace mainstay::api

@@ -89,6 +89,7 @@ TEST_F(TokensTest, BadRequestsAreRefusedWithTheirPlace) {
   for (const auto& [body, pointer] : std::vector<std::pair<std::string, std::string>>{
            {R"({"role":"reader"})", ""},
            {R"({"name":"","role":"reader"})", "/name"},
+           {R"({"name":"bootstrap","role":"reader"})", "/name"},
            {R"({"name":"n"})", ""},
            {R"({"name":"n","role":"open"})", "/role"},
            {R"({"name":"n","role":"root"})", "/role"},
@@ -170,6 +171,26 @@ TEST_F(TokensTest, WithoutAMajorityAMemberCommandIsStillAnswered) {
   backend.refusal = Error{Errc::deadline_exceeded, "no quorum"};
   EXPECT_EQ(problem_of(ask(Method::post, "/v1/cluster/transfer", "", root)), "deadline_exceeded");
   EXPECT_EQ(backend.commands.size(), 1U) << "the trail was tried";
+}
+
+TEST_F(TokensTest, ARestrictedAdminManagesOnlyTokensWithinItsRestriction) {
+  const auto admin = make(R"({"name":"n","role":"admin","collections":["wms-*","orders"]})");
+  const Fields own{{"Authorization", "Bearer " + text_of(admin, "token")}};
+  const auto create = [&](const std::string& rest) {
+    return ask(Method::post, "/v1/tokens", R"({"name":"n","role":)" + rest + "}", own);
+  };
+  for (const char* wider :
+       {R"("reader")", R"("region")", R"("reader","collections":["*"])",
+        R"("reader","collections":["wms*"])", R"("reader","collections":["wms-in","orders*"])"})
+    EXPECT_EQ(create(wider).status, 403) << wider;
+  const auto narrow = create(R"("writer","collections":["wms-*","wms-in*","orders"])");
+  EXPECT_EQ(ask(Method::remove, "/v1/tokens/" + text_of(narrow, "id"), "", own).status, 200);
+  const auto wide = make(R"({"name":"n","role":"reader"})");
+  clock.passed = Millis{1};
+  EXPECT_EQ(ask(Method::remove, "/v1/tokens/" + text_of(wide, "id"), "", own).status, 403);
+  EXPECT_EQ(newest_audit().at("what"), "denied");
+  EXPECT_EQ(std::string{newest_audit().at("token").as_string()}, text_of(admin, "id"))
+      << "three tokens have this name";
 }
 
 }  // namespace

@@ -49,9 +49,10 @@ export function useDenial(role: Role, collection?: string, route?: string): stri
   const t = useTexts();
   const identity = useIdentity();
   if (!hasRole(identity, role)) return t.needsRole(role, identity.role);
-  const missing = lookup(identity.permissions, route)?.collection;
-  if (missing !== undefined) return t.needsCollection(missing);
-  return collection === undefined || mayAccess(identity, collection) ? undefined : t.needsCollection(collection);
+  const barred = collection === undefined || mayAccess(identity, collection) ? undefined : collection;
+  const missing = lookup(identity.permissions, route)?.collection ?? barred;
+  if (missing === undefined) return undefined;
+  return missing === '*' ? t.needsAllCollections : t.needsCollection(missing);
 }
 
 function ActionDialog<T>({ action, close }: { action: ActionProps<T>; close: () => void }) {

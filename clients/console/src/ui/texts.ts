@@ -31,6 +31,7 @@ export const useTexts = defineTexts(
     unknownOutcome: 'The request may have taken effect. Sending it again from this dialog uses the same idempotency key.',
     needsRole: (needed: string, role: string) => `This requires the ${needed} role. Your token has the ${role} role.`,
     needsCollection: (collection: string) => `Your token has no access to the collection ${collection}.`,
+    needsAllCollections: 'This requires a token with access to all collections.',
     format: 'Format',
     content: 'Content',
     changes: 'Changes',
@@ -44,6 +45,7 @@ export const useTexts = defineTexts(
     failures: {
       unreachable: ['The node does not respond', 'Check your network connection, or open the console on another node.'],
       proxy: ['The response did not come from Mainstay', 'Check the configuration of the proxy in front of the node.'],
+      too_large: ['The request is too large', ''],
       dot_segment: ['A browser cannot request this name', 'Use the mainstay tool for the names "." and "..".'],
       unauthorized: ['The token is not valid', 'Sign in again.'],
       forbidden: ['Your token does not permit this', 'Sign in with another token, or ask an administrator for one.'],
@@ -93,6 +95,7 @@ export const useTexts = defineTexts(
     unknownOutcome: '请求可能已经生效。在此对话框中再次发送会使用同一个幂等键。',
     needsRole: (needed, role) => `此操作需要 ${needed} 角色。你的令牌是 ${role} 角色。`,
     needsCollection: (collection) => `你的令牌无权访问集合 ${collection}。`,
+    needsAllCollections: '此操作需要可访问所有集合的令牌。',
     format: '格式化',
     content: '内容',
     changes: '变更',
@@ -106,6 +109,7 @@ export const useTexts = defineTexts(
     failures: {
       unreachable: ['节点没有响应', '请检查网络连接，或在其他节点上打开控制台。'],
       proxy: ['响应并非来自 Mainstay', '请检查节点前端代理的配置。'],
+      too_large: ['请求过大', ''],
       dot_segment: ['浏览器无法请求此名称', '名称为“.”或“..”时，请使用 mainstay 工具。'],
       unauthorized: ['令牌无效', '请重新登录。'],
       forbidden: ['你的令牌没有此权限', '请使用其他令牌登录，或向管理员申请。'],

@@ -225,6 +225,13 @@ std::vector<Case> cases() {
        [](Evidence& e) { e.nodes[1].view->peer_certificate_expires = now_seconds + 5 * day + 60; },
        {"certificate-expiring"},
        "expires in 5 days, at 2027-01-20T08:01:00Z"},
+      {"tokens around their expiry",
+       [](Evidence& e) {
+         for (const int days : {-8, -6, 29, 31})
+           e.tokens.push_back({"abcd1234", "scanner", e.now + std::chrono::days{days}});
+       },
+       {"token-expired", "token-expiring"},
+       "the token expired at 2027-01-09"},
       {"an expiring CA",
        [](Evidence& e) {
          const std::int64_t expires = now_seconds + 9 * day + 60;

@@ -10,6 +10,7 @@ interface Entry {
   id: string;
   time: string;
   who: string;
+  token?: string;
   what: string;
   target: string;
   outcome: string;
@@ -36,7 +37,7 @@ export function Audit() {
   const audit = useApi<{ entries: Entry[]; next: string | null }>(path, { local: true });
   const cells = [
     (entry: Entry) => <Time at={entry.time} />,
-    (entry: Entry) => <bdi>{entry.who}</bdi>,
+    (entry: Entry) => <bdi title={entry.token}>{entry.who}</bdi>,
     ({ what }: Entry) => (lookup(translations, what) ? <>{lookup(translations, what)}<br /><Muted>{what}</Muted></> : what),
     (entry: Entry) => <Mono>{entry.target}</Mono>,
     ({ outcome }: Entry) => (

@@ -30,6 +30,8 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'scrub-damage': ['节点 {node} 的磁盘上有损坏的数据', '该副本不可靠，集群的冗余降低。', '更换磁盘，并替换该节点。'],
   'certificate-expired': ['节点 {node} 的 {certificate} 证书已于 {expires} 过期', '其他节点或客户端无法连接该节点。', '更新证书。'],
   'certificate-expiring': ['节点 {node} 的 {certificate} 证书将在 {days} 天后过期', '过期后，其他节点或客户端将无法连接该节点。', '更新证书。'],
+  'token-expired': ['令牌 {token} 已于 {expires} 过期', '使用该令牌的请求会失败，状态码为 401。', '为使用者创建新令牌，然后吊销旧令牌。'],
+  'token-expiring': ['令牌 {token} 将于 {expires} 过期', '过期后，使用该令牌的请求会失败，状态码为 401。', '为使用者创建新令牌，然后吊销旧令牌。'],
   'clock-skew': ['节点 {node} 与节点 {reference} 的时钟相差 {offset_ms}', '如果多数时钟有误，时间戳也会出错。', '在所有主机上启用 NTP 时间同步。'],
   'slow-disk': ['节点 {node} 的磁盘很慢：刷盘平均耗时 {mean_ms}', '写入变慢，Leader 可能因此退位。', '减少该磁盘上的其他负载，或更换更快的磁盘。'],
   'disk-filling': ['节点 {node} 的磁盘即将写满：剩余 {free_bytes}，共 {total_bytes}', '多数节点空间不足时，写入会失败。', '释放磁盘空间或扩容。'],

@@ -15,6 +15,7 @@ export function PauseOrResumeLink({ region }: { region: Paired }) {
       label={t.resumeLink}
       title={t.resumeLink}
       role="operator"
+      collection="*"
       small
       command={['region', 'link', 'resume']}
       done={t.linkResumed}
@@ -26,6 +27,7 @@ export function PauseOrResumeLink({ region }: { region: Paired }) {
       label={t.pauseLink}
       title={t.pauseLink}
       role="operator"
+      collection="*"
       small
       command={['region', 'link', 'pause', '--seconds', String(pauseSeconds)]}
       done={t.linkPaused}
@@ -42,6 +44,7 @@ function HandOver({ peer }: { peer: string }) {
       label={t.handOver}
       title={t.handOverTitle(peer)}
       role="operator"
+      collection="*"
       command={['region', 'hand-over', ...(back ? ['--back'] : [])]}
       done={t.handedOver(peer)}
       onOpen={() => setBack(false)}
@@ -60,6 +63,7 @@ function TakeOver({ peer }: { peer: string }) {
       label={t.takeOver}
       title={t.takeOverTitle(peer)}
       role="operator"
+      collection="*"
       kind="danger"
       command={['region', 'take-over', '--peer-is-stopped']}
       done={t.tookOver}
@@ -80,6 +84,7 @@ export function RegionActions({ region }: { region: Paired }) {
         label={t.renew}
         title={t.renewTitle}
         role="operator"
+        collection="*"
         command={['region', 'resume']}
         done={t.renewed}
         {...steps('POST', 'v1/region/resume')}

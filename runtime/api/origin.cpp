@@ -1,0 +1,36 @@
+#include "runtime/api/origin.hpp"
+
+#include "runtime/api/access.hpp"
+#include "runtime/base/ascii.hpp"
+
+namespace mainstay::api {
+
+namespace {
+
+// Before a browser sends such a request to another origin, it asks for permission, which a node
+// never gives. The request therefore comes from the node's own origin.
+bool needs_preflight(const http::Request& request) {
+  return request.method != http::Method::post || request.headers.find("Idempotency-Key") ||
+         request.headers.find("Mainstay-Console") ||
+         lower(request.headers.find("Content-Type").value_or("")).starts_with("application/json");
+}
+
+}  // namespace
+
+bool is_cross_origin_change(const http::Request& request) {
+  if (request.method == http::Method::get || request.method == http::Method::head) return false;
+  if (bearer_of(request)) return false;
+  if (const auto site = request.headers.find("Sec-Fetch-Site"))
+    return *site != "same-origin" && *site != "none";
+  // Browsers send that header only over HTTPS and to loopback addresses. Comparing hosts is the
+  // last resort, because a proxy may replace the Host header.
+  const auto origin = request.headers.find("Origin");
+  if (!origin || needs_preflight(request)) return false;
+  const auto is_host = [&](const char* header) {
+    const auto host = request.headers.find(header);
+    return host && lower(*origin).ends_with("://" + lower(*host));
+  };
+  return !is_host("Host") && !is_host("X-Forwarded-Host");
+}
+
+}  // namespace mainstay::api

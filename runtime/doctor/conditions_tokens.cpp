@@ -1,0 +1,51 @@
+// Conditions of the API tokens that applications depend on.
+#include <array>
+
+#include "runtime/doctor/findings.hpp"
+#include "runtime/doctor/wording.hpp"
+
+namespace mainstay::doctor {
+
+namespace {
+
+constexpr std::chrono::days token_notice{30};
+// After this time, nobody has missed the token, and a warning would only hide other findings.
+constexpr std::chrono::days token_missed_max{7};
+
+// Adds the tokens that expire after `from`, and no later than `until`.
+void add_tokens(const Evidence& evidence, WallTime from, WallTime until, const std::string& verb,
+                Found& found) {
+  for (const TokenSeen& token : evidence.tokens) {
+    if (token.expires <= from || token.expires > until) continue;
+    const std::string label = token.name.empty() ? token.id : token.name + " (" + token.id + ")";
+    found.add("token " + label, "the token " + verb + " at " + time_text(token.expires),
+              "give the token's user a new one from `mainstay token create`, then run: mainstay "
+              "token revoke " +
+                  token.id,
+              {{"token", label}, {"id", token.id}, {"expires", time_text(token.expires)}});
+  }
+}
+
+void token_expired(const Evidence& evidence, Found& found) {
+  add_tokens(evidence, evidence.now - token_missed_max, evidence.now, "expired", found);
+}
+
+void token_expiring(const Evidence& evidence, Found& found) {
+  add_tokens(evidence, evidence.now, evidence.now + token_notice, "expires", found);
+}
+
+constexpr std::array token_table{
+    Condition{"token-expired", Severity::warning,
+              "an API token expired within the last 7 days and has not been revoked",
+              "requests with this token fail with status 401", token_expired},
+    Condition{"token-expiring", Severity::warning, "an API token expires within 30 days",
+              "after the token expires, requests with it fail with status 401", token_expiring},
+};
+
+}  // namespace
+
+std::span<const Condition> token_conditions() {
+  return token_table;
+}
+
+}  // namespace mainstay::doctor
