@@ -6,7 +6,7 @@ import ssl
 import time
 from dataclasses import replace
 from decimal import Decimal
-from typing import Iterator, Iterable, Mapping, Sequence, TypeVar
+from typing import Iterator, Callable, Iterable, Mapping, Sequence, TypeVar
 
 from . import _calls, _feed, _json, errors
 from ._sync_transport import SyncStream, SyncTransport
@@ -223,14 +223,8 @@ class Client:
 
     def collections(self) -> Iterator[dict[str, JSON]]:
         """The declared collections that the token may read, with their declarations and sizes."""
-        after: str | None = None
-        while True:
-            page = self._run(_calls.collections(after, self._level), None)
-            for item in page.items:
-                yield item
-            if page.next is None:
-                return
-            after = page.next
+        for item in self._items(lambda after: _calls.collections(after, self._level)):
+            yield item
 
     def cluster(self, *, timeout: float | None = None) -> Cluster:
         """The cluster as the asked node sees it. If the usual node has not applied this client's
@@ -248,13 +242,8 @@ class Client:
         return self._run(_calls.region(self._level), timeout)
 
     def conflicts(self, collection: str | None = None) -> Iterator[RegionConflict]:
-        after: str | None = None
-        while True:
-            page = self._run(_calls.conflicts(collection, after, self._level), None)
-            for item in page.items:
-                yield item
-            if (after := page.next) is None:
-                return
+        for item in self._items(lambda after: _calls.conflicts(collection, after, self._level)):
+            yield item
 
     def conflict(self, id: str, *, timeout: float | None = None) -> RegionConflict:
         return self._run(_calls.conflict(id, self._level), timeout)
@@ -289,14 +278,8 @@ class Client:
         return self._administer("POST", ("nodes", str(node), "drain"), None, timeout)
 
     def tokens(self) -> Iterator[Token]:
-        after: str | None = None
-        while True:
-            page = self._run(_calls.tokens(after), None)
-            for item in page.items:
-                yield item
-            if page.next is None:
-                return
-            after = page.next
+        for item in self._items(_calls.tokens):
+            yield item
 
     def make_token(self, name: str, role: str, *,
                          collections: Iterable[str] | None = None, expires: str | None = None,
@@ -310,6 +293,15 @@ class Client:
         return self._run(_calls.delete_token(token, operation), timeout)
 
     # --- how a call runs ---
+
+    def _items(self, page_after: Callable[[str | None], _calls.Call[Page[T]]]) -> Iterator[T]:
+        after: str | None = None
+        while True:
+            page = self._run(page_after(after), None)
+            for item in page.items:
+                yield item
+            if (after := page.next) is None:
+                return
 
     def _administer(self, method: str, segments: Sequence[str],
                           body: Mapping[str, JSON] | None, timeout: float | None) -> str:
@@ -489,15 +481,10 @@ class Collection:
                    low: JSON = UNSET, high: JSON = UNSET,
                    level: Level | str | None = None) -> Iterator[Record]:
         """Every record, page by page; each page is a view of its own moment."""
-        after: str | None = None
-        while True:
-            page = self.page(prefix=prefix, index=index, value=value, low=low, high=high,
-                                   after=after, limit=1000, level=level)
-            for item in page.items:
-                yield item
-            if page.next is None:
-                return
-            after = page.next
+        for item in self.client._items(lambda after: _calls.records(
+                self.name, prefix=prefix, index=index, value=value, low=low, high=high,
+                after=after, limit=1000, level=self._level(level))):
+            yield item
 
     def history(self, key: str, *, limit: int | None = None,
                       level: Level | str | None = None) -> Iterator[Version]:
@@ -575,14 +562,9 @@ class Ledger:
     def entries(self, *, prefix: str = "",
                       level: Level | str | None = None) -> Iterator[Entry]:
         """Every entry, by id, page by page."""
-        after: str | None = None
-        while True:
-            page = self.page(prefix=prefix, after=after, limit=1000, level=level)
-            for item in page.items:
-                yield item
-            if page.next is None:
-                return
-            after = page.next
+        for item in self.client._items(lambda after: _calls.entries(
+                self.name, prefix=prefix, after=after, limit=1000, level=self._level(level))):
+            yield item
 
     def find(self, id: str, *, level: Level | str | None = None,
                    timeout: float | None = None) -> Entry | None:
@@ -604,16 +586,9 @@ class Ledger:
         """Balances with these values, one by one, or summed over all dimensions but `by`. A balance
         of zero is not among them."""
         kept = None if by is None else tuple(by)
-        after: str | None = None
-        while True:
-            page = self.client._run(_calls.balances(
-                self.name, where, by=kept, after=after, limit=1000,
-                level=self._level(level)), None)
-            for item in page.items:
-                yield item
-            if page.next is None:
-                return
-            after = page.next
+        for item in self.client._items(lambda after: _calls.balances(
+                self.name, where, by=kept, after=after, limit=1000, level=self._level(level))):
+            yield item
 
     def _level(self, level: Level | str | None) -> Level:
         return self.client._level if level is None else Level(level)
