@@ -319,8 +319,13 @@ Result<std::uint64_t> Sftp::size(const std::string& path) {
   TRY(changed(path));
   curl_off_t bytes = -1;
   handle_->get(CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &bytes);
-  // libcurl reports the size of an empty file as unknown.
-  return static_cast<std::uint64_t>(std::max<curl_off_t>(bytes, 0));
+  if (bytes > 0) return static_cast<std::uint64_t>(bytes);
+  // libcurl reports an unknown size both for an empty file and when the connection has just broken.
+  const auto content = read(path, 0);
+  if (content) return 0;
+  if (content.error().code != Errc::too_large) return Failure{content.error()};
+  return fail(Errc::unavailable,
+              "the server " + base_ + " did not send the size of '" + path + "'");
 }
 
 Result<bool> Sftp::exists(const std::string& path) {

@@ -64,6 +64,15 @@ TEST(SftpPlace, BrokenConnectionsAreRetriedAndHideNoFile) {
   }
 }
 
+// Each connection breaks a few bytes later than the one before, so every step of the call is hit.
+TEST(SftpPlace, ABrokenConnectionDoesNotMakeAFileLookEmpty) {
+  const auto direct = open_place(options_at("/sweeping")).value();
+  ASSERT_TRUE(direct->make() && direct->put("full", "123") && direct->put("empty", ""));
+  EXPECT_TRUE(direct->has_size("empty", 0).value());
+  const auto place = open_place(relayed_options("SFTP_SWEEPING_URL", "/sweeping")).value();
+  for (int i = 0; i < 300; ++i) ASSERT_TRUE(place->has_size("full", 3).value()) << i;
+}
+
 TEST(SftpPlace, AListingThatHangsFails) {
   const std::filesystem::path root = variable("SFTP_ROOT") + "/hanging";
   std::filesystem::create_directories(root);

@@ -117,6 +117,7 @@ def main():
         server = SftpServer(place, file_bytes_max=4_000_000)
         try:
             relays = {"SFTP_BREAKING_URL": Relay(server.port, itertools.count(30_000, 1_700)),
+                      "SFTP_SWEEPING_URL": Relay(server.port, itertools.count(12_000, 48)),
                       "SFTP_HANGING_URL": Relay(server.port, itertools.repeat(30_000), hangs=True)}
             other = new_key(place / "other")
             environment = dict(os.environ, SFTP_URL=f"sftp://{getpass.getuser()}@127.0.0.1:{server.port}", SFTP_KEY=str(server.key),
