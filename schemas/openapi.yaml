@@ -3507,6 +3507,15 @@ components:
               breaker: {type: string, enum: [closed, open], description: "The state of the circuit breaker. While it is open, the delivery
                   worker does not call the external system."}
               trouble: {type: string, description: The last problem that the worker had with the external system.}
+              files:
+                type: object
+                description: The unread inbound files (path source) or the uncollected outbound files (path lane-0), if there are any.
+                required: [count, overdue, names, since]
+                properties:
+                  count: {type: integer, minimum: 1, description: The number of files.}
+                  overdue: {type: integer, minimum: 0, description: The number of files that should have been taken by now.}
+                  names: {type: array, items: {type: string}, description: "Up to ten files, the overdue and oldest ones first."}
+                  since: {$ref: "#/components/schemas/Time"}
         in: {$ref: "#/components/schemas/AdapterDirection"}
         out: {$ref: "#/components/schemas/AdapterDirection"}
         complete: {type: boolean, description: False if there were too many items to count them all.}

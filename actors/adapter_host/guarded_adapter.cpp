@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "runtime/base/exceptions.hpp"
+#include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/letter_size.hpp"
 #include "runtime/integration/hub/numbers.hpp"
 
@@ -16,7 +17,8 @@ std::string thrown_text(const char* function, const std::string& what) {
 
 class GuardedAdapter final : public integration::Adapter,
                              public integration::Numbered,
-                             public integration::KeepsTruncated {
+                             public integration::KeepsTruncated,
+                             public integration::ExchangesFiles {
  public:
   explicit GuardedAdapter(std::unique_ptr<integration::Adapter> inner) : inner_{std::move(inner)} {}
 
@@ -25,6 +27,7 @@ class GuardedAdapter final : public integration::Adapter,
     if (auto* numbered = dynamic_cast<integration::Numbered*>(inner_.get()))
       numbered->take_numbers(numbers);
   }
+  integration::ExchangeFiles* exchange_files() override { return exchange_files_of(*inner_); }
   void keep_truncated(const integration::TruncatedMessages& messages) override {
     if (auto* keeper = dynamic_cast<integration::KeepsTruncated*>(inner_.get()))
       keeper->keep_truncated(messages);

@@ -104,10 +104,10 @@ class SourceJob final : public Job {
 
 class ExportJob final : public Job {
  public:
-  explicit ExportJob(const JobParts& parts)
+  ExportJob(const JobParts& parts, bool is_idempotent)
       : parts_{parts},
         port_{*parts.cluster, *parts.clock, parts.stopping},
-        exporter_{*parts_.definition, parts.tenure, port_},
+        exporter_{*parts_.definition, parts.tenure, port_, is_idempotent},
         metrics_{*parts.registry, parts.definition->name} {}
   Result<Step> step() override { return exporter_.step(); }
   void show() override { metrics_.show(exporter_); }
@@ -188,7 +188,8 @@ std::vector<NamedJob> jobs_of(const JobParts& parts) {
                     }});
   if (definition.exports.empty()) return jobs;
   jobs.push_back({definition.name + "/export", [parts]() -> Result<std::unique_ptr<Job>> {
-                    return std::make_unique<ExportJob>(parts);
+                    TRY_ASSIGN(const auto adapter, make_adapter(parts));
+                    return std::make_unique<ExportJob>(parts, adapter->traits().idempotent);
                   }});
   for (std::size_t number = 0; number < definition.effects.lanes; ++number)
     jobs.push_back({definition.name + "/lane-" + std::to_string(number),

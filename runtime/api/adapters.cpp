@@ -101,6 +101,7 @@ Value paths_value(const record::StateReader& view, const std::string& adapter, W
     if (!row->reached.empty()) path.set("reached", text(row->reached));
     if (!row->breaker.empty()) path.set("breaker", text(row->breaker));
     if (!row->trouble.empty()) path.set("trouble", text(row->trouble));
+    if (row->files.count != 0) path.set("files", to_value(row->files));
     paths.push_back(std::move(path));
     return true;
   });

@@ -176,10 +176,15 @@ AdapterSeen adapter_of(const json::Value& adapter) {
     seen.pending = number_at(*out, "pending");
     seen.oldest_pending = time_at(*out, "oldest_pending");
   }
-  for (const json::Value& path : items_at(adapter, "paths"))
+  for (const json::Value& path : items_at(adapter, "paths")) {
     seen.paths.push_back({text_of(path, "path"), number_at(path, "age_ms"),
                           number_at(path, "every_ms"), flag_at(path, "overdue"),
                           text_of(path, "breaker") == "open", text_of(path, "trouble")});
+    if (const json::Value* oldest = json::find(path, "/files/names/0")) {
+      seen.paths.back().overdue_files = number_at(*path.find("files"), "overdue");
+      seen.paths.back().oldest_file = oldest->text();
+    }
+  }
   return seen;
 }
 

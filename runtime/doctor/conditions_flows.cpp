@@ -140,6 +140,32 @@ void counterpart_left_alone(const Evidence& evidence, Found& found) {
             {{"adapter", adapter.name}, {"path", path.name}, {"detail", path.trouble}});
 }
 
+void add_left_files(const Evidence& evidence, bool is_inbound, const char* fix, Found& found) {
+  for (const AdapterSeen& adapter : evidence.adapters)
+    for (const PathSeen& path : adapter.paths)
+      if (path.overdue_files > 0 && (path.name == "source") == is_inbound && !adapter.paused)
+        found.add(
+            subject_of(adapter),
+            fmt::format("{} {} not been {}. The oldest is '{}'", path.overdue_files,
+                        path.overdue_files == 1 ? "file has" : "files have",
+                        is_inbound ? "read" : "collected", path.oldest_file),
+            fix,
+            {{"adapter", adapter.name}, {"count", path.overdue_files}, {"file", path.oldest_file}});
+}
+
+void files_unread(const Evidence& evidence, Found& found) {
+  add_left_files(evidence, true,
+                 "rename each file so that it matches a pattern of the adapter, correct the "
+                 "pattern, or remove the file",
+                 found);
+}
+
+void files_uncollected(const Evidence& evidence, Found& found) {
+  add_left_files(
+      evidence, false,
+      "check that the external system reads the files and moves them to the done_directory", found);
+}
+
 void adapter_paused(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
     if (adapter.rests_since_restore)
@@ -230,6 +256,12 @@ constexpr std::array flows_table{
               "circuit breaker is open)",
               "outbound operations wait until the external system responds again",
               counterpart_left_alone},
+    Condition{"files-unread", Severity::warning,
+              "an inbound file matches no pattern, or its upload was abandoned",
+              "the documents in the file do not reach Mainstay", files_unread},
+    Condition{"files-uncollected", Severity::warning,
+              "an outbound file has been waiting for the external system for more than one hour",
+              "the external system has outdated data", files_uncollected},
     Condition{"definitions-differ", Severity::warning,
               "the nodes have different definitions of an adapter",
               "if the adapter moves to another node, its behavior changes", definitions_differ},

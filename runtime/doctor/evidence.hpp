@@ -67,8 +67,10 @@ struct PathSeen {
   std::uint64_t age_ms = 0;    // of its newest heartbeat
   std::uint64_t every_ms = 0;  // one should come so often
   bool overdue = false;
-  bool left_alone = false;  // its breaker is open
-  std::string trouble;      // with the counterpart
+  bool left_alone = false;          // its breaker is open
+  std::string trouble;              // with the counterpart
+  std::uint64_t overdue_files = 0;  // unread on the path "source", and otherwise uncollected
+  std::string oldest_file = {};
 };
 
 struct AdapterSeen {

@@ -24,6 +24,8 @@ mainstay_library(integration
     hub/reconcile.cpp hub/regions.cpp hub/removals.cpp hub/letter_replay.cpp hub/row_feed.cpp hub/rows.cpp hub/source.cpp hub/story.cpp
     hub/position.cpp hub/late_messages.cpp hub/tenure.cpp hub/traffic.cpp
     hub/adapter_health.cpp hub/flow_picture.cpp hub/letter_groups.cpp hub/repair_plan.cpp hub/replay_preview.cpp
-    hub/trace_summary.cpp hub/trace_verdict.cpp hub/name_clashes.cpp
+    hub/trace_summary.cpp hub/trace_verdict.cpp
+    hub/authors.cpp hub/export_plan.cpp hub/intake_records.cpp hub/lost_changes.cpp hub/lost_time.cpp hub/past_messages.cpp
+    hub/rereading.cpp hub/reused_keys.cpp hub/revisions.cpp hub/trace_files.cpp hub/lane_calls.cpp hub/name_clashes.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS Boost::headers absl::time fmt::fmt)

@@ -6,6 +6,7 @@
 #include "runtime/http/target.hpp"
 #include "runtime/tool/asked_command.hpp"
 #include "runtime/tool/commands.hpp"
+#include "runtime/tool/flow_files.hpp"
 #include "runtime/tool/flow_letters.hpp"
 #include "runtime/tool/flow_position.hpp"
 #include "runtime/tool/flow_repair.hpp"
@@ -155,6 +156,7 @@ std::string path_line(const json::Value& path) {
         " (checked only inside Mainstay, because this adapter cannot probe the external system)";
   if (text_of(path, "breaker") == "open") line += ", breaker open";
   if (!text_of(path, "trouble").empty()) line += ": " + text_of(path, "trouble");
+  if (const std::string files = left_files_text(path); !files.empty()) line += "\n" + files;
   return line + "\n";
 }
 
@@ -163,6 +165,7 @@ void tell_adapter_problem(const Run& run, const json::Value& adapter) {
   const std::string state = text_of(adapter, "state");
   if (state == "no_node" || state == "not_defined" || state == "failing")
     tell_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + text_of(adapter, "detail"));
+  tell_overdue_files(run, adapter);
 }
 
 Result<int> status(Run& run, const FlowOptions& options) {

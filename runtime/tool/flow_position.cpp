@@ -64,8 +64,8 @@ void add_position_command(CLI::App& flow, Run& run) {
       "move the position forward, the adapter skips the messages in between.");
   command
       ->add_flag("--reset", options->resets,
-                 "Read from the beginning again. Messages received within the adapter's "
-                 "`inbox_kept` period (14 days by default) are dropped as duplicates.")
+                 "Read from the beginning again. Messages that were already received are dropped "
+                 "as duplicates.")
       ->excludes(set);
   add_operation(run, command, options->operation);
   on(run, command, [run = &run, options, set] {

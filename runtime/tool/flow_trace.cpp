@@ -57,7 +57,9 @@ Result<int> trace_document(Run& run, const TraceOptions& options) {
   if (events.empty())
     return fail(Errc::not_found, "no events were found for '" + options.key + "'");
   if (!json::flag_at(*story, "complete", true))
-    tell_notice(run, "the trace is incomplete, because it has too many events to show");
+    tell_notice(run,
+                "the trace is incomplete, because it has too many events to show or some records "
+                "could not be searched");
   return print_rows(run, events,
                     {{"TIME", "time"},
                      {"WHAT", "what"},

@@ -115,6 +115,18 @@ void add_controls(const EdiOut& out, std::string_view file, const std::string& e
   if (!sent->front().groups.empty()) set_text(receipt, "group", sent->front().groups[0].control);
 }
 
+using TransactionContent = std::vector<std::pair<std::string, std::vector<edi::Element>>>;
+Result<TransactionContent> transaction_content(std::string_view file, const std::string& encoding) {
+  TRY_ASSIGN(const std::string text, edi::text_of(file, encoding));
+  TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(text));
+  TransactionContent content;
+  for (const Group& group : interchanges.front().groups)
+    for (const Transaction& transaction : group.transactions)
+      for (const edi::Segment& segment : transaction.segments)
+        content.emplace_back(segment.tag, segment.elements);
+  return content;
+}
+
 // One message, or several of a long report.
 void add_messages(const std::vector<Guide>& guides, std::string_view text,
                   const Interchange& interchange, const Group& group,
@@ -144,6 +156,13 @@ void add_messages(const std::vector<Guide>& guides, std::string_view text,
   if (parts.empty()) add(id, text.substr(transaction.begin, transaction.end - transaction.begin));
 }
 
+std::vector<FolderSink> sinks_of(const EdiAdapterOptions& options) {
+  std::vector<FolderSink> sinks;
+  sinks.reserve(options.out.size());
+  for (const EdiOut& out : options.out) sinks.push_back(out.sink);
+  return sinks;
+}
+
 std::vector<std::string> directories_of(const EdiAdapterOptions& options) {
   std::vector<std::string> all{options.source.directory, options.source.archive,
                                options.source.quarantine, options.acknowledgements.directory};
@@ -168,7 +187,8 @@ EdiAdapter::EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock,
               [this](const std::string&, const std::string& content, const std::string&) {
                 return split(content);
               },
-              [this](const std::string&, const std::string& content) { return answer(content); }} {}
+              [this](const std::string&, const std::string& content) { return answer(content); }},
+      files_{*folder_, clock, source_, sinks_of(options_)} {}
 
 // So that what is called from now on is counted, whenever that call comes through.
 void EdiAdapter::take_numbers(integration::Numbers& numbers) {
@@ -347,7 +367,11 @@ EffectResult EdiAdapter::apply(const Effect& effect) {
   };
   auto before = lookup(effect);
   if (!before) return failed(before.error());
-  if (*before) return EffectResult::done(**std::move(before));
+  if (*before) {
+    const EffectResult done = EffectResult::done(**before);
+    return has_other_content(*out, effect, text_of(**before, "file")) ? known_otherwise(done)
+                                                                      : done;
+  }
   const auto bytes = interchange_of(*out, effect);
   if (!bytes) return failed(bytes.error());
   const auto name = fill_template(out->name, effect);
@@ -360,8 +384,20 @@ EffectResult EdiAdapter::apply(const Effect& effect) {
   return result;
 }
 
-// The file of an effect. What cannot be written takes no number.
-Result<std::string> EdiAdapter::interchange_of(const EdiOut& out, const Effect& effect) {
+// Envelopes differ in their times and control numbers, so only the transactions are compared.
+bool EdiAdapter::has_other_content(const EdiOut& out, const Effect& effect,
+                                   const std::string& path) {
+  const auto there = folder_->read(path, options_.source.file_bytes_max);
+  const auto wanted = interchange_of(out, effect, true);
+  if (!there || !wanted) return !wanted;
+  const auto sent = transaction_content(*there, options_.encoding);
+  const auto next = transaction_content(*wanted, options_.encoding);
+  return sent && next && *sent != *next;
+}
+
+// The file of an effect. A trial, and what cannot be written, takes no number.
+Result<std::string> EdiAdapter::interchange_of(const EdiOut& out, const Effect& effect,
+                                               bool is_trial) {
   edi::Envelope envelope = envelope_now();
   const Guide* guide = edi::find_guide(options_.guides, envelope.standard, out.set);
   Value document = effect.document;
@@ -376,6 +412,7 @@ Result<std::string> EdiAdapter::interchange_of(const EdiOut& out, const Effect& 
     return edi::bytes_of(text, options_.encoding);
   };
   envelope.control = "1";
+  if (is_trial) return write();
   TRY(write());
   TRY_ASSIGN(envelope.control, control_number(out, effect, envelope));
   return write();

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/adapters/folder/folder_files.hpp"
 #include "actors/adapters/folder/folder_sink.hpp"
 #include "actors/adapters/folder/folder_source.hpp"
 #include "actors/adapters/folder/guarded_folder.hpp"
@@ -44,12 +45,15 @@ struct EdiAdapterOptions {
   std::vector<edi::Guide> guides;
 };
 
-class EdiAdapter final : public integration::Adapter, public integration::Numbered {
+class EdiAdapter final : public integration::Adapter,
+                         public integration::Numbered,
+                         public integration::ExchangesFiles {
  public:
   // `clock` must outlive this.
   EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock, EdiAdapterOptions options);
 
   void take_numbers(integration::Numbers& numbers) override;
+  integration::ExchangeFiles* exchange_files() override { return &files_; }
   integration::AdapterTraits traits() const override;
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max) override {
     return source_.fetch(position, messages_max);
@@ -75,13 +79,17 @@ class EdiAdapter final : public integration::Adapter, public integration::Number
   edi::Envelope envelope_now() const;
   Result<std::string> control_number(const EdiOut& out, const integration::Effect& effect,
                                      const edi::Envelope& envelope);
-  Result<std::string> interchange_of(const EdiOut& out, const integration::Effect& effect);
+  Result<std::string> interchange_of(const EdiOut& out, const integration::Effect& effect,
+                                     bool is_trial = false);
+  bool has_other_content(const EdiOut& out, const integration::Effect& effect,
+                         const std::string& path);
   Result<std::string> count(const edi::Envelope& envelope, const std::string& name);
 
   const std::unique_ptr<GuardedFolder> folder_;
   const sys::Clock& clock_;
   const EdiAdapterOptions options_;
   FolderSource source_;
+  FolderFiles files_;
   integration::Numbers* numbers_ = nullptr;  // null: nobody counts
 };
 

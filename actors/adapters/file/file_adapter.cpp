@@ -163,6 +163,13 @@ RawMessage message_of(const FileIn& in, const std::string& name, const std::stri
   return message;
 }
 
+std::vector<FolderSink> sinks_of(const FileAdapterOptions& options) {
+  std::vector<FolderSink> sinks;
+  sinks.reserve(options.out.size());
+  for (const FileOut& out : options.out) sinks.push_back(out.sink);
+  return sinks;
+}
+
 std::vector<std::string> directories_of(const FileAdapterOptions& options) {
   std::vector<std::string> all{options.source.directory, options.source.archive,
                                options.source.quarantine};
@@ -185,6 +192,7 @@ FileAdapter::FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock
               [this](const std::string& name, std::string content, const std::string& version) {
                 return split(name, std::move(content), version);
               }},
+      files_{*folder_, clock, source_, sinks_of(options_)},
       export_order_{*folder_} {}
 
 integration::AdapterTraits FileAdapter::traits() const {

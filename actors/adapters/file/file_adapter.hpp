@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/adapters/file/formats.hpp"
+#include "actors/adapters/folder/folder_files.hpp"
 #include "actors/adapters/folder/folder_sink.hpp"
 #include "actors/adapters/folder/folder_source.hpp"
 #include "actors/adapters/folder/guarded_folder.hpp"
@@ -48,12 +49,15 @@ struct FileAdapterOptions {
   std::vector<FileObserve> observe;
 };
 
-class FileAdapter final : public integration::Adapter, public integration::Numbered {
+class FileAdapter final : public integration::Adapter,
+                          public integration::Numbered,
+                          public integration::ExchangesFiles {
  public:
   // `clock` must outlive this.
   FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock, FileAdapterOptions options);
 
   void take_numbers(integration::Numbers& numbers) override { folder_->remember_in(numbers); }
+  integration::ExchangeFiles* exchange_files() override { return &files_; }
   integration::AdapterTraits traits() const override;
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max) override {
     return source_.fetch(position, messages_max);
@@ -85,6 +89,7 @@ class FileAdapter final : public integration::Adapter, public integration::Numbe
   const FileAdapterOptions options_;
   const std::unique_ptr<GuardedFolder> folder_;
   FolderSource source_;
+  FolderFiles files_;
   ArrivalOrder export_order_;
 
   std::string missing_;  // columns, as they were told of

@@ -183,9 +183,12 @@ void FolderSource::forget_done(Position& at,
 void FolderSource::tell_strangers(const std::vector<FolderEntry>& all) {
   std::string first;
   std::size_t count = 0;
+  passed_over_.clear();
   for (const FolderEntry& entry : all) {
-    if (is_unfinished(entry.name) || type_of_(entry.name)) continue;
-    if (++count == 1) first = utf8_name(entry.name);
+    const bool is_temporary = is_unfinished(entry.name);
+    if (entry.name.starts_with('.') || (!is_temporary && type_of_(entry.name))) continue;
+    passed_over_.push_back(entry);
+    if (!is_temporary && ++count == 1) first = utf8_name(entry.name);
   }
   if (count > strangers_)
     log_warn("adapter", "{}: ignoring files that match no pattern ({} in total), for example '{}'",
@@ -334,6 +337,7 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
                     std::to_string(done_max) + " processed files to the archive directory '" +
                     options_.archive + "'. See the node's log for the cause");
   Page page;
+  files_of_page_.clear();
   std::size_t bytes = 0;
   while (cursor_ < round_.size() && page.messages.size() < messages_max && bytes < page_bytes_max) {
     const FolderEntry& entry = round_[cursor_];
@@ -355,6 +359,7 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
       page.messages.push_back(messages.take());
       bytes += page.messages.back().body.size();
     }
+    files_of_page_.resize(page.messages.size(), archive_name(entry.name, opened_->version));
     TRY(messages.check(entry.name));
     if (messages.has_more()) {
       at.part_name = entry.name;
@@ -458,6 +463,7 @@ Result<Page> FolderSource::backfill(const integration::Range& range, const std::
   TRY_ASSIGN(const bool is_listed, list_backfill(range, archived_before, files));
   if (!is_listed) return Page{{}, position, true};
   Page page;
+  files_of_page_.clear();
   page.position = position;
   std::size_t bytes = 0;
   auto left = std::exchange(left_, std::nullopt);
@@ -487,6 +493,7 @@ Result<Page> FolderSource::backfill(const integration::Range& range, const std::
       if (!range.type.empty() && message.type != range.type) continue;
       bytes += message.body.size();
       page.messages.push_back(std::move(message));
+      files_of_page_.push_back(entry.name);
     }
     TRY(messages.check(name));
   }

@@ -62,6 +62,15 @@ class FolderSource {
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max);
 
+  const FolderSourceOptions& options() const { return options_; }
+  // The files of the last listing that match no pattern or have a temporary name.
+  const std::vector<FolderEntry>& passed_over() const { return passed_over_; }
+  // For each message of the last page, the name of its file in the archive.
+  const std::vector<std::string>& files_of_page() const { return files_of_page_; }
+  Result<std::vector<Archive::Archived>> archived() const {
+    return archive_.by_name([this](std::string_view name) { return type_of_(name).has_value(); });
+  }
+
  private:
   struct Position;
   struct Done {
@@ -120,6 +129,8 @@ class FolderSource {
   std::optional<std::pair<std::string, Opened>> left_;
 
   std::size_t strangers_ = 0;  // files that nobody reads, as they were told of
+  std::vector<FolderEntry> passed_over_;
+  std::vector<std::string> files_of_page_;
 
   struct Seen {
     std::string stamp;

@@ -6,6 +6,7 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/definition_table.hpp"
+#include "runtime/base/time_text.hpp"
 
 namespace mainstay::integration {
 
@@ -149,6 +150,9 @@ class Parser {
   Result<void> parse_export(const std::string& where, const Value& value) {
     Table in{where, value};
     ExportDefinition out;
+    const auto since = time_of(in.text("since", time_text(out.since)));
+    if (!since) in.problem("since", "expected a time such as \"2026-03-01T08:00:00+08:00\"");
+    out.since = since.value_or(out.since);
     out.collection = in.text("collection", "", true);
     const std::string file = in.text("mapping", "", true);
     TRY(in.finish());

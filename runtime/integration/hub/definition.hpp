@@ -58,6 +58,7 @@ struct EffectsDefinition {
 struct ExportDefinition {
   std::string collection;
   std::shared_ptr<const Mapping> mapping;
+  WallTime since = {};  // Versions that were written earlier are not exported.
 };
 
 struct ReconcileDefinition {

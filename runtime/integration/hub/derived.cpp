@@ -108,20 +108,6 @@ void forget(const Derivation& derivation, Value& record) {
   record.erase(marker);
 }
 
-// Whether an adapter exports the collection. Workers of earlier releases do not say what they do.
-bool is_exported(const record::StateReader& view, std::string_view collection) {
-  bool found = false;
-  scan_rows(view, hub::positions, "", [&](std::string_view key, const Value& row) {
-    const Value* exports = row.find("exports");
-    const auto is_it = [&](const Value& one) { return one.text() == collection; };
-    found = key.ends_with("/feed") &&
-            (exports == nullptr ||
-             std::any_of(exports->items().begin(), exports->items().end(), is_it));
-    return !found;
-  });
-  return found;
-}
-
 constexpr std::size_t uncounted_bytes_max = 4 * limits::kib;
 
 // A letter names the facts that cannot be counted for as long as there are some. It holds nothing
@@ -241,6 +227,34 @@ Result<Step> write_what_fits(cluster::Port& port, const Tenure& tenure, record::
 }
 
 }  // namespace
+
+// Workers of earlier releases do not say what they do.
+bool is_exported(const record::StateReader& view, std::string_view collection) {
+  bool found = false;
+  scan_rows(view, hub::positions, "", [&](std::string_view key, const Value& row) {
+    const Value* exports = row.find("exports");
+    const auto is_it = [&](const Value& one) { return one.text() == collection; };
+    found = key.ends_with("/feed") &&
+            (exports == nullptr ||
+             std::any_of(exports->items().begin(), exports->items().end(), is_it));
+    return !found;
+  });
+  return found;
+}
+
+bool only_derives(std::string_view collection, Value before, Value after) {
+  if (before.find(marker) == nullptr && after.find(marker) == nullptr) return false;
+  for (const Derivation& derivation : derivations) {
+    if (derivation.collection != collection || !after.is(Type::object)) continue;
+    if (!before.is(Type::object)) return !derivation.has_number;
+    for (Value* record : {&before, &after}) {
+      derivation.forget(*record);
+      record->erase(marker);
+    }
+    return before == after;
+  }
+  return false;
+}
 
 std::string_view facts_of(std::string_view collection) {
   for (const Derivation& derivation : derivations)

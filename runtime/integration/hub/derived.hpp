@@ -38,6 +38,12 @@ Uncounted fill_derived(const record::StateReader& view, std::string_view collect
 void fill_if_kept(const record::StateReader& view, std::string_view collection,
                   std::string_view key, json::Value& record);
 
+// Whether filling in derived fields explains a change. Null stands for a missing record.
+bool only_derives(std::string_view collection, json::Value before, json::Value after);
+
+// Whether an adapter exports the collection, and so keeps its derived fields and references.
+bool is_exported(const record::StateReader& view, std::string_view collection);
+
 // What may have to be written after a change, by collection and key.
 struct Followers {
   using Records = std::map<std::pair<std::string, std::string>, json::Value>;

@@ -7,11 +7,12 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/comparison.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/regions.hpp"
 #include "runtime/placement/pause.hpp"
 #include "runtime/placement/region_role.hpp"
 
@@ -239,19 +240,33 @@ Result<record::Command> end_doubt(const record::StateReader& view, const std::st
   return command;
 }
 
+bool has_seen_peer_return(const record::StateReader& view, std::string_view adapter) {
+  const auto row = find_value(view, hub::commands, std::string{adapter} + "/" + doubt_id);
+  const Value* arguments = row ? row->find("arguments") : nullptr;
+  return arguments != nullptr && json::flag_at(*arguments, "peer_is_back");
+}
+
+bool is_recovery(const CommandRow& command) {
+  return command.id == sweep_id;
+}
+
+bool is_recovering(const record::StateReader& view, std::string_view adapter) {
+  const auto due = due_doubt(view, adapter);
+  return (due && due->needs_sweep) || open_row(view, adapter, sweep_id);
+}
+
 bool is_news(const record::StateReader& view, const EffectRow& effect) {
   if (effect.content.empty()) return false;
+  if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
+    return novelty == Novelty::fresh;
+  // The lost region has sent its own version.
   if (const auto take_over = placement::region_role(view).take_over;
-      take_over && effect.source_region != 0) {
-    // The lost region has sent its own version.
-    if (effect.source_region != take_over->region) return false;
-    // A resync repeats only what adapters write.
-    const auto source = find_value(view, effect.source_collection, effect.source_key);
-    if (!source || !source->is(json::Type::object) || source->find(origin_member) == nullptr)
-      return true;
-  }
+      take_over && effect.source_region != 0 && effect.source_region != take_over->region &&
+      precedes(effect.source_order(), *take_over))
+    return false;
   const auto doubt = doubt_of(view, effect.adapter);
-  return doubt && !swept(*doubt).empty() && effect.created > swept(*doubt);
+  if (!doubt) return still_to_sweep(view).empty();
+  return !swept(*doubt).empty() && effect.created > swept(*doubt);
 }
 
 }  // namespace mainstay::integration

@@ -46,6 +46,13 @@ std::vector<record::Action> tend_doubt(const record::StateReader& view,
 Result<record::Command> end_doubt(const record::StateReader& view, const std::string& adapter,
                                   const std::string& who);
 
+// Whether the adapter ran when the region that was lost last returned. Both regions know this.
+bool has_seen_peer_return(const record::StateReader& view, std::string_view adapter);
+
+// Whether the command is the sweep that follows a restore or a take-over, and whether one is open.
+bool is_recovery(const CommandRow& command);
+bool is_recovering(const record::StateReader& view, std::string_view adapter);
+
 // Whether an effect with revisions cannot have been made in the lost time: if the counterpart knows
 // its number, then for another state of the thing.
 bool is_news(const record::StateReader& view, const EffectRow& effect);

@@ -1,27 +1,27 @@
 #include "runtime/integration/hub/exporter.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lane.hpp"
 #include "runtime/integration/hub/letter_replay.hpp"
 #include "runtime/integration/hub/letters.hpp"
+#include "runtime/integration/hub/reused_keys.hpp"
+#include "runtime/integration/hub/revisions.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::integration {
 
 namespace {
 
-using json::Type;
 using json::Value;
 using record::Action;
 
@@ -29,99 +29,6 @@ using record::Action;
 constexpr Millis look_every{500};
 constexpr std::size_t changes_max = 5'000;    // looked at in one step
 constexpr record::Revision lag_max = 10'000;  // revisions passed before the position is written
-
-// The record as a mapping sees it: its value, and what is known of it under /_record.
-Value document_of(const std::string& collection, const std::string& key,
-                  const record::Record& record, bool removed) {
-  Value document = Value::object();
-  if (!removed)
-    if (auto value = json::parse(record.value.view()); value && value->is(Type::object))
-      document = *std::move(value);
-  Value about = Value::object();
-  about.set("collection", Value::string(collection));
-  about.set("key", Value::string(key));
-  about.set("version", Value::number(record.version));
-  about.set("revision", Value::number(record.revision));
-  about.set("time", Value::string(time_text(WallTime{Millis{record.stamp.millis}})));
-  about.set("removed", Value::boolean(removed));
-  document.set("_record", std::move(about));
-  return document;
-}
-
-const Action* find_action(const std::vector<Action>& actions, const char* collection,
-                          const std::string& key) {
-  const auto found = std::find_if(actions.begin(), actions.end(), [&](const Action& action) {
-    return action.collection == collection && action.key == key;
-  });
-  return found == actions.end() ? nullptr : &*found;
-}
-
-// The highest number that follows `key` in the keys of an adapter's effects, looked for one by one:
-// as texts 10 stands before 2, and long keys end with a hash.
-std::uint64_t highest_number(const record::StateReader& view, const std::string& adapter,
-                             const std::string& key) {
-  const std::string low = effect_key(adapter, key + "/2");
-  const std::string high = effect_key(adapter, key + "/" + std::to_string(UINT64_MAX));
-  const auto same = std::mismatch(low.begin(), low.end(), high.begin(), high.end()).first;
-  std::string prefix{low.begin(), same};
-  prefix.resize(std::min(prefix.size(), prefix.find("%~")));
-  std::uint64_t highest = 0;
-  scan_rows(view, hub::effects, prefix, [&](std::string_view, const Value& value) {
-    const std::string name = text_of(value, "key");
-    if (name.size() <= key.size() || name[key.size()] != '/' || !name.starts_with(key)) return true;
-    const char* end = name.data() + name.size();
-    std::uint64_t number = 0;
-    const auto read = std::from_chars(name.data() + key.size() + 1, end, number);
-    if (read.ec == std::errc{} && read.ptr == end) highest = std::max(highest, number);
-    return true;
-  });
-  return highest;
-}
-
-// The newest revision of an effect, planned or committed; 0: there is none. They are numbered
-// without gaps and never trimmed, so that few have to be looked for. Effects that were numbered in
-// another way, by the record's version say, have no `content`: the revisions begin above them.
-struct Newest {
-  std::uint64_t number = 0;
-  EffectRow row;
-  record::Revision changed = 0;  // the row, last; 0: it is only planned
-};
-Newest newest_revision(const record::StateReader& view, const std::vector<Action>& actions,
-                       const std::string& adapter, const std::string& key) {
-  const auto key_of = [&](std::uint64_t number) {
-    return effect_key(adapter, key + "/" + std::to_string(number));
-  };
-  const auto first = find_value(view, hub::effects, key_of(1));
-  const bool from_one = first && !text_of(*first, "content").empty();
-  const std::uint64_t base = from_one ? 0 : highest_number(view, adapter, key);
-  const auto is_there = [&](std::uint64_t more) {
-    return find_action(actions, hub::effects, key_of(base + more)) != nullptr ||
-           view.find_record(hub::effects, key_of(base + more)).has_value();
-  };
-  std::uint64_t there = 0, beyond = 1;
-  while (is_there(beyond)) there = std::exchange(beyond, beyond * 2);
-  while (beyond - there > 1) {
-    const std::uint64_t middle = there + (beyond - there) / 2;
-    (is_there(middle) ? there : beyond) = middle;
-  }
-  const std::uint64_t number = base + there;
-  if (number == 0) return {};
-  const Action* planned = find_action(actions, hub::effects, key_of(number));
-  const auto record = view.find_record(hub::effects, key_of(number));
-  const auto value = json::parse(planned != nullptr ? planned->value.view() : record->value.view());
-  return {number, effect_row(value.value_or(Value{})).value_or(EffectRow{}),
-          planned != nullptr ? 0 : record->revision};
-}
-
-// The effect as the revision that the context names.
-MappedEffect numbered(const Mapping& mapping, const Value& document, const MapContext& context,
-                      MappedEffect effect) {
-  if (const auto again = mapping.apply(document, context))
-    for (const MappedEffect& one : again->effects)
-      if (one.key == effect.key) effect = one;
-  effect.key += "/" + context.revision;
-  return effect;
-}
 
 // Each once: exported collections first.
 std::vector<std::string> collections_read(const AdapterDefinition& definition) {
@@ -135,19 +42,14 @@ std::vector<std::string> collections_read(const AdapterDefinition& definition) {
   return once;
 }
 
-// What makes a revision: type and document, but for its number.
-std::string content_of(const std::string& type, Value document) {
-  // A mapping may send the record as it is.
-  if (document.is(Type::object)) document.erase("_record");
-  return hex_of(xxh3_128(type + "\n" + json::canonical_text(document)));
-}
-
 }  // namespace
 
-Exporter::Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port)
+Exporter::Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
+                   bool is_idempotent)
     : definition_{definition},
       tenure_{std::move(tenure)},
       port_{port},
+      is_blind_{is_idempotent && !compares_content(definition)},
       read_{collections_read(definition)},
       letters_{tenure_.adapter, {hub::letters}} {}
 
@@ -160,7 +62,10 @@ Result<void> Exporter::load() {
   TRY_ASSIGN(const auto view, port_.view());
   cursor_ = committed_ = export_position(*view, tenure_.adapter);
   path_ = path_of(*view, definition_, export_path, port_.wall());
-  catching_up_ = false;
+  added_ = added_exports(*view, definition_);
+  catching_up_ = !added_.empty();
+  catch_up_at_ = 0;
+  catch_up_key_.clear();
   letters_.forget();
   loaded_ = true;
   return {};
@@ -168,33 +73,14 @@ Result<void> Exporter::load() {
 
 // A change that the mapping refuses: the mapping or the record must be mended, then the letter is
 // released.
-void Exporter::park(const record::StateReader& view, const Change& change, const Mapping& mapping,
-                    const Value& document, const Error& why, std::vector<Action>& actions) {
-  LetterRow letter;
-  letter.adapter = tenure_.adapter;
-  letter.direction = "export";
-  letter.id = change.collection + "/" + change.key;
-  letter.version = std::to_string(change.record.version);
-  letter.type = change.collection;
-  letter.subject = change.key;
-  letter.kind = to_string(LetterClass::refused);
-  letter.reason = to_string(why);
-  letter.body = json::to_text(document);
-  letter.content_type = "application/json";
-  letter.mapping = mapping.label();
-  letter.attempts = 1;
-  letter.first = letter.last = time_text(port_.wall());
-  const std::string version = version_name(placement::region_role(view), change.record);
+void Exporter::park(const ExportPlan& plan, const Error& why, bool may_be_known) {
+  const LetterRow letter = plan.letter(LetterClass::refused, to_string(why));
+  const std::string version = version_name(placement::region_role(plan.view), plan.version.record);
   const std::string key =
-      letter_key(tenure_.adapter, "export", letter.id + "@" + version + "/" + mapping.name());
-  if (find_action(actions, hub::letters, key) != nullptr) return;
-  if (change.may_be_known && find_value(view, hub::letters, key)) return;
-  Action put = put_action(hub::letters, key, to_value(letter));
-  if (put.value.size() > limits::record_value_bytes_max) {
-    letter.body.clear();  // the record itself is there to be read
-    put = put_action(hub::letters, key, to_value(letter));
-  }
-  actions.push_back(std::move(put));
+      letter_key(tenure_.adapter, "export", letter.id + "@" + version + "/" + plan.mapping.name());
+  if (find_action(plan.actions, hub::letters, key) != nullptr) return;
+  if (may_be_known && find_value(plan.view, hub::letters, key)) return;
+  plan.add(put_action(hub::letters, key, to_value(letter)));
   ++counts_.parked;
 }
 
@@ -218,6 +104,8 @@ Result<Step> Exporter::try_again() {
         *view, [this] { asked_.clear(); },
         [this](std::string_view key, const Value& value) { see_letter(key, value); });
     if (!definition_.source) command = find_command(*view, tenure_, {"replay"});
+    if (!command && return_watch_.is_due(*view, port_.monotonic()))
+      actions = report_keys_of_both_regions(*view, tenure_.adapter, port_.wall());
     for (auto at = asked_.begin(); !command && at != asked_.end();) {
       if (actions.size() >= commit_actions_max / 2) break;
       const std::string key = *at;
@@ -228,8 +116,12 @@ Result<Step> Exporter::try_again() {
         followers.records.emplace(std::pair{letter->type, letter->subject}, Value{});
         continue;
       }
+      // A version that the mapping refused has never been compared with what was sent.
+      const auto after = letter->kind == to_string(LetterClass::refused)
+                             ? Change::After::unknown_version
+                             : Change::After::same_version;
       if (const auto record = view->find_record(letter->type, letter->subject))
-        plan(*view, {letter->type, letter->subject, *record, record->tombstone}, actions);
+        plan(*view, {{letter->type, letter->subject, *record}, after}, actions);
       if (find_action(actions, hub::letters, key) == nullptr)
         actions.push_back(patch_action(
             hub::letters, key, letter_patch(LetterState::resolved, time_text(port_.wall()))));
@@ -243,86 +135,74 @@ Result<Step> Exporter::try_again() {
   return filled == Step::ended ? filled : Step::worked;
 }
 
+void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known) {
+  std::uint64_t position = 0;
+  for (MappedEffect effect : mapped.effects) {
+    EffectRow row;
+    if (effect.revisions && !number_revision(plan, is_blind_, effect, row)) continue;
+    const std::string key = effect_key(tenure_.adapter, effect.key);
+    // The same effect has the same key: made once, whoever makes it again.
+    const auto known = plan.view.find_record(hub::effects, key);
+    if (known && !known->tombstone && !MUTANT(intent_made_again)) continue;
+    row.adapter = tenure_.adapter;
+    row.key = effect.key;
+    row.type = effect.type;
+    row.subject = effect.subject.empty() ? effect.key : effect.subject;
+    row.trace = mapped.trace;
+    row.document = effect.document;
+    row.mapping = plan.mapping.label();
+    row.source_collection = plan.version.collection;
+    row.source_key = plan.version.key;
+    row.source_version = plan.version.record.version;
+    row.set_source_order(order_of(placement::region_role(plan.view), plan.version.record));
+    row.position = position++;
+    row.created = time_text(plan.now);
+    if (doubt_of(plan.view, tenure_.adapter) && !MUTANT(effects_not_looked_up_in_doubt))
+      row.state = EffectState::unknown;
+    if (find_action(plan.actions, hub::effects, key) != nullptr) continue;
+    Action put = put_action(hub::effects, key, to_value(row));
+    if (!is_parkable(row.document, put.value.size())) {
+      park(plan,
+           {Errc::too_large,
+            fmt::format("the outbound operation '{}' is too large ({} bytes). Change the mapping "
+                        "so that it produces several smaller operations",
+                        effect.key, put.value.size())},
+           may_be_known);
+      continue;
+    }
+    plan.actions.push_back(std::move(put));
+    ++counts_.intents;
+  }
+}
+
 void Exporter::plan(const record::StateReader& view, const Change& change,
                     std::vector<Action>& actions) {
   ++counts_.changes;
-  const Value document = document_of(change.collection, change.key, change.record, change.removed);
-  const std::string version = std::to_string(change.record.version);
-  MapContext context{tenure_.adapter, change.collection + "/" + change.key, version,
-                     time_text(WallTime{Millis{change.record.stamp.millis}})};
-  const std::string now = time_text(port_.wall());
+  const RecordVersion& version = change.version;
+  std::optional<RecordVersion> before;
+  if (change.after == Change::After::same_version) before = version;
+  if (change.after == Change::After::previous_version) before = version_before(view, version);
   for (const ExportDefinition& exported : definition_.exports) {
-    if (exported.collection != change.collection) continue;
-    context.revision = "0";
-    const auto mapped = exported.mapping->apply(document, context);
+    if (exported.collection != version.collection ||
+        WallTime{Millis{version.record.stamp.millis}} < exported.since ||
+        (change.only_added && std::find(added_.begin(), added_.end(), &exported) == added_.end()))
+      continue;
+    const ExportPlan plan{view, actions, tenure_.adapter, *exported.mapping, version, port_.wall()};
+    const auto mapped = plan.map(version);
     if (!mapped) {
-      park(view, change, *exported.mapping, document, mapped.error(), actions);
+      if (!plan.is_ignored_deletion()) park(plan, mapped.error(), change.may_be_known);
       continue;
     }
-    std::uint64_t position = 0;
-    for (MappedEffect effect : mapped->effects) {
-      EffectRow row;
-      if (effect.revisions) {
-        row.content = content_of(effect.type, effect.document);
-        const Newest newest = newest_revision(view, actions, tenure_.adapter, effect.key);
-        context.revision = std::to_string(newest.number);
-        const bool same =
-            newest.row.content.empty()
-                ? content_of(newest.row.type, newest.row.document) ==
-                      content_of(effect.type,
-                                 numbered(*exported.mapping, document, context, effect).document)
-                : newest.row.content == row.content;
-        // Given up by people, and then somebody wrote the record again.
-        const bool given_up =
-            newest.row.state == EffectState::refused && newest.changed < change.record.revision;
-        // The counterpart has it already, or something newer if this change is read again.
-        if (newest.number != 0 && !MUTANT(revision_made_again) &&
-            ((same && !given_up) || covers(view, newest.row, change.record)))
-          continue;
-        context.revision = std::to_string(newest.number + 1);
-        effect = numbered(*exported.mapping, document, context, std::move(effect));
-      }
-      const std::string key = effect_key(tenure_.adapter, effect.key);
-      // The same effect has the same key: made once, whoever makes it again.
-      const auto known = view.find_record(hub::effects, key);
-      if (known && !known->tombstone && !MUTANT(intent_made_again)) continue;
-      row.adapter = tenure_.adapter;
-      row.key = effect.key;
-      row.type = effect.type;
-      row.subject = effect.subject.empty() ? effect.key : effect.subject;
-      row.trace = mapped->trace;
-      row.document = effect.document;
-      row.mapping = exported.mapping->label();
-      row.source_collection = change.collection;
-      row.source_key = change.key;
-      row.source_version = change.record.version;
-      row.set_source_order(order_of(placement::region_role(view), change.record));
-      row.position = position++;
-      row.created = now;
-      if (doubt_of(view, tenure_.adapter) && !MUTANT(effects_not_looked_up_in_doubt))
-        row.state = EffectState::unknown;
-      if (find_action(actions, hub::effects, key) != nullptr) continue;
-      Action put = put_action(hub::effects, key, to_value(row));
-      if (!is_parkable(row.document, put.value.size())) {
-        park(view, change, *exported.mapping, document,
-             {Errc::too_large,
-              fmt::format("the outbound operation '{}' is too large ({} bytes). Change the mapping "
-                          "so that it produces several smaller operations",
-                          effect.key, put.value.size())},
-             actions);
-        continue;
-      }
-      actions.push_back(std::move(put));
-      ++counts_.intents;
-    }
+    plan_effects(plan, *mapped, change.may_be_known);
+    if (report_reused_keys(plan, *mapped, before, change.may_be_known)) ++counts_.parked;
   }
 }
 
 void Exporter::take(const record::StateReader& view, const Change& change,
                     std::vector<Action>& actions, Followers& followers) {
-  if (exports(change.collection)) plan(view, change, actions);
+  if (exports(change.version.collection)) plan(view, change, actions);
   add_followers(
-      view, change.collection, change.key, change.record,
+      view, change.version.collection, change.version.key, change.version.record,
       [this](std::string_view collection) { return exports(collection); }, followers);
 }
 
@@ -336,18 +216,16 @@ void Exporter::check_late_effect(const record::StateReader& view, const record::
   const auto source = view.find_record(effect->source_collection, effect->source_key);
   // The feed has yet to reach a later version.
   if (!source || source->revision >= seen.commit->revision) return;
-  plan(view, {effect->source_collection, effect->source_key, *source, source->tombstone, true},
-       actions);
+  plan(
+      view,
+      {{effect->source_collection, effect->source_key, *source}, Change::After::same_version, true},
+      actions);
 }
 
 Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
-  if (with_position && cursor_ != committed_) {
-    json::Array exports;
-    for (const ExportDefinition& one : definition_.exports)
-      exports.push_back(Value::string(one.collection));
+  if (with_position)
     actions.push_back(
-        put_export_position(tenure_.adapter, cursor_, port_.wall(), std::move(exports)));
-  }
+        put_export_position(tenure_.adapter, cursor_, port_.wall(), definition_.exports));
   if (actions.empty()) return Step::idle;
   // One commit of records may make more intents than one commit can hold. The position goes with
   // the last: intents that are there already are not made again.
@@ -357,7 +235,9 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
     record::Command command;
     command.checks.push_back(check_of(tenure_));
     for (const Action& action : some) {
-      if (action.collection != hub::effects || MUTANT(intent_made_again)) continue;
+      if (action.collection != hub::effects || action.kind != record::ActionKind::put ||
+          MUTANT(intent_made_again))
+        continue;
       record::RecordCheck once{hub::effects, action.key, {}};
       once.condition.must_be_absent = true;
       command.checks.push_back(std::move(once));
@@ -420,8 +300,9 @@ Result<Step> Exporter::follow() {
           beats = beats || (seen.change->collection == hub::paths && seen.change->key == own_path);
           if (std::find(read_.begin(), read_.end(), seen.change->collection) != read_.end())
             take(*view,
-                 {seen.change->collection, seen.change->key, seen.record,
-                  seen.change->kind == record::ChangeKind::remove, role.moved_at != 0},
+                 {{seen.change->collection, seen.change->key, seen.record},
+                  Change::After::previous_version,
+                  role.moved_at != 0},
                  actions, followers);
           if (role.take_over && seen.record.origin_region != role.number &&
               seen.record.origin_region != 0)
@@ -461,6 +342,7 @@ Result<Step> Exporter::follow() {
 Result<Step> Exporter::catch_up() {
   if (catch_up_at_ >= read_.size()) {
     catching_up_ = false;
+    added_.clear();
     return write({}, true);
   }
   const std::string& collection = read_[catch_up_at_];
@@ -480,8 +362,15 @@ Result<Step> Exporter::catch_up() {
           }
           ++looked_at;
           catch_up_key_ = key;
-          take(*view, {collection, std::string{key}, record, record.tombstone, has_moved}, actions,
-               followers);
+          const bool is_passed = record.revision <= committed_.revision;
+          const bool only_added = !added_.empty();
+          // An added export gets the later versions from the feed, and needs no old deletions.
+          if (only_added && (!is_passed || record.tombstone)) return true;
+          const auto after = is_passed && !only_added ? Change::After::same_version
+                                                      : Change::After::unknown_version;
+          take(*view,
+               {{collection, std::string{key}, record}, after, has_moved || is_passed, only_added},
+               actions, followers);
           return true;
         });
   }

@@ -11,6 +11,7 @@
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/export_plan.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/row_feed.hpp"
@@ -28,8 +29,9 @@ struct ExporterCounts {
 
 class Exporter {
  public:
-  // All must outlive it. REQUIRES: the definition has exports.
-  Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port);
+  // All must outlive it. REQUIRES: the definition has exports. `is_idempotent`: of its adapter.
+  Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
+           bool is_idempotent = false);
 
   // Errors: as of Source::step.
   Result<Step> step();
@@ -41,26 +43,29 @@ class Exporter {
                                       const std::string& collection, const std::string& key,
                                       const record::Record& record) {
     std::vector<record::Action> actions;
-    plan(view, {collection, key, record, record.tombstone}, actions);
+    plan(view, {{collection, key, record}}, actions);
     return actions;
   }
 
  private:
   struct Change {
-    std::string collection;
-    std::string key;
-    record::Record record;
-    bool removed = false;
+    // What the export knows about the record's last version.
+    enum class After : std::uint8_t { previous_version, same_version, unknown_version };
+
+    RecordVersion version;
+    After after = After::previous_version;
     bool may_be_known = false;  // The other region may have handled it already.
+    bool only_added = false;    // It is only for the exports that were added.
   };
 
   Result<void> load();
-  // Takes the place of the feed when its position is gone: every record there is.
+  // Takes the place of the feed when its position is gone or an export was added: every record
+  // there is.
   Result<Step> catch_up();
   Result<Step> try_again();
   void see_letter(std::string_view key, const json::Value& value);
-  void park(const record::StateReader& view, const Change& change, const Mapping& mapping,
-            const json::Value& document, const Error& why, std::vector<record::Action>& actions);
+  void park(const ExportPlan& plan, const Error& why, bool may_be_known);
+  void plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known);
   Result<Step> follow();
   Result<Step> send_heartbeat();
   void plan(const record::StateReader& view, const Change& change,
@@ -76,6 +81,7 @@ class Exporter {
   const AdapterDefinition& definition_;
   const Tenure tenure_;
   cluster::Port& port_;
+  const bool is_blind_;  // see revisions.hpp
   ExporterCounts counts_;
   bool loaded_ = false;
   ExportPosition cursor_;                // everything up to here is planned and committed
@@ -89,6 +95,8 @@ class Exporter {
   bool catching_up_ = false;
   std::size_t catch_up_at_ = 0;  // in read_
   std::string catch_up_key_;
+  std::vector<const ExportDefinition*> added_;  // They have yet to see the existing records.
+  ReturnWatch return_watch_;
 };
 
 }  // namespace mainstay::integration

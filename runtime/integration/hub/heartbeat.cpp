@@ -59,6 +59,7 @@ Value to_value(const PathRow& row) {
   set_if_any(value, "reached", row.reached);
   set_if_any(value, "breaker", row.breaker);
   set_if_any(value, "trouble", row.trouble);
+  if (row.files.count != 0) value.set("files", to_value(row.files));
   return value;
 }
 
@@ -82,6 +83,7 @@ Result<PathRow> path_row(const Value& value) {
   row.reached = text_of(value, "reached");
   row.breaker = text_of(value, "breaker");
   row.trouble = text_of(value, "trouble");
+  if (const Value* files = value.find("files")) row.files = left_files_of(*files);
   return row;
 }
 

@@ -22,6 +22,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/left_files.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
 
@@ -40,9 +41,10 @@ struct PathRow {
   std::string next;            // export: sent, not seen in the feed yet
   std::string sent;            // the newest that arrived; "": none has
   std::string arrived;
-  std::string reached;  // lanes: "counterpart"; "lane" when the adapter has no harmless question
-  std::string breaker;  // lanes: "open" while the counterpart is left alone, else "closed"
-  std::string trouble;  // with the counterpart, as the worker last saw it; "": none
+  std::string reached;   // lanes: "counterpart"; "lane" when the adapter has no harmless question
+  std::string breaker;   // lanes: "open" while the counterpart is left alone, else "closed"
+  std::string trouble;   // with the counterpart, as the worker last saw it; "": none
+  LeftFiles files = {};  // source: unread files; lane-0: uncollected files
 
   bool operator==(const PathRow&) const = default;
 };

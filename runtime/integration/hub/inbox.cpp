@@ -164,9 +164,10 @@ Remembered remembered(const record::StateReader& view, const InboxRow& message, 
   known.unchanged = slot.unchanged;
   if (slot.sibling && text_of(*slot.sibling, "type") == message.type)
     known.records_of_other_topic = records_in(*slot.sibling);
-  if (is_state_version(message.version) && !asked_for) {
+  if (is_state_version(message.version) && !(asked_for && slot.row)) {
     if (const auto last = find_value(view, hub::states, state_key(message))) {
       known.is_same = is_last_state(view, *last, message);
+      known.has_last_state = true;
       return known;
     }
     known.is_same = is_state_of_earlier_release(view, message, slot);
@@ -181,6 +182,7 @@ Remembered remembered(const record::StateReader& view, const InboxRow& message, 
   if (known.first_hash.empty()) known.first_hash = taken;
   known.is_same = message.hash == taken || message.hash == known.first_hash;
   known.is_other = !known.is_same;
+  known.is_replaced = message.hash != taken;
   return known;
 }
 
@@ -192,7 +194,6 @@ record::Action put_state(const record::StateReader& view, const InboxRow& messag
   return put_action(hub::states, state_key(message),
                     Value::object({{"adapter", Value::string(message.adapter)},
                                    {"version", Value::string(message.version)},
-                                   {"at", Value::string(message.at)},
                                    {"channels", std::move(channels)}}));
 }
 

@@ -41,6 +41,8 @@ std::string conflict_letter_key(const InboxRow& message, const std::string& inbo
 struct Remembered {
   bool is_same = false;           // it came before as it is
   bool is_other = false;          // its name came before, with other content
+  bool is_replaced = false;       // an operator has replayed another body under its name
+  bool has_last_state = false;    // of its item, so nothing about it is forgotten
   std::string first_hash;         // of what came first under its name; "": nothing did
   record::RecordCheck unchanged;  // of its inbox row; holds while nobody else takes it
   // The records (collection, key) of a message that differs from this one only in its topic.
@@ -49,7 +51,7 @@ struct Remembered {
 
 // Of a message with an identity and the hash of its body. One whose version is the state of what it
 // is about (state_version) is the same only if that was the last state; for people who have the
-// past read again, if it ever was.
+// past read again, also if the inbox still has it.
 Remembered remembered(const record::StateReader& view, const InboxRow& message, bool asked_for,
                       const SourceDefinition& source);
 

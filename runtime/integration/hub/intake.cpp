@@ -9,28 +9,24 @@
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbox.hpp"
 #include "runtime/integration/hub/intake_plan.hpp"
 #include "runtime/integration/hub/late_messages.hpp"
 #include "runtime/integration/hub/letters.hpp"
+#include "runtime/integration/hub/past_messages.hpp"
 #include "runtime/integration/hub/regions.hpp"
-#include "runtime/integration/hub/removals.hpp"
 #include "runtime/integration/hub/tagged_version.hpp"
 #include "runtime/integration/hub/unreadable.hpp"
-#include "runtime/integration/mapping/list_merge.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {
 
 namespace {
 
-using json::Type;
 using json::Value;
 using record::Action;
-using record::ActionKind;
 
 constexpr std::size_t message_records_max = 200;
 // What one message writes is committed at once, with room for what becomes of its letter.
@@ -203,124 +199,6 @@ void Intake::resolve_letters(const record::StateReader& view, const Incoming& in
   }
 }
 
-// Returns whether an update that looks older than the stored record is applied all the same.
-bool Intake::admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan) {
-  using Outcome = LateDecision::Outcome;
-  if (plan.approved) return true;
-  LateDecision decision = decide_late(view, update);
-  if (decision.outcome == Outcome::park) {
-    park(update.incoming, LetterClass::sequence, std::move(decision.reason), plan);
-    return false;
-  }
-  plan.remark(std::move(decision.reason), decision.warns);
-  if (decision.note) plan.add(*std::move(decision.note));
-  plan.approved = decision.outcome == Outcome::approved;
-  if (decision.outcome == Outcome::skip) ++plan.stale;
-  return decision.outcome != Outcome::skip;
-}
-
-// Returns whether the record belongs to a message with the same ID from another topic. The update
-// is then a copy of that message, or it would overwrite that message's record.
-bool Intake::meets_other_topic(const Incoming& incoming, const MappedRecord& mapped, bool changes,
-                               Plan& plan) {
-  if (incoming.letter || !plan.records_of_other_topic.contains({mapped.collection, mapped.key}))
-    return false;
-  std::string reason = fmt::format(
-      "a message with the same ID from a topic other than '{}' has already written the record "
-      "'{}' in '{}'. If IDs are unique only within a topic, add {{\"$context\": \"topic\"}} to "
-      "the record's key in the mapping",
-      plan.inbox.topic, mapped.key, mapped.collection);
-  if (changes)
-    park(incoming, LetterClass::conflict, std::move(reason), plan);
-  else
-    plan.remark(std::move(reason), true);
-  return true;
-}
-
-bool Intake::plan_record(const record::StateReader& view, const Incoming& incoming,
-                         const Mapping& mapping, MappedRecord mapped, Plan& plan) {
-  using Operation = MappedRecord::Operation;
-  plan.inbox.records.emplace_back(mapped.collection, mapped.key);
-  Action action;
-  action.collection = mapped.collection;
-  action.key = mapped.key;
-  if (mapped.operation == Operation::post && is_ledger(view, mapped.collection)) {
-    action.kind = ActionKind::post;
-    action.value = Bytes{json::to_text(mapped.value)};
-    plan.add(std::move(action));
-    ++plan.records;
-    return true;
-  }
-  const auto before = view.find_record(mapped.collection, mapped.key);
-  const bool live = before && !before->tombstone;
-  std::optional<Value> stored;
-  if (live) {
-    if (auto value = json::parse(before->value.view())) stored = *std::move(value);
-  }
-  record::RecordCheck check{mapped.collection, mapped.key, {}};
-  if (live)
-    check.condition.version_is = before->version;
-  else
-    check.condition.must_be_absent = true;
-  const bool is_late = mapped.operation != Operation::post &&
-                       (live ? stored && is_stale(mapped, *stored) && !MUTANT(stale_message_applied)
-                             : !incoming.repairs && is_older_than_removal(view, mapped) &&
-                                   !MUTANT(removed_record_comes_back));
-  const WallTime stored_at{Millis{live ? static_cast<Millis::rep>(before->stamp.millis) : 0}};
-  if (is_late &&
-      !admits_late(view, {tenure_.adapter, incoming, mapped, stored, stored_at, port_.wall()},
-                   plan))
-    return plan.end != Plan::End::parked;
-  if (mapped.operation == Operation::remove) {
-    if (auto note = note_removal(tenure_.adapter, mapped, stored, plan.inbox.at)) {
-      if (plan.has_room_for(bytes_of(*note)))
-        plan.add(*std::move(note));
-      else
-        plan.before.push_back({*std::move(note)});
-    }
-    if (!live) return true;
-    action.kind = ActionKind::remove;
-    plan.checks.push_back(std::move(check));
-    plan.add(std::move(action));
-    ++plan.records;
-    return true;
-  }
-  Value value;
-  if (mapped.operation == Operation::merge) {
-    if (!stored && !mapped.lists.empty()) {
-      park(incoming, LetterClass::refused,
-           "the message changes the record '" + mapped.key + "' in '" + mapped.collection +
-               "', which does not exist. Replay the message after the record has been created",
-           plan);
-      return false;
-    }
-    value = stored.value_or(mapped.initial.is(Type::object) ? mapped.initial : Value::object());
-    merge_lists(value, mapped);
-    json::merge(value, mapped.value);
-  } else {
-    value = std::move(mapped.value);
-  }
-  if (mapped.operation != Operation::post) fill_if_kept(view, mapped.collection, mapped.key, value);
-  const bool changes = !stored || is_late || without_origin(value) != without_origin(*stored) ||
-                       moves_on(mapped, *stored);
-  if (meets_other_topic(incoming, mapped, changes, plan) || !changes) return !changes;
-  if (mapped.operation == Operation::post && stored) {
-    park(incoming, LetterClass::conflict,
-         "cannot post the entry '" + mapped.key + "', because the ledger '" + mapped.collection +
-             "' already has an entry with the same key and different content",
-         plan);
-    return false;
-  }
-  set_origin(value, {tenure_.adapter, incoming.message.id, source_version(incoming.message.version),
-                     mapped.sequence, mapping.label()});
-  action.kind = ActionKind::put;
-  action.value = Bytes{json::to_text(value)};
-  plan.checks.push_back(std::move(check));
-  plan.add(std::move(action));
-  ++plan.records;
-  return true;
-}
-
 // A source that changes is seen at its first message. What only grew is taken and reported; what
 // breaks parks, and its release accepts the new shape.
 bool Intake::fits_shape(const Incoming& incoming, const Value& document, Plan& plan,
@@ -419,11 +297,20 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   plan.inbox.hash = hex_of(xxh3_128(message.body));
   Remembered known = remembered(view, plan.inbox, incoming.asked_for, *definition_.source);
   const std::string& key = known.unchanged.key;
+  if (known.has_last_state) incoming.may_be_forgotten = false;
+  if (!known.is_same && !incoming.letter && (!known.is_other || incoming.is_of_past())) {
+    const Recall past = recall(view, plan.inbox, incoming, *definition_.source);
+    known.is_same = past == Recall::duplicate;
+    plan.was_read = past == Recall::recurring;
+  }
   if (known.is_other && version_covers_content(message)) known.is_same = true;
   plan.records_of_other_topic = std::move(known.records_of_other_topic);
   if (!incoming.letter && !MUTANT(inbox_not_asked)) {
     if (known.is_same && incoming.asked_for) find_letter(plan.inbox, incoming);
-    if (known.is_same && !incoming.letter) {
+    // A repair does not bring back a body that an operator has replaced.
+    if (known.is_same && incoming.repairs && !known.is_other && !known.is_replaced) {
+      plan.was_read = true;
+    } else if (known.is_same && !incoming.letter) {
       plan.end = Plan::End::duplicate;
       return plan;
     }
@@ -459,7 +346,10 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   if (plan.end == Plan::End::accepted) resolve_letters(view, incoming, plan);
   if (!incoming.letter && !MUTANT(inbox_not_asked)) plan.checks.push_back(known.unchanged);
   if (!incoming.letter && is_state_version(message.version)) plan.add(put_state(view, plan.inbox));
-  plan.add(put_action(hub::inbox, key, to_value(plan.inbox)));
+  Value row = to_value(plan.inbox);
+  if (incoming.recovers || incoming.is_new)
+    row.set(read_again_member, Value::boolean(incoming.recovers));
+  plan.add(put_action(hub::inbox, key, row));
   return plan;
 }
 
@@ -515,6 +405,7 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
   group.command.checks.push_back(check_of(tenure_));
   group.check_owner.push_back(SIZE_MAX);
   group.shapes = shapes_;
+  awaits_peer_ = record::read_pairing(*view).awaits_return();
   for (; at < messages.size(); ++at) {
     // What this message does depends on letters that are only being written.
     if (group.with_letters.contains(subject_of(messages[at].message))) break;

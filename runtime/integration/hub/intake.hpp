@@ -41,6 +41,14 @@ struct Incoming {
   bool repairs = false;
   std::optional<LetterRow> letter = std::nullopt;
   std::string letter_key = {};
+  WallTime asked_at = {};
+  bool follows_reset = false;     // It comes from a position that an operator has set.
+  bool recovers = false;          // A lost cluster or region has probably read it.
+  bool is_new = false;            // A lost cluster or region has not finished reading it.
+  bool may_be_forgotten = false;  // An earlier release may have read it.
+  bool is_of_read_file = false;   // An earlier release has read its file.
+
+  bool is_of_past() const { return asked_for || follows_reset; }
 };
 
 struct LateUpdate;
@@ -88,6 +96,8 @@ class Intake {
   void add_shapes(const Group& group, std::vector<record::Action>& with) const;
   void find_letter(const InboxRow& message, Incoming& incoming) const;
   bool admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan);
+  bool admits_reread(const record::StateReader& view, const Incoming& incoming,
+                     const MappedRecord& mapped, const json::Value& result, Plan& plan);
   bool meets_other_topic(const Incoming& incoming, const MappedRecord& mapped, bool changes,
                          Plan& plan);
   bool plan_record(const record::StateReader& view, const Incoming& incoming,
@@ -110,6 +120,7 @@ class Intake {
   std::map<std::string, std::pair<record::Revision, bool>> ledgers_;
   Shapes shapes_;  // as committed
   bool is_preview_ = false;
+  bool awaits_peer_ = false;  // This region has taken over, and the other has not returned.
 };
 
 }  // namespace mainstay::integration

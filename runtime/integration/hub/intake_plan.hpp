@@ -25,6 +25,7 @@ struct Intake::Plan {
   std::size_t stale = 0;
   bool warns = false;     // the remark of its inbox row also belongs in the log
   bool approved = false;  // an operator replayed it to override the stored sequence
+  bool was_read = false;  // it is known, and is processed again all the same
   std::set<std::pair<std::string, std::string>> records_of_other_topic;
   bool unmapped = false;
   bool grown = false;

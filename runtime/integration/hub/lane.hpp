@@ -116,6 +116,8 @@ class Lane {
   void call_succeeded();
   bool fails_too_often(const Waiting& waiting, std::uint32_t otherwise) const;
   void settle(Waiting& waiting, const EffectResult& result, std::vector<record::Action>& after);
+  bool is_overtaken(const Waiting& waiting);
+  bool is_repetition(const Waiting& waiting) const;
   void acknowledge(Waiting& waiting, json::Value receipt, std::vector<record::Action>& after);
   void number_on(Waiting& waiting, json::Value receipt, std::vector<record::Action>& after);
   void park(Waiting& waiting, LetterClass kind, const std::string& reason,

@@ -1,5 +1,6 @@
 #include "runtime/integration/hub/regions.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <tuple>
 #include <utility>
@@ -73,19 +74,61 @@ ExportPosition export_position(const record::StateReader& view, const std::strin
 }
 
 record::Action put_export_position(const std::string& adapter, const ExportPosition& position,
-                                   WallTime now, json::Array exports) {
+                                   WallTime now, const std::vector<ExportDefinition>& exports) {
   using json::Value;
+  json::Array collections, mappings;
+  for (const ExportDefinition& one : exports) {
+    collections.push_back(Value::string(one.collection));
+    mappings.push_back(Value::string(one.collection + "/" + one.mapping->name()));
+  }
   const record::FeedMark& mark = position.mark;
   Value value = Value::object({{"adapter", Value::string(adapter)},
                                {"position", Value::string(std::to_string(mark.revision))},
                                {"at", Value::string(time_text(now))},
-                               {"exports", Value::array(std::move(exports))}});
+                               {"exports", Value::array(std::move(collections))},
+                               {"mappings", Value::array(std::move(mappings))}});
   if (mark.region != 0) {
     value.set("region", Value::number(mark.region));
     value.set("peer", Value::number(mark.peer));
     value.set("peer_revision", Value::number(mark.peer_revision));
   }
   return put_action(hub::positions, export_position_key(adapter), value);
+}
+
+// A mapping that replaces another is no addition. Release 0.6 saves no names of mappings, so the
+// last tables of a collection count as the added ones.
+std::vector<const ExportDefinition*> added_exports(const record::StateReader& view,
+                                                   const AdapterDefinition& definition) {
+  const auto row = find_value(view, hub::positions, export_position_key(definition.name));
+  if (!row || row->find("exports") == nullptr) return {};
+  json::Array collections = json::items_at(*row, "exports");
+  json::Array mappings = json::items_at(*row, "mappings");
+  const auto take = [](json::Array& saved, const std::string& name) {
+    const auto found = std::find(saved.begin(), saved.end(), json::Value::string(name));
+    if (found == saved.end()) return false;
+    saved.erase(found);
+    return true;
+  };
+  std::vector<const ExportDefinition*> unnamed, added;
+  for (const ExportDefinition& one : definition.exports)
+    if (!take(mappings, one.collection + "/" + one.mapping->name()) ||
+        !take(collections, one.collection))
+      unnamed.push_back(&one);
+  for (const ExportDefinition* one : unnamed)
+    if (!take(collections, one->collection)) added.push_back(one);
+  return added;
+}
+
+bool ReturnWatch::is_due(const record::StateReader& view, MonotonicTime now) {
+  const auto take_over = placement::region_role(view).take_over;
+  if (!take_over || !take_over->is_acknowledged) {
+    *this = {};
+    return false;
+  }
+  if (now < next_) return false;
+  pause_ = std::max(Millis{1'000}, 2 * pause_);
+  next_ = now + pause_;
+  return true;
 }
 
 Result<void> check_not_deposed(cluster::Port& port, const record::Command& command,

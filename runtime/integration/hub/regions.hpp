@@ -6,6 +6,7 @@
 #include <string>
 
 #include "runtime/cluster/port.hpp"
+#include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/record/pairing.hpp"
@@ -39,7 +40,21 @@ ExportPosition position_at(const record::StateReader& view, record::Revision rev
 // If the peer stored it, some changes after it may be exported already.
 ExportPosition export_position(const record::StateReader& view, const std::string& adapter);
 record::Action put_export_position(const std::string& adapter, const ExportPosition& position,
-                                   WallTime now, json::Array exports);
+                                   WallTime now, const std::vector<ExportDefinition>& exports);
+// The exports that the definition has gained since the position was saved.
+std::vector<const ExportDefinition*> added_exports(const record::StateReader& view,
+                                                   const AdapterDefinition& definition);
+
+// Says when to look at the conflicts that a returning region has caused. The last ones can arrive
+// after its acknowledgement, so the look is repeated at growing intervals.
+class ReturnWatch {
+ public:
+  bool is_due(const record::StateReader& view, MonotonicTime now);
+
+ private:
+  MonotonicTime next_{};
+  Millis pause_{};
+};
 
 // Fails if a command was refused because this region has lost its lease or the default home. The
 // data is not to blame then, so nothing may be parked or skipped.

@@ -168,7 +168,7 @@ class Previewer {
     Exporter exporter{definition, {definition.name}, port_};
     for (const record::Action& action : exporter.preview(view_, collection, key, record)) {
       const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
-      if (action.collection == hub::letters)
+      if (action.collection == hub::letters && letter_state_of(row) == LetterState::parked)
         reason = text_of(row, "reason");
       else if (auto effect = effect_row(row))
         preview_.sends.push_back(*std::move(effect));

@@ -5,6 +5,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/usable_index.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/index_key.hpp"
 
@@ -22,12 +23,6 @@ Value text(std::string value) {
 
 constexpr std::string_view effect_states[] = {"intent",       "sent",    "unknown",
                                               "acknowledged", "refused", "parked"};
-
-const record::IndexState* index_named(const record::Collection& row, std::string_view name) {
-  for (const record::IndexState& index : row.indexes)
-    if (index.name == name && index.ready) return &index;
-  return nullptr;
-}
 
 }  // namespace
 
@@ -184,7 +179,8 @@ void scan_by(const record::StateReader& view, std::string_view collection, std::
   };
   const auto row = view.find_collection(collection);
   if (!row) return;
-  const record::IndexState* index = index_named(*row, name);
+  const record::IndexState* index =
+      usable_index(view, collection, *row, std::string{name}, "/" + std::string{name});
   if (index == nullptr) return view.scan_records(collection, prefix, after, look);
   const auto indexed = record::index_key(text(wanted));
   if (!indexed) return;

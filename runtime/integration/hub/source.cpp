@@ -1,14 +1,15 @@
 #include "runtime/integration/hub/source.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/inbox.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letter_replay.hpp"
+#include "runtime/integration/hub/lost_changes.hpp"
 #include "runtime/integration/hub/position.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/time_state.hpp"
@@ -27,23 +28,9 @@ constexpr Millis look_every{500};
 constexpr Millis wait_at_a_time{50};
 constexpr Millis trim_every{5'000};
 constexpr std::size_t trim_rows = 64;
-constexpr std::size_t forgotten_max = 200;  // by one commit
 constexpr std::size_t trim_looked_at = 2'000;
 constexpr Millis failure_pause_min{200};
 constexpr Millis failure_pause_max{10'000};
-
-std::vector<Incoming> incoming_of(std::vector<RawMessage> messages, bool asked_for,
-                                  bool repairs = false) {
-  std::vector<Incoming> incoming;
-  incoming.reserve(messages.size());
-  for (RawMessage& message : messages) {
-    // The subject stands in rows and in indexes: a long one needs no more than to be told apart.
-    if (message.subject.size() > limits::record_key_bytes_max)
-      message.subject = key_part(message.subject);
-    incoming.push_back({std::move(message), asked_for, repairs});
-  }
-  return incoming;
-}
 
 }  // namespace
 
@@ -53,6 +40,7 @@ Source::Source(const AdapterDefinition& definition, Tenure tenure, Adapter& adap
       tenure_{std::move(tenure)},
       adapter_{adapter},
       port_{port},
+      files_{exchange_files_of(adapter)},
       intake_{definition_, tenure_, adapter_, port_},
       trims_{{{hub::inbox, tenure_.adapter + "/", ""},
               {hub::states, tenure_.adapter + "/", ""},
@@ -67,8 +55,73 @@ Result<void> Source::load() {
   intake_.follow(*view);
   // An earlier life may have ended between the commit and the acknowledgement.
   acknowledged_ = position_.empty() || (saved.set_by && !MUTANT(set_position_acknowledged));
+  memory_ = memory_of(*view, tenure_.adapter);
+  // Files are archived when they are read, so no position brings them back.
+  memory_.is_reset = memory_.is_reset || (saved.set_by && files_ == nullptr);
   loaded_ = true;
   return {};
+}
+
+Result<Step> Source::remember(const Memory& memory) {
+  memory_ = memory;
+  std::vector<Action> actions;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    actions = save_memory(*view, tenure_.adapter, memory);
+  }
+  if (actions.empty()) return Step::worked;
+  return commit_actions(port_, tenure_, std::move(actions));
+}
+
+// The archive shows what an earlier release has read and forgotten. After a restore or a take-over,
+// however, its newest files may have to be read again.
+Result<Step> Source::learn_archive() {
+  std::optional<Millis> age;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    if (is_recovering(*view, tenure_.adapter))
+      age = age_of_read_files(*view, definition_, port_.wall());
+  }
+  const auto names = files_->archived(age);
+  if (!names) {
+    counterpart_failed(names.error());
+    return Step::idle;
+  }
+  ActionGroups rows;
+  for (const std::string& name : *names) rows.push_back({put_read_file(tenure_.adapter, name)});
+  TRY_ASSIGN(const Step step, commit_groups(port_, tenure_, std::move(rows)));
+  if (step == Step::ended) return step;
+  return remember({.has_gaps = age.has_value(), .knows_archive = true});
+}
+
+// `command` is the backfill that has read the messages, or null.
+Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messages,
+                                                  const CommandRow* command) {
+  if (messages.empty()) return std::vector<Incoming>{};
+  TRY_ASSIGN(const auto view, port_.view());
+  Incoming common;
+  common.may_be_forgotten = memory_.has_gaps;
+  if (command != nullptr) {
+    common.asked_for = true;
+    common.asked_at = time_of(command->at).value_or(WallTime{});
+    common.repairs = command->arguments.find("again") != nullptr;
+    common.recovers = is_recovery(*command) && !only_polls(definition_);
+  } else {
+    common.follows_reset = memory_.is_reset;
+    common.is_new = files_ != nullptr &&
+                    (doubt_of(*view, tenure_.adapter) || is_recovering(*view, tenure_.adapter));
+  }
+  std::vector<Incoming> incoming(messages.size(), common);
+  for (std::size_t i = 0; i < messages.size(); ++i) {
+    RawMessage& message = incoming[i].message = std::move(messages[i]);
+    // The subject stands in rows and in indexes: a long one needs no more than to be told apart.
+    if (message.subject.size() > limits::record_key_bytes_max)
+      message.subject = key_part(message.subject);
+    if (files_ != nullptr && memory_.knows_archive)
+      incoming[i].is_of_read_file =
+          is_read_file(*view, tenure_.adapter, files_->files_of_page().at(i));
+  }
+  return incoming;
 }
 
 void Source::counterpart_failed(const Error& error) {
@@ -88,12 +141,13 @@ Result<Step> Source::step() {
     if (looked != Step::idle) return looked;
     next_look_ = port_.monotonic() + look_every;
   }
+  if (trouble_.empty() != path_.trouble.empty()) return tell_trouble();
+  if (files_ != nullptr && memory_.has_gaps && !memory_.knows_archive) return learn_archive();
   if (port_.monotonic() >= next_trim_) {
     TRY_ASSIGN(const Step trimmed, trim());
     if (trimmed != Step::idle) return trimmed;
     next_trim_ = port_.monotonic() + trim_every;
   }
-  if (trouble_.empty() != path_.trouble.empty()) return tell_trouble();
   // Turn by turn, so that neither the past nor the present waits for the other.
   backfill_next_ = backfill_ && !backfill_next_;
   if (backfill_next_) return backfill();
@@ -177,15 +231,22 @@ Result<Step> Source::fetch() {
     path.sent = time_text(began);
     path.arrived = time_text(port_.wall());
     path.trouble.clear();
-    with.push_back(put_path(path));
   }
-  TRY_ASSIGN(const Step step, intake_.take(incoming_of(std::move(page->messages), false), with));
+  if (files_ != nullptr && !more) path.files = files_->unread().value_or(path.files);
+  if (beats || path != path_) with.push_back(put_path(path));
+  TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), nullptr));
+  if (memory_.is_reset || !empty) {
+    memory_.is_reset = memory_.is_reset && more;
+    TRY_ASSIGN(const auto view, port_.view());
+    for (Action& action : save_memory(*view, tenure_.adapter, memory_))
+      with.push_back(std::move(action));
+  }
+  TRY_ASSIGN(const Step step, intake_.take(std::move(incoming), with));
   if (step == Step::ended) return step;
   position_ = std::move(page->position);
-  if (beats) {
-    path_ = std::move(path);
-    next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
-  }
+  path_ = std::move(path);
+  has_caught_up_ = !more;
+  if (beats) next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
   if (moved) acknowledge();
   // What comes again with every page, as with polls that overlap, is no news.
   if (more || (moved && !empty)) return Step::worked;
@@ -196,12 +257,18 @@ Result<Step> Source::fetch() {
 Result<Step> Source::look_for_requests() {
   std::optional<CommandRow> asked;
   std::vector<Incoming> letters;
+  bool has_returned = false;
   {
     TRY_ASSIGN(const auto view, port_.view());
     intake_.follow(*view);
     letters = intake_.due(*view);
+    has_returned = return_watch_.is_due(*view, port_.monotonic());
     asked = backfill_ ? find_command(*view, tenure_, {"replay"})
                       : find_command(*view, tenure_, {"replay", "backfill", "sweep"});
+  }
+  if (has_returned) {
+    TRY_ASSIGN(const Step step, restore_lost_changes(port_, tenure_));
+    if (step == Step::ended) return step;
   }
   if (!letters.empty()) return intake_.take(std::move(letters), {});
   if (!asked) return Step::idle;
@@ -236,6 +303,12 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
   if (next == types.end()) {
     const std::string left = text_of(command.progress, "left");
     const bool nothing = !left.empty() && command.progress.find("read") == nullptr;
+    // Every message that the source still has is known again.
+    if (memory_.has_gaps && left.empty() && !only_one &&
+        text_of(command.arguments, "from").empty() && text_of(command.arguments, "to").empty()) {
+      TRY_ASSIGN(const Step step, remember({false, memory_.knows_archive, memory_.is_reset}));
+      if (step == Step::ended) return step;
+    }
     return finish_backfill(nothing ? "failed" : "done",
                            left.empty() ? "" : "could not read these message types: " + left);
   }
@@ -246,38 +319,11 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
                         {put_action(hub::commands, command_key(command), to_value(command))});
 }
 
-// What a repair reads was taken once, and its record is gone all the same: the inbox must not know
-// it. A message that came with other content stays known, and parks.
-Result<Step> Source::forget(const std::vector<RawMessage>& messages) {
-  std::vector<Action> actions;
-  {
-    TRY_ASSIGN(const auto view, port_.view());
-    std::set<std::string> keys;
-    for (const RawMessage& message : messages) {
-      const std::string key = inbox_key_of(*view, identity_of(tenure_.adapter, message));
-      const auto known = find_value(*view, hub::inbox, key);
-      if (!known || text_of(*known, "hash") != hex_of(xxh3_128(message.body))) continue;
-      if (!keys.insert(key).second) continue;
-      Action action;
-      action.kind = record::ActionKind::remove;
-      action.collection = hub::inbox;
-      action.key = key;
-      actions.push_back(std::move(action));
-    }
-  }
-  for (std::size_t from = 0; from < actions.size(); from += forgotten_max) {
-    const std::size_t to = std::min(actions.size(), from + forgotten_max);
-    TRY_ASSIGN(const Step step,
-               commit_actions(port_, tenure_,
-                              {actions.begin() + static_cast<std::ptrdiff_t>(from),
-                               actions.begin() + static_cast<std::ptrdiff_t>(to)}));
-    if (step == Step::ended) return step;
-  }
-  return Step::worked;
-}
-
 Result<Step> Source::backfill() {
   CommandRow& command = *backfill_;
+  // The saved position recovers the lost changes, without the messages that were forgotten.
+  if (is_recovery(command) && memory_.has_gaps && only_polls(definition_))
+    return has_caught_up_ ? finish_backfill("done", "") : Result<Step>{Step::idle};
   const bool sweeps = command.command == "sweep";
   Range range{text_of(command.arguments, "type"), text_of(command.arguments, "from"),
               text_of(command.arguments, "to")};
@@ -297,12 +343,6 @@ Result<Step> Source::backfill() {
     counterpart_failed(page.error());
     return Step::idle;
   }
-  const bool repairs =
-      command.arguments.is(Type::object) && command.arguments.find("again") != nullptr;
-  if (repairs) {
-    TRY_ASSIGN(const Step forgot, forget(page->messages));
-    if (forgot == Step::ended) return forgot;
-  }
   std::uint64_t messages = page->messages.size();
   if (const Value* count = command.progress.find("messages"); count != nullptr)
     messages += std::stoull(count->text());
@@ -314,8 +354,9 @@ Result<Step> Source::backfill() {
   command.progress.set("position", Value::string(page->position));
   command.progress.set("messages", Value::number(messages));
   const bool more = page->more;
+  TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), &command));
   TRY_ASSIGN(const Step step,
-             intake_.take(incoming_of(std::move(page->messages), true, repairs),
+             intake_.take(std::move(incoming),
                           {put_action(hub::commands, command_key(command), to_value(command))}));
   if (step == Step::ended) return step;
   if (!more && sweeps) return go_on_sweeping(range.type, nullptr);
@@ -323,8 +364,7 @@ Result<Step> Source::backfill() {
   return Step::worked;
 }
 
-// Forgets messages that came so long ago that they do not come again, and what was removed by such:
-// some rows at a time, round and round.
+// Expires the rows that are older than `inbox_kept`: some rows at a time, round and round.
 Result<Step> Source::trim() {
   std::vector<Action> actions;
   {
@@ -343,15 +383,18 @@ Result<Step> Source::trim() {
                 record.tombstone ? Result<Value>{Value{}} : json::parse(record.value.view());
             const std::string at = value ? text_of(*value, "at") : "";
             if (!at.empty() && at < before && text_of(*value, "adapter") == tenure_.adapter)
-              actions.push_back(
-                  {record::ActionKind::remove, trim.collection, std::string{key}, {}});
+              for (Action& action : expire_row(trim.collection, key, *value))
+                actions.push_back(std::move(action));
             return ++looked_at < trim_looked_at && actions.size() < most;
           });
       const bool whole = looked_at < trim_looked_at && actions.size() < most;
       trim.trimmed_to = whole ? std::string{} : last;
     }
+    if (actions.empty()) return Step::idle;
+    // From now on, a missing inbox row is no sign of a gap.
+    for (Action& action : save_memory(*view, tenure_.adapter, memory_))
+      actions.push_back(std::move(action));
   }
-  if (actions.empty()) return Step::idle;
   return commit_actions(port_, tenure_, std::move(actions));
 }
 

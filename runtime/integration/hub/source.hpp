@@ -16,9 +16,12 @@
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/intake.hpp"
 #include "runtime/integration/hub/pacing.hpp"
+#include "runtime/integration/hub/past_messages.hpp"
+#include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/tenure.hpp"
 
@@ -47,7 +50,10 @@ class Source {
   Step wait_for_news();
   Result<Step> look_for_requests();
   Result<Step> backfill();
-  Result<Step> forget(const std::vector<RawMessage>& messages);
+  Result<std::vector<Incoming>> incoming_of(std::vector<RawMessage> messages,
+                                            const CommandRow* command);
+  Result<Step> remember(const Memory& memory);
+  Result<Step> learn_archive();
   Result<Step> go_on_sweeping(const std::string& type, const Error* failed);
   Result<Step> finish_backfill(std::string state, std::string detail);
   Result<Step> trim();
@@ -58,6 +64,7 @@ class Source {
   const Tenure tenure_;
   Adapter& adapter_;
   cluster::Port& port_;
+  ExchangeFiles* const files_;  // of the adapter, or null
   Intake intake_;
   // Rows that are forgotten in time, and how far each collection is looked through.
   struct Trim {
@@ -80,6 +87,9 @@ class Source {
   MonotonicTime next_trim_{};
   std::optional<CommandRow> backfill_;
   bool backfill_next_ = false;
+  bool has_caught_up_ = false;  // The last fetch left nothing to read.
+  Memory memory_;
+  ReturnWatch return_watch_;
 };
 
 }  // namespace mainstay::integration

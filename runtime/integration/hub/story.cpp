@@ -8,8 +8,10 @@
 
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/letters.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/usable_index.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -27,6 +29,9 @@ constexpr std::size_t rows_max = 1000;     // with one number, of each collectio
 constexpr std::size_t told_max = 5000;     // events
 constexpr std::size_t versions_max = 100;  // of each record
 constexpr std::size_t read_max = 30'000;   // values, to find out what belongs to the story
+// No index covers arrays. Their collections are searched, at a cost that is counted in bytes.
+constexpr std::size_t array_search_cost_max = 256U << 20U;
+constexpr std::size_t array_search_record_cost = 512;
 
 // What is called so at a place: SO-1, which is /order of orders.
 struct Name {
@@ -93,6 +98,44 @@ class Story {
     // Nothing is called so; but messages may be followed by it.
     if (!is_name)
       for (const RecordName& record : std::set<RecordName>{records_}) climb_from(record);
+    if (!is_name || named_.contains({lot_place(), key_})) follow_lot();
+  }
+
+  static const NamePlace& lot_place() {
+    static const NamePlace place{"production_orders", "/lot", "lot"};
+    return place;
+  }
+
+  // A recall needs every use of the lot that was asked for, and of the lots that were made of it.
+  // Other lots in the same shipments do not belong to it.
+  void follow_lot() {
+    std::vector<NamePlace> places{{"receipts", "/lines/*/lot", ""}};
+    for (const Relation& relation : canonical_relations())
+      if (relation.uses && relation.to == lot_place()) places.push_back(relation.from);
+    std::vector<std::string> lots{key_};
+    for (std::size_t i = 0; i < lots.size() && !is_full(); ++i)
+      for (const NamePlace& place : places) {
+        if (!may_see_(place.collection) && named_.contains({lot_place(), key_})) complete_ = false;
+        for (const std::string& key : keys_at(place, lots[i])) {
+          take({place.collection, key}, false);
+          for (const std::string& lot : lots_made_by({place.collection, key})) {
+            add_name({lot_place(), lot});
+            if (std::find(lots.begin(), lots.end(), lot) == lots.end()) lots.push_back(lot);
+          }
+        }
+      }
+  }
+
+  std::vector<std::string> lots_made_by(const RecordName& record) {
+    if (record.first != "production_reports") return {};
+    const Value report = value_of(record.first, record.second).value_or(Value{});
+    std::vector<std::string> lots = texts_at(report, "/lot");
+    if (!lots.empty()) return lots;
+    const std::string& orders = lot_place().collection;
+    for (const std::string& key : keys_at({orders, "/order", "order"}, text_of(report, "order")))
+      for (std::string& lot : texts_at(value_of(orders, key).value_or(Value{}), "/lot"))
+        lots.push_back(std::move(lot));
+    return lots;
   }
 
   // False: known already.
@@ -122,18 +165,32 @@ class Story {
     for (const std::string& key : keys_at(name.place, name.text))
       take({name.place.collection, key});
     for (const Relation& relation : canonical_relations())
-      if (relation.to == name.place && !relation.uses && !relation.from.index.empty())
-        for (const std::string& key : keys_at(relation.from, name.text))
+      if (relation.to == name.place && !relation.uses)
+        for (const std::string& key : parts_of(relation, name.text))
           take({relation.from.collection, key});
     take_rows(name.text);
   }
 
-  void take(const RecordName& record) {
+  // While a collection is exported, the hub lists the facts that name its records in an array.
+  std::vector<std::string> parts_of(const Relation& relation, const std::string& name) {
+    if (!relation.from.index.empty()) return keys_at(relation.from, name);
+    if (facts_of(relation.to.collection) != relation.from.collection) return {};
+    if (!is_exported(view_, relation.to.collection)) return keys_at(relation.from, name);
+    std::vector<std::string> keys;
+    scan_rows(view_, hub::references, relation.from.collection + "/" + key_part(name) + "/",
+              [&keys](std::string_view, const Value& row) {
+                keys.push_back(text_of(row, "key"));
+                return keys.size() <= told_max;
+              });
+    return keys;
+  }
+
+  void take(const RecordName& record, bool follows_uses = true) {
     if (!may_see_(record.first) || is_full() || !records_.insert(record).second) return;
     const auto value = value_of(record.first, record.second);
     if (!value) return;
     for (const Relation& relation : canonical_relations()) {
-      const bool uses = relation.uses && relation.from.collection == record.first;
+      const bool uses = follows_uses && relation.uses && relation.from.collection == record.first;
       if (!uses && relation.to.collection != record.first) continue;
       const std::string& pointer = uses ? relation.from.pointer : relation.to.pointer;
       for (std::string& name : texts_at(*value, pointer)) add_name({relation.to, std::move(name)});
@@ -141,7 +198,10 @@ class Story {
   }
 
   std::optional<Value> value_of(const std::string& collection, std::string_view key) {
-    if (read_ == read_max) return std::nullopt;
+    if (read_ == read_max) {
+      complete_ = false;
+      return std::nullopt;
+    }
     ++read_;
     return find_value(view_, collection, key);
   }
@@ -207,17 +267,25 @@ class Story {
       if (found.size() >= rows_max) complete_ = false;
       return found.size() < rows_max;
     };
-    for (const record::IndexState& index : row->indexes) {
-      if (index.name != place.index || !index.ready) continue;
+    if (const auto* index =
+            usable_index(view_, place.collection, *row, place.index, place.pointer)) {
       const auto value = record::index_key(text(wanted));
       view_.scan_index(
-          row->id, index.id, *value, "",
+          row->id, index->id, *value, "",
           [&](std::string_view at, std::string_view key) { return at == *value && look_at(key); });
       return found;
     }
-    view_.scan_records(place.collection, "", "", [&](std::string_view key, const record::Record&) {
-      return !is_full() && look_at(key);
-    });
+    const std::string quoted = '"' + wanted + '"';
+    view_.scan_records(place.collection, "", "",
+                       [&](std::string_view key, const record::Record& record) {
+                         const std::string_view stored = record.value.view();
+                         search_cost_ += array_search_record_cost + stored.size();
+                         if (search_cost_ > array_search_cost_max) return complete_ = false;
+                         // An escape sequence can hide the text.
+                         const bool may_match = stored.find(quoted) != std::string_view::npos ||
+                                                stored.find('\\') != std::string_view::npos;
+                         return !may_match || (!is_full() && look_at(key));
+                       });
     return found;
   }
 
@@ -312,6 +380,7 @@ class Story {
   const std::string key_;
   bool complete_ = true;
   std::size_t read_ = 0;
+  std::size_t search_cost_ = 0;
   std::deque<Name> names_;  // in the order in which they were found
   std::set<Name> named_;
   std::set<RecordName> records_, rows_;

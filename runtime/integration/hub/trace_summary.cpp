@@ -9,7 +9,10 @@
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/reused_keys.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/trace_files.hpp"
+#include "runtime/integration/hub/unreadable.hpp"
 #include "runtime/record/time_state.hpp"
 
 namespace mainstay::integration {
@@ -76,6 +79,10 @@ class TraceReader {
     return std::move(steps_);
   }
   bool is_complete() const { return complete_; }
+  // Names an input that could not be searched, and that may be about the document.
+  const std::optional<TraceVerdict>& unsearched() const { return unsearched_; }
+  // Says why an acknowledged operation does not prove that the document has arrived.
+  const std::optional<TraceVerdict>& undelivered() const { return undelivered_; }
 
  private:
   using Kind = TraceStep::Kind;
@@ -113,6 +120,12 @@ class TraceReader {
   }
 
   void search_letters(const std::string& adapter) {
+    const auto is_sender = [&adapter](const InboxRow& message) {
+      return message.adapter == adapter;
+    };
+    const bool may_send =
+        messages_.empty() || std::any_of(messages_.begin(), messages_.end(), is_sender);
+    if (may_send && !unsearched_) unsearched_ = verdict_of_unread_files(hub_.view, adapter);
     std::string stored_key;
     json::append_string(stored_key, key_);
     const std::string_view needle = std::string_view{stored_key}.substr(1, stored_key.size() - 2);
@@ -126,6 +139,10 @@ class TraceReader {
       const auto stored = hub_.view.find_record(hub::letters, key);
       if (!stored) continue;
       search_cost_ += lookup_cost + stored->value.size();
+      if (may_send && !unsearched_ &&
+          (!indexed->has_whole_body ||
+           stored->value.view().find(unreadable_content) != std::string_view::npos))
+        unsearched_ = verdict_of_partial_letter(find_letter(hub_.view, key).value_or(LetterRow{}));
       if (stored->value.view().find(needle) == std::string_view::npos) continue;
       search_cost_ += parse_cost * stored->value.size();
       auto letter = find_letter(hub_.view, key);
@@ -193,11 +210,30 @@ class TraceReader {
     for (const AdapterDefinition* exporter : exporters_of(hub_.definitions, collection)) {
       TraceStep::Item item = item_of(collection, key, *newest);
       exported_[exporter->name].emplace(collection, key);
-      if (has_effect(exporter->name, item, *newest)) continue;
-      if (has_exported(exporter->name, item, newest->revision))
-        add_export_letters(exporter->name, collection, key);
+      const bool is_covered = has_effect(exporter->name, item, *newest);
+      add_export_letters(exporter->name, collection, key, is_covered);
+      if (is_covered) continue;
+      if (has_exported(*exporter, item, newest->revision))
+        compare_with_sent(*exporter, {collection, key, *newest});
       else
         set_waiting(add(Kind::sent, exporter->name, collection, std::move(item)), "queued");
+    }
+  }
+
+  // Releases before 0.7.0 dropped a change under a used key without a dead letter.
+  void compare_with_sent(const AdapterDefinition& exporter, const RecordVersion& version) {
+    std::vector<record::Action> none;
+    for (const ExportDefinition& exported : exporter.exports) {
+      if (undelivered_ || exported.collection != version.collection) continue;
+      const std::string operation = outdated_operation(
+          {hub_.view, none, exporter.name, *exported.mapping, version, hub_.now});
+      if (operation.empty()) continue;
+      undelivered_ =
+          TraceVerdict{"unknown",
+                       {"changed_after_sending",
+                        {{"adapter", json::Value::string(exporter.name)}},
+                        "the record has changed since adapter " + exporter.name + " sent it as '" +
+                            operation + "'. Compare it with the external system"}};
     }
   }
 
@@ -256,12 +292,14 @@ class TraceReader {
   }
 
   void add_export_letters(const std::string& adapter, const std::string& collection,
-                          const std::string& record_key) {
+                          const std::string& record_key, bool only_open) {
     scan_by(hub_.view, hub::letters, "subject", record_key, adapter + "/",
             [&](std::string_view key, const json::Value& value, const record::Record&) {
               auto letter = letter_row(value);
               if (letter && letter->adapter == adapter && letter->direction == "export" &&
-                  letter->type == collection)
+                  letter->type == collection &&
+                  (!only_open ||
+                   (is_open(letter->state) && letter->kind == to_string(LetterClass::conflict))))
                 letters_.emplace(key, *std::move(letter));
               complete_ = complete_ && letters_.size() < traced_letters_max;
               return letters_.size() < traced_letters_max;
@@ -283,8 +321,11 @@ class TraceReader {
   }
 
   // An adapter that does not run creates no outbound operations, so there is no row that waits.
-  bool has_exported(const std::string& adapter, const TraceStep::Item& change,
+  bool has_exported(const AdapterDefinition& exporter, const TraceStep::Item& change,
                     record::Revision revision) {
+    for (const ExportDefinition* added : added_exports(hub_.view, exporter))
+      if (added->collection == change.records.front().first) return false;
+    const std::string& adapter = exporter.name;
     const auto health = hub_.adapters.find(adapter);
     if (health != hub_.adapters.end() && health->second.exported_until > change.time) return true;
     const auto [position, is_new] = positions_.try_emplace(adapter, 0);
@@ -305,6 +346,7 @@ class TraceReader {
                            {},
                            effect.attempt});
     if (effect.state == EffectState::acknowledged) {
+      if (!undelivered_) undelivered_ = verdict_of_uncollected(hub_.view, effect);
       const auto created = time_of(effect.created), finished = time_of(effect.finished);
       if (created && finished)
         step.items.front().took =
@@ -363,6 +405,7 @@ class TraceReader {
   const std::string& key_;
   const record::TimeState times_;
   bool complete_ = true;
+  std::optional<TraceVerdict> unsearched_, undelivered_;
   std::vector<InboxRow> messages_;
   std::set<std::pair<std::string, std::string>> subjects_;  // adapter and subject of each message
   std::set<record::Revision> message_commits_;
@@ -408,6 +451,12 @@ TraceSummary summarize_trace(const HubSnapshot& hub, const MaySee& may_see,
     return std::tie(a.items.front().time, a.kind) < std::tie(b.items.front().time, b.kind);
   });
   TraceSummary summary{{}, reader.is_complete(), judge_trace(hub, steps, reader.is_complete())};
+  if (reader.unsearched()) {
+    summary.complete = false;
+    if (steps.empty()) summary.verdict = *reader.unsearched();
+  }
+  if (summary.verdict.status == "done" && reader.undelivered())
+    summary.verdict = *reader.undelivered();
   if (summary.verdict.status == "done" && has_hidden_collection(hub, may_see))
     summary.verdict = {"unknown",
                        {"access_limited",

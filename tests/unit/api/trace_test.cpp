@@ -104,7 +104,11 @@ TEST_F(WholeStoryTest, IsTheSameByEveryNumberOfIt) {
   const std::set<std::string> story = {"erp/7", "erp/3", "wms/5", "job-3", "shipped-5"};
   EXPECT_EQ(told("3"), story);
   EXPECT_EQ(told("5"), story);
-  EXPECT_EQ(told("L3"), story);
+}
+
+TEST_F(WholeStoryTest, ALotAlsoLeadsToTheShipmentsOfOtherOrders) {
+  EXPECT_EQ(told("L3"), (std::set<std::string>{"erp/7", "erp/3", "wms/5", "job-3", "shipped-5",
+                                               "wms/7", "shipped-7"}));
 }
 
 TEST_F(WholeStoryTest, AnAnswerIsAPartOfItsOrder) {

@@ -5,6 +5,8 @@ mainstay_test(hub_test
     hub/inbox_test.cpp hub/late_messages_test.cpp
     hub/pacing_test.cpp hub/reconcile_test.cpp hub/letter_replay_test.cpp hub/rows_test.cpp hub/source_news_test.cpp hub/source_test.cpp
     hub/position_test.cpp hub/regions_test.cpp
+    hub/exporter_test.cpp hub/lost_changes_test.cpp hub/past_messages_test.cpp hub/rereading_test.cpp hub/reused_keys_test.cpp
+    hub/revisions_test.cpp hub/story_test.cpp hub/trace_files_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
 # A program of its own: it runs beside the other.

@@ -192,6 +192,9 @@ TEST_F(EdiAdapterTest, ControlNumbersMayComeWithTheDocument) {
   const auto done = adapter_->apply({"n/1", "notice", "n", document});
   ASSERT_EQ(done.verdict, Verdict::done) << done.detail;
   EXPECT_THAT(read("out/n_1.edi"), HasSubstr("IEA*1*000000017~"));
+  EXPECT_FALSE(is_known_otherwise(adapter_->apply({"n/1", "notice", "n", document})));
+  document.find("header")->set("number", json::Value::string("M"));
+  EXPECT_TRUE(is_known_otherwise(adapter_->apply({"n/1", "notice", "n", document})));
   document.set("control", json::Value::string("x"));
   EXPECT_EQ(adapter_->apply({"n/2", "notice", "n", document}).verdict, Verdict::refused);
 }

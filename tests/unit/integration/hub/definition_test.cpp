@@ -29,7 +29,7 @@ TEST(DefinitionTest, EveryMemberIsTaken) {
     "source":{"poll":"2s","messages_max":7,"order":"strict","inbox_kept":"1d","types":{"o":"m.json"}},
     "effects":{"lanes":3,"rate_per_second":5,"attempts_max":9,"backoff_min":"1s","backoff_max":"2s",
                "breaker_failures":4,"breaker_pause":"3s","call_timeout":"4s","settle":"5s"},
-    "export":[{"collection":"orders","mapping":"m.json"}],
+    "export":[{"collection":"orders","mapping":"m.json","since":"1970-01-01T08:00:01+08:00"}],
     "reconcile":[{"name":"orders","mapping":"m.json","collection":"orders","fields":["/id"],
                   "where":{"/system":"erp"},"except":{"/site":["R1","R2"]},"every":"1m","settle":"1s",
                   "repair":true}]})");
@@ -39,6 +39,7 @@ TEST(DefinitionTest, EveryMemberIsTaken) {
   EXPECT_EQ(definition->effects.lanes, 3u);
   EXPECT_EQ(definition->effects.settle, Millis{5'000});
   EXPECT_EQ(definition->exports.at(0).collection, "orders");
+  EXPECT_EQ(definition->exports.at(0).since, WallTime{Millis{1'000}});
   EXPECT_EQ(definition->reconciles.at(0).kind, "orders");
   EXPECT_EQ(definition->reconciles.at(0).where.at(0).second, "erp");
   EXPECT_EQ(definition->reconciles.at(0).except.size(), 2u);
@@ -56,6 +57,8 @@ TEST(DefinitionTest, MistakesAreNamedWithTheirPlace) {
   EXPECT_THAT(refusal(R"({"kind":"file","source":{}})"), HasSubstr("types = {"));
   EXPECT_THAT(refusal(R"({"kind":"file","export":[{"collection":"c"}]})"),
               HasSubstr("export[0].mapping: is required"));
+  EXPECT_THAT(refusal(R"({"kind":"file","export":[{"since":"now"}]})"),
+              HasSubstr("since: expected a time"));
   for (const char* wrong : {R"("R1")", R"({"/site":1})", R"({"/site":["R1",1]})"})
     EXPECT_THAT(refusal(R"({"kind":"f","reconcile":[{"name":"n","collection":"c",)"
                         R"("mapping":"m.json","except":)" +

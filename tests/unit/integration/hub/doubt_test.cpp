@@ -34,6 +34,11 @@ struct DoubtTest : LaneTest {
     command.actions = std::move(actions);
     EXPECT_FALSE(cluster.run(std::move(command)).refused);
   }
+  // As the source writes an order.
+  void receive(const std::string& id, const std::string& state = "confirmed") {
+    write({put_action("orders", id, json::parse(order_message(id, "1", state).body).value()),
+           put_action(hub::inbox, inbox_key("erp", id, state), to_value(InboxRow{}))});
+  }
   void end_sweep() {
     const std::string key = "erp/restore/sweep";
     auto row = command_row(*cluster.value(hub::commands, key)).value();
@@ -51,7 +56,7 @@ TEST_F(DoubtTest, WhatWasSentInTheLostTimeIsNotSentAgain) {
   export_all();
   order("not exported yet");
   restore();
-  order("swept");
+  receive("swept");
   order("new");
   counterpart.effects = {"ship/open/1", "ship/not exported yet/1", "ship/swept/1"};
   run();
@@ -82,7 +87,7 @@ TEST_F(DoubtTest, WhatWaitedBeforeTheRestoreIsAskedAboutHoweverLate) {
 
 TEST_F(DoubtTest, ItLastsThroughNewPlacementsUntilPeopleEndIt) {
   restore();
-  order("A");
+  receive("A");
   export_all();
   tenure = cluster.begin("erp");
   counterpart.effects = {"ship/A/1"};
@@ -100,7 +105,7 @@ TEST_F(DoubtTest, ItLastsThroughNewPlacementsUntilPeopleEndIt) {
   EXPECT_EQ(cluster.run(ended).refused, Errc::precondition_failed);
   EXPECT_EQ(end_doubt(cluster.state, "other", "kim").error().code, Errc::conflict);
   // Nobody asks any more.
-  order("C");
+  receive("C");
   counterpart.effects = {"ship/C/1"};
   run();
   EXPECT_EQ(counterpart.times("ship/C/1"), 2U);
@@ -138,13 +143,13 @@ TEST_F(DoubtTest, WhoSendsNothingIsNotInDoubtForLong) {
 // Between the restored moment and the end there were two states; their messages come as one.
 TEST_F(DoubtTest, NewsDoNotGetANumberThatTheCounterpartKnows) {
   restore();
-  order("A", "closed");
+  receive("A", "closed");
   counterpart.effects = {"ship/A/1", "ship/A/2"};
   run();
   EXPECT_EQ(counterpart.effects.size(), 2U) << "it has this state under a later number";
   tend();
   cluster.advance(Millis{1});
-  order("A", "reopened");
+  receive("A", "reopened");
   run();
   run();
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2", "ship/A/3"));
@@ -154,6 +159,15 @@ TEST_F(DoubtTest, NewsDoNotGetANumberThatTheCounterpartKnows) {
   EXPECT_EQ(counterpart.effects.size(), 4U);
   EXPECT_EQ(cluster.text(hub::letters, letter_key("erp", "export", "ship/A/2"), "/state"),
             "resolved");
+}
+
+TEST_F(DoubtTest, AClientsChangeIsNewsEvenBeforeTheSweepHasEnded) {
+  restore();
+  order("A");
+  counterpart.effects = {"ship/A/1"};
+  run();
+  run();
+  EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2"));
 }
 
 TEST_F(DoubtTest, AStateThatTheCounterpartKnowsOtherwiseGetsTheNextNumber) {

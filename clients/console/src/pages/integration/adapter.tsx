@@ -1,6 +1,6 @@
 // One adapter: its traffic, placement and heartbeats.
 import { Action, Ago, Card, Duration, Empty, Facts, Grid, LinkButton, Load, Mono, Muted, Page, Stack, Status, Table } from '../../kit';
-import { formatNumber, href, lookup, url, useApi } from '../../kit';
+import { Notice, formatNumber, href, lookup, url, useApi } from '../../kit';
 import { links, useFlows } from './api';
 import type { Adapter, AdapterPath, Flow } from './api';
 import { FlowNotice, FlowState, Rate } from './flow_state';
@@ -57,6 +57,17 @@ function PathState({ path, paused }: { path: AdapterPath; paused: boolean }) {
   if (path.overdue) return <Status tone="critical">{t.states.overdue}</Status>;
   if (path.trouble) return <Status tone="critical">{t.states.failing}</Status>;
   return path.arrived ? <Status tone="ok">{t.onTime}</Status> : <Status tone="unknown">{t.noHeartbeatYet}</Status>;
+}
+
+function LeftFiles({ path: { path, files } }: { path: AdapterPath }) {
+  const t = useTexts();
+  if (!files) return null;
+  const title = (path === 'source' ? t.unreadFiles : t.uncollectedFiles)(formatNumber(files.count));
+  return (
+    <Notice tone={files.overdue > 0 ? 'warning' : 'neutral'} title={title}>
+      <Mono>{files.names.join(', ') + (files.count > files.names.length ? ', …' : '')}</Mono>
+    </Notice>
+  );
 }
 
 function PathTable({ adapter }: { adapter: Adapter }) {
@@ -141,6 +152,9 @@ export function AdapterPage({ name }: { name: string }) {
           <Stack>
             {flow && <FlowNotice flow={flow} />}
             <ConfigurationErrors placed={adapter} />
+            {adapter.paths.map((path) => (
+              <LeftFiles key={path.path} path={path} />
+            ))}
             <Card title={t.traffic} of={loaded}>
               <TrafficTable adapter={adapter} flow={flow} />
             </Card>

@@ -82,6 +82,7 @@ export interface AdapterPath {
   delay_ms?: number;
   breaker?: string;
   trouble?: string;
+  files?: { count: number; overdue: number; names: string[] };
 }
 
 export interface Adapter extends Placed {

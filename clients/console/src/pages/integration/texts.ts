@@ -93,6 +93,8 @@ export const useTexts = defineTexts(
     operationStates: { waiting: 'Waiting', sent: 'Being sent', unknown: 'Outcome unknown' },
     noOperations: (adapter: string) => `Nothing is waiting for ${adapter}`,
     noOperationsHelp: 'Operations that failed permanently are listed under Dead letters.',
+    unreadFiles: (count: string) => `Unread files that match no pattern or have a temporary name: ${count}`,
+    uncollectedFiles: (count: string) => `Files that the external system has not collected yet: ${count}`,
     unknownHelp:
       'A call was interrupted, so the external system may or may not have applied it. Do not enter the data there by hand. ' +
       'When the system responds again, Mainstay completes the operation without creating a duplicate.',
@@ -187,6 +189,8 @@ export const useTexts = defineTexts(
     operationStates: { waiting: '等待中', sent: '发送中', unknown: '结果未知' },
     noOperations: (adapter) => `没有等待发往 ${adapter} 的操作`,
     noOperationsHelp: '彻底失败的操作列在“死信”中。',
+    unreadFiles: (count) => `${count} 个文件因名称不匹配或仍是临时名称而未被读取`,
+    uncollectedFiles: (count) => `${count} 个文件尚未被外部系统取走`,
     unknownHelp: '调用被中断，无法确定外部系统是否已执行。请勿在该系统中手工补录。系统恢复响应后，Mainstay 会完成该操作，且不会产生重复。',
   },
 );

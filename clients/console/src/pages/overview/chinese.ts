@@ -51,6 +51,8 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'dead-letters': ['适配器 {adapter} 有 {count} 条死信等待处理', '死信会阻塞顺序键相同的后续消息和出站操作。', '查看原因，修正后重放，或将其丢弃。'],
   'lane-stuck': ['适配器 {adapter} 有 {pending} 个出站操作在等待，最久的已等待 {age_seconds}', '外部系统的数据已过时。', '检查外部系统是否可用。'],
   'heartbeat-overdue': ['适配器 {adapter} 的心跳消息已中断 {age_seconds}', '真实消息很可能也无法到达。', '检查到外部系统的数据链路。'],
+  'files-unread': ['适配器 {adapter} 有 {count} 个文件未读取，最早的是 {file}', '文件中的单据没有进入 Mainstay。', '重命名文件、修正文件名模式，或移走文件。'],
+  'files-uncollected': ['适配器 {adapter} 有 {count} 个文件未被取走，最早的是 {file}', '外部系统的数据已过时。', '检查外部系统是否在读取并移走这些文件。'],
   'counterpart-left-alone': ['适配器 {adapter} 已熔断', '在外部系统恢复响应之前，出站操作会一直等待。', '检查外部系统。适配器会自动恢复。'],
   'definitions-differ': ['各节点上适配器 {adapter} 的定义不一致', '适配器迁移到其他节点后，行为会改变。', '将相同的定义文件复制到每个节点。'],
   'definition-mistaken': ['节点 {node} 发现适配器 {adapter} 的配置错误', '适配器无法在该节点上运行，或仍在使用上一个有效的定义。', '修正定义文件或映射文件。'],

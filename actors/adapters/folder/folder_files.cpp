@@ -1,0 +1,130 @@
+#include "actors/adapters/folder/folder_files.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "actors/adapters/folder/names.hpp"
+#include "runtime/base/time_text.hpp"
+
+namespace mainstay::adapters {
+
+using integration::LeftFiles;
+
+namespace {
+
+// A sender may upload under any name and rename the file afterwards.
+constexpr std::chrono::seconds misnamed_wait_max{5};
+constexpr std::chrono::hours upload_pause_max{1};
+constexpr std::chrono::hours collection_wait_max{1};
+constexpr std::size_t server_dates_max = 20;  // Per call. Each takes a request.
+// A large directory is listed less often.
+constexpr Millis listing_pause_per_file{10};
+
+}  // namespace
+
+FolderFiles::FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSource& source,
+                         const std::vector<FolderSink>& sinks)
+    : folder_{folder}, clock_{clock}, source_{source} {
+  for (const FolderSink& sink : sinks) outbound_[sink.directory] |= !sink.done.empty();
+}
+
+// A local folder counts nanoseconds, and a server counts seconds.
+WallTime FolderFiles::wall_time(const std::string& directory, std::int64_t time) const {
+  if (folder_.local_path(directory)) return WallTime{std::chrono::nanoseconds{time}};
+  return WallTime{std::chrono::seconds{std::clamp<std::int64_t>(time, 0, UINT32_MAX)}};
+}
+
+// A file counts as new until its time is known.
+Result<std::vector<FolderFiles::Left>> FolderFiles::dated(const std::string& directory,
+                                                          const std::vector<FolderEntry>& files) {
+  std::size_t requests = folder_.local_path(directory) ? SIZE_MAX : server_dates_max;
+  Times& times = times_[directory];
+  Times known = std::exchange(times, {});
+  std::vector<Left> all;
+  for (const FolderEntry& file : files) {
+    const std::pair name{file.name, file.stamp};
+    const std::string path = directory + "/" + file.name;
+    times.insert(known.extract(name));
+    if (!times.contains(name) && requests > 0) {
+      --requests;
+      const auto written = folder_.written_at(path);
+      if (!written && written.error().code == Errc::not_found) continue;
+      if (!written && written.error().code != Errc::io_error) return Failure{written.error()};
+      times[name] = written ? wall_time(directory, *written) : clock_.wall();
+    }
+    all.push_back({utf8_name(path), times.contains(name) ? times[name] : clock_.wall()});
+  }
+  return all;
+}
+
+LeftFiles FolderFiles::summary_of(std::vector<Left> files) {
+  std::sort(files.begin(), files.end(), [](const Left& a, const Left& b) {
+    return std::tie(b.is_overdue, a.written, a.path) < std::tie(a.is_overdue, b.written, b.path);
+  });
+  LeftFiles summary;
+  for (Left& file : files) {
+    if (++summary.count == 1) summary.since = time_text(file.written);
+    if (file.is_overdue) ++summary.overdue;
+    if (summary.names.size() < LeftFiles::names_max) summary.names.push_back(std::move(file.path));
+  }
+  return summary;
+}
+
+Result<LeftFiles> FolderFiles::unread() {
+  const std::string& directory = source_.options().directory;
+  TRY_ASSIGN(std::vector<Left> files, dated(directory, source_.passed_over()));
+  const WallTime now = clock_.wall();
+  std::erase_if(files, [&](const Left& file) {
+    return is_unfinished(file.path.substr(directory.size() + 1)) &&
+           now - file.written < upload_pause_max;
+  });
+  for (Left& file : files)
+    file.is_overdue = std::chrono::abs(now - file.written) >= misnamed_wait_max;
+  return summary_of(std::move(files));
+}
+
+Result<LeftFiles> FolderFiles::uncollected() {
+  if (clock_.monotonic() < next_listing_) return uncollected_;
+  std::vector<Left> all;
+  for (const auto& [directory, is_emptied] : outbound_) {
+    TRY_ASSIGN(const bool exists, folder_.exists(directory + "/"));
+    if (!exists) continue;
+    TRY_ASSIGN(std::vector<FolderEntry> entries, folder_.list(directory));
+    std::erase_if(entries, [](const FolderEntry& entry) { return is_unfinished(entry.name); });
+    TRY_ASSIGN(std::vector<Left> files, dated(directory, entries));
+    for (Left& file : files) {
+      file.is_overdue = is_emptied && clock_.wall() - file.written >= collection_wait_max;
+      all.push_back(std::move(file));
+    }
+  }
+  next_listing_ =
+      clock_.monotonic() + listing_pause_per_file * static_cast<Millis::rep>(all.size());
+  return uncollected_ = summary_of(std::move(all));
+}
+
+Result<std::vector<std::string>> FolderFiles::archived(std::optional<Millis> age) {
+  const std::string& archive = source_.options().archive;
+  TRY(folder_.make_directory(archive));
+  TRY_ASSIGN(const auto files, source_.archived());
+  WallTime before;
+  if (age) {
+    // The age is measured by the clock that has dated the files.
+    const std::string probe = archive + "/.mainstay-clock";
+    TRY(folder_.write(probe, "\n"));
+    TRY_ASSIGN(const std::int64_t now, folder_.there_since(probe));
+    before = wall_time(archive, now) - *age;
+  }
+  std::vector<std::string> names;
+  for (const Archive::Archived& file : files) {
+    if (age) {
+      const auto since = folder_.there_since(archive + "/" + file.entry.name);
+      if (!since && since.error().code != Errc::not_found && since.error().code != Errc::io_error)
+        return Failure{since.error()};
+      if (!since || wall_time(archive, *since) > before) continue;
+    }
+    names.push_back(file.entry.name);
+  }
+  return names;
+}
+
+}  // namespace mainstay::adapters

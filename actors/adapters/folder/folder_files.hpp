@@ -1,0 +1,48 @@
+// Answers the hub's questions about the files of a folder. One thread.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "actors/adapters/folder/folder_sink.hpp"
+#include "actors/adapters/folder/folder_source.hpp"
+#include "runtime/integration/hub/exchange_files.hpp"
+
+namespace mainstay::adapters {
+
+class FolderFiles final : public integration::ExchangeFiles {
+ public:
+  // The first three must outlive this.
+  FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSource& source,
+              const std::vector<FolderSink>& sinks);
+
+  Result<integration::LeftFiles> unread() override;
+  Result<integration::LeftFiles> uncollected() override;
+  Result<std::vector<std::string>> archived(std::optional<Millis> age) override;
+  const std::vector<std::string>& files_of_page() const override { return source_.files_of_page(); }
+
+ private:
+  struct Left {
+    std::string path;
+    WallTime written;
+    bool is_overdue = false;
+  };
+  using Times = std::map<std::pair<std::string, std::string>, WallTime>;  // By name and stamp.
+
+  WallTime wall_time(const std::string& directory, std::int64_t time) const;
+  Result<std::vector<Left>> dated(const std::string& directory,
+                                  const std::vector<FolderEntry>& files);
+  static integration::LeftFiles summary_of(std::vector<Left> files);
+
+  Folder& folder_;
+  const sys::Clock& clock_;
+  const FolderSource& source_;
+  // The outbound directories, and whether the external system is known to move their files away.
+  std::map<std::string, bool> outbound_;
+  std::map<std::string, Times> times_;  // By directory.
+  integration::LeftFiles uncollected_;
+  MonotonicTime next_listing_{};
+};
+
+}  // namespace mainstay::adapters

@@ -1,0 +1,79 @@
+// A source whose mapping has no sequence, and the events that make it read messages again.
+#pragma once
+
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/position.hpp"
+#include "runtime/record/restored.hpp"
+#include "tests/unit/integration/hub/source_lab.hpp"
+
+namespace mainstay::integration {
+
+struct RereadTest : SourceTest {
+  RereadTest() {
+    definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"trace":"/id",
+        "records":[{"collection":"orders","key":"/id","value":{"id":"/id","state":"/state"}}]})");
+  }
+  void write(std::vector<record::Action> actions) {
+    for (record::Action& action : actions)
+      ASSERT_FALSE(cluster.run(record::single(std::move(action))).refused);
+  }
+  void correct(const std::string& id) {
+    write({patch_action("orders", id, json::parse(R"({"state":"corrected"})").value())});
+  }
+  void pass_inbox_kept() {
+    cluster.advance(definition.source->inbox_kept + Millis{1'000});
+    for (int i = 0; i < 5; ++i) cluster.put("orders", "other", "{}");
+  }
+  void expire() {
+    pass_inbox_kept();
+    run();
+    ASSERT_EQ(cluster.count(hub::inbox), 0u);
+  }
+  // Release 0.6 deletes the adapter's rows that have a time.
+  void expire_in_old_release() {
+    pass_inbox_kept();
+    std::vector<record::Action> actions;
+    for (const char* collection : {hub::inbox, hub::states})
+      scan_rows(cluster.state, collection, "erp/",
+                [&](std::string_view key, const json::Value& row) {
+                  if (row.find("at") != nullptr)
+                    actions.push_back(record::remove_action(collection, std::string{key}));
+                  return true;
+                });
+    write(std::move(actions));
+  }
+  void command(const char* name, const char* arguments = "{}") {
+    CommandRow row;
+    row.adapter = "erp", row.id = "1", row.command = name, row.at = time_text(cluster.wall());
+    row.arguments = json::parse(arguments).value();
+    write({put_action(hub::commands, "erp/1", to_value(row))});
+    run();
+    ASSERT_EQ(cluster.text(hub::commands, "erp/1", "/state"), "done");
+  }
+  void reset() { write({put_position("erp", {"", time_text(cluster.wall()), "kim"})}); }
+  // Only a sweep finds the messages that have been given so far.
+  void restore() {
+    const std::string at = saved_position(cluster.state, "erp").at;
+    write({put_position("erp", {std::to_string(counterpart.messages.size()), at, {}})});
+    record::Counters counters = cluster.state.counters();
+    counters.revision = record::restored_revisions;
+    cluster.state.set_counters(counters);
+    write(begin_doubt(cluster.state, {"erp"}));
+  }
+  // A is corrected, B is deleted, and C has had two messages.
+  void live() {
+    for (const char* id : {"A", "B", "C"}) give(order_message(id, "1"));
+    give(order_message("C", "2", "changed"));
+    run();
+    correct("A");
+    export_all();
+    write({record::remove_action("orders", "B")});
+  }
+  void expect_nothing_undone() {
+    EXPECT_EQ(state_of("A"), "corrected");
+    EXPECT_FALSE(cluster.value("orders", "B"));
+    EXPECT_EQ(cluster.state.find_record("orders", "C")->version, 2u);
+  }
+};
+
+}  // namespace mainstay::integration
