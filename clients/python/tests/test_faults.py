@@ -459,7 +459,7 @@ class ClientFaults(Faults, unittest.TestCase):
 
     def test_threads_share_a_client(self):
         node, failed = self.node(lambda asked: written(operation=asked.headers["idempotency-key"])), []
-        with self.client(node) as client:
+        with self.client(node, policy=PATIENT) as client:
             def work(name):
                 for n in range(30):
                     done = client.collection("orders").put("A", n, operation=f"{name}-{n}")
