@@ -1,6 +1,7 @@
 #include "runtime/tool/help.hpp"
 
 #include <algorithm>
+#include <map>
 #include <sstream>
 #include <utility>
 #include <vector>
@@ -16,6 +17,7 @@ namespace {
 
 constexpr std::size_t help_columns = 100;
 constexpr std::size_t reference_columns = 120;
+constexpr int shared_commands_min = 5;
 
 struct Task {
   const char* title;
@@ -133,12 +135,39 @@ std::string table_of(const char* heading, const Rows& rows) {
   return text;
 }
 
-std::string entry_of(const CLI::App& command) {
+// The options that many commands describe in the same words. Each label occurs only once.
+Rows shared_options_of(const CommandList& commands) {
+  std::map<Rows::value_type, int> uses;
+  for (const CLI::App* command : commands)
+    for (const auto& row : rows_of(*command, false)) ++uses[row];
+  Rows shared;
+  for (const auto& [row, count] : uses)
+    if (count >= shared_commands_min && (shared.empty() || shared.back().first != row.first))
+      shared.push_back(row);
+  return shared;
+}
+
+// A table of the command's own options, followed by the names of its shared options.
+std::string options_section(const CLI::App& command, const Rows& shared) {
+  Rows own;
+  std::string names;
+  for (const auto& row : rows_of(command, false)) {
+    if (std::ranges::find(shared, row) == shared.end())
+      own.push_back(row);
+    else
+      names += (names.empty() ? "`" : ", `") + row.first.substr(0, row.first.find(' ')) + "`";
+  }
+  if (names.empty()) return table_of("Option", own);
+  return table_of("Option", own) + "\n" +
+         wrapped("[Shared options](#shared-options): " + names, 0, reference_columns) + "\n";
+}
+
+std::string entry_of(const CLI::App& command, const Rows& shared) {
   std::string text = "\n### " + name_of(command) + "\n\n" +
                      wrapped(as_markdown(description_of(command)), 0, reference_columns) +
                      "\n\nUsage: `" + usage_of(command) + "`\n" +
                      table_of("Argument", rows_of(command, true)) +
-                     table_of("Option", rows_of(command, false));
+                     options_section(command, shared);
   const std::vector<std::string> examples = examples_of(path_of(command));
   if (examples.empty()) return text;
   text += examples.size() == 1 ? "\nExample:\n\n```sh\n" : "\nExamples:\n\n```sh\n";
@@ -183,10 +212,13 @@ std::string help_of(const CLI::App& command) {
 std::string reference_of(const CLI::App& app) {
   std::string text = "## Global options\n\nEvery command accepts these options.\n" +
                      table_of("Option", rows_of(app, false));
+  const Rows shared = shared_options_of(leaves_of(children_of(app)));
+  text += "\n## Shared options\n\nA command accepts these options if its section names them.\n" +
+          table_of("Option", shared);
   for (const Task& task : tasks) {
     const CommandList commands = leaves_of(commands_of(app, task));
     text += std::string{"\n## "} + task.title + "\n" + index_of(commands);
-    for (const CLI::App* command : commands) text += entry_of(*command);
+    for (const CLI::App* command : commands) text += entry_of(*command, shared);
   }
   return text;
 }
