@@ -8,7 +8,7 @@ namespace mainstay::api {
 namespace {
 
 // Before a browser sends such a request to another origin, it asks for permission, which a node
-// never gives. The request therefore comes from the node's own origin.
+// never gives. The request therefore comes from the node's own origin, or a proxy has allowed it.
 bool needs_preflight(const http::Request& request) {
   return request.method != http::Method::post || request.headers.find("Idempotency-Key") ||
          request.headers.find("Mainstay-Console") ||
@@ -20,6 +20,7 @@ bool needs_preflight(const http::Request& request) {
 bool is_cross_origin_change(const http::Request& request) {
   if (request.method == http::Method::get || request.method == http::Method::head) return false;
   if (bearer_of(request)) return false;
+  if (request.headers.find("Sec-Fetch-Mode") == "cors" && needs_preflight(request)) return false;
   if (const auto site = request.headers.find("Sec-Fetch-Site"))
     return *site != "same-origin" && *site != "none";
   // Browsers send that header only over HTTPS and to loopback addresses. Comparing hosts is the

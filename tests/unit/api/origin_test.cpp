@@ -43,5 +43,12 @@ TEST_F(OriginTest, ProgramsAndPagesBehindAProxyAreServed) {
       << "a browser adds a proxy's login by itself";
 }
 
+TEST_F(OriginTest, AnotherPageIsServedOnlyAfterAPreflight) {
+  Fields page{{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Mode", "cors"}};
+  EXPECT_EQ(fence(page), 403);
+  page.emplace_back("Content-Type", "application/json");
+  EXPECT_EQ(fence(page), 200);
+}
+
 }  // namespace
 }  // namespace mainstay::api
