@@ -4,11 +4,56 @@
 
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/letter_size.hpp"
+#include "runtime/record/restored.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::integration {
 
 using json::Value;
 using record::Action;
+
+namespace {
+
+// The fields of external systems have no room for a version's range.
+record::Version exported_version(const record::Record& record) {
+  return record.version < record::restored_revisions / 2
+             ? record.version
+             : record.version % record::version_range_step;
+}
+
+Result<Mapped> map_document(const ExportPlan& plan, const RecordVersion& input,
+                            const Value& document, std::uint64_t revision = 0) {
+  return plan.mapping.apply(
+      document, {plan.adapter, input.collection + "/" + input.key,
+                 std::to_string(exported_version(input.record)),
+                 time_text(WallTime{Millis{input.record.stamp.millis}}), std::to_string(revision)});
+}
+
+bool has_same_effects(const Mapped& first, const Mapped& second) {
+  return std::equal(first.effects.begin(), first.effects.end(), second.effects.begin(),
+                    second.effects.end(), [](const MappedEffect& a, const MappedEffect& b) {
+                      return a.key == b.key && a.type == b.type && a.document == b.document;
+                    });
+}
+
+// A mapping can fail on a missing field before it reads /_record/removed. The record's earlier
+// values show what it would have made of that flag.
+bool may_describe_deletion(const ExportPlan& plan) {
+  auto earlier = version_before(plan.view, plan.version);
+  if (!earlier) return true;
+  for (; earlier && !earlier->record.tombstone; earlier = version_before(plan.view, *earlier)) {
+    Value flagged = document_of(*earlier);
+    json::merge(flagged,
+                Value::object({{"_record", Value::object({{"removed", Value::boolean(true)}})}}));
+    const auto kept = plan.map(*earlier), removed = map_document(plan, *earlier, flagged);
+    if (!kept || !removed) return true;
+    if (!removed->effects.empty()) return !has_same_effects(*kept, *removed);
+    if (!kept->effects.empty()) break;
+  }
+  return false;
+}
+
+}  // namespace
 
 Value document_of(const RecordVersion& version) {
   const record::Record& record = version.record;
@@ -17,7 +62,7 @@ Value document_of(const RecordVersion& version) {
   Value about = Value::object();
   about.set("collection", Value::string(version.collection));
   about.set("key", Value::string(version.key));
-  about.set("version", Value::number(record.version));
+  about.set("version", Value::number(exported_version(record)));
   about.set("revision", Value::number(record.revision));
   about.set("time", Value::string(time_text(WallTime{Millis{record.stamp.millis}})));
   about.set("removed", Value::boolean(record.tombstone));
@@ -26,10 +71,7 @@ Value document_of(const RecordVersion& version) {
 }
 
 Result<Mapped> ExportPlan::map(const RecordVersion& input, std::uint64_t revision) const {
-  return mapping.apply(
-      document_of(input),
-      {adapter, input.collection + "/" + input.key, std::to_string(input.record.version),
-       time_text(WallTime{Millis{input.record.stamp.millis}}), std::to_string(revision)});
+  return map_document(*this, input, document_of(input), revision);
 }
 
 bool ExportPlan::is_ignored_deletion() const {
@@ -38,12 +80,9 @@ bool ExportPlan::is_ignored_deletion() const {
   empty.record.tombstone = false;
   empty.record.value = Bytes{std::string{"{}"}};
   const auto deleted = map(version), emptied = map(empty);
-  if (!deleted || !emptied)
-    return !deleted && !emptied && deleted.error().message == emptied.error().message;
-  return std::equal(deleted->effects.begin(), deleted->effects.end(), emptied->effects.begin(),
-                    emptied->effects.end(), [](const MappedEffect& a, const MappedEffect& b) {
-                      return a.key == b.key && a.type == b.type && a.document == b.document;
-                    });
+  if (deleted && emptied) return has_same_effects(*deleted, *emptied);
+  return !deleted && !emptied && deleted.error().message == emptied.error().message &&
+         !may_describe_deletion(*this);
 }
 
 std::optional<Value> ExportPlan::row(const char* collection, const std::string& key) const {

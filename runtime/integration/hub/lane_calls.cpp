@@ -172,7 +172,10 @@ bool Lane::is_overtaken(const Waiting& waiting) {
 // The document of a repeated change differs at most in the version and time of the write.
 bool Lane::is_repetition(const Waiting& waiting) const {
   const auto view = port_.view();
-  return view && novelty_of(**view, waiting.row) == Novelty::repeated;
+  if (!view) return false;
+  // An old record can get its first operation long after the restore, such as from an added export.
+  if (waiting.row.source_revision < restored_ && !doubt_of(**view, tenure_.adapter)) return false;
+  return novelty_of(**view, waiting.row) == Novelty::repeated;
 }
 
 void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Action>& after) {

@@ -59,28 +59,6 @@ InboxRow identity_in(const Value& row) {
   return message;
 }
 
-bool has_later_version(const record::StateReader& view, const InboxRow& message,
-                       const std::string& read) {
-  bool found = false;
-  for (const char* end : {"/", "#"})
-    scan_rows(view, hub::inbox, message.adapter + "/" + key_part(object_of(message)) + end,
-              [&](std::string_view, const Value& row) {
-                found = found || text_of(row, "version") != message.version;
-                return false;
-              });
-  // One digest of each version is enough.
-  const std::string own = version_prefix(message);
-  for (std::string after = object_prefix(message); !found && !after.empty();)
-    view.scan_records(hub::states, object_prefix(message), std::exchange(after, ""),
-                      [&](std::string_view key, const record::Record& digest) {
-                        const auto row = json::parse(digest.value.view());
-                        found = row && !key.starts_with(own) && text_of(*row, "read") > read;
-                        after = std::string{key.substr(0, own.size())} + "~";
-                        return false;
-                      });
-  return found;
-}
-
 bool is_named_by_content(const InboxRow& message) {
   return message.version.empty() ||
          (message.version.size() == message.hash.size() &&
@@ -162,9 +140,7 @@ Recall recall(const record::StateReader& view, const InboxRow& message, const In
                ? Recall::duplicate
                : Recall::unknown;
   if (read.empty()) return Recall::unknown;
-  const bool recurs = is_named_by_content(message) &&
-                      (message.id == message.hash || has_later_version(view, message, read));
-  return recurs ? Recall::recurring : Recall::duplicate;
+  return is_named_by_content(message) ? Recall::recurring : Recall::duplicate;
 }
 
 Action put_read_file(const std::string& adapter, const std::string& name) {

@@ -7,7 +7,9 @@
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::integration {
 
@@ -78,6 +80,8 @@ LateDecision decide_recovered(const record::StateReader& view, const RereadUpdat
     if (role.is_paired() && version->record.origin_region != role.number) continue;
     const Author author = author_of(view, *version);
     if (author == Author::derivation || author == Author::recovered_message) continue;
+    // Messages that are not known to be lost follow each other as usual.
+    if (!update.incoming.recovers && author != Author::client) continue;
     const Value value = version->value();
     if (author != Author::client && has_higher_sequence(update, value)) continue;
     if (author == Author::new_message && update.mapped.operation == MappedRecord::Operation::put &&
@@ -106,6 +110,7 @@ bool was_exported(const record::StateReader& view, const RereadUpdate& update) {
 
 // Only numbers and times have an order.
 std::partial_ordering compare_versions(const std::string& a, const std::string& b) {
+  if (a.empty()) return std::partial_ordering::unordered;
   if (a == b) return std::partial_ordering::equivalent;
   if (json::is_number(a) && json::is_number(b)) return json::number_of(a) <=> json::number_of(b);
   const auto first = time_of(a), second = time_of(b);
@@ -128,17 +133,40 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
   const auto order = text_of(origin, "id") == update.message.id
                          ? compare_versions(update.message.version, text_of(origin, "version"))
                          : std::partial_ordering::unordered;
-  if (!is_suspect)
-    return order == 0 && !update.message.version.empty() && current->record.version > 1
-               ? park_reread(update)
-               : apply_reread();
-  if (order <= 0) return skip_reread(update);
+  const bool is_first_write = current->record.version % record::version_range_step == 1;
+  if (!is_suspect) return order == 0 && !is_first_write ? park_reread(update) : apply_reread();
+  if (order < 0 || (order == 0 && incoming.is_of_past())) return skip_reread(update);
   // If the message had been read, the record would have more than the version of another message.
-  const bool is_untouched = current->record.version == 1 && !origin.is(json::Type::null);
+  const bool is_untouched = is_first_write && !origin.is(json::Type::null);
   // Messages come in their original order, so none that follows a lost one can be a forgotten one.
   const bool follows_lost =
       incoming.recovers && author_of(view, *current) == Author::recovered_message;
   return order > 0 || is_untouched || follows_lost ? apply_reread() : park_reread(update);
+}
+
+// Whether the record was last written by other content under the message's name. The rows of a
+// file, "<name>#<number>", share their name.
+bool follows_other_content(const record::StateReader& view, const InboxRow& message,
+                           const RecordVersion& current) {
+  const auto name_in = [](const std::string& id) { return id.substr(0, id.rfind('#')); };
+  const Value origin = member_or_null(current.value(), origin_member);
+  return name_in(text_of(origin, "id")) == name_in(message.id) &&
+         (text_of(origin, "version") != message.version ||
+          author_of(view, current) == Author::message);
+}
+
+// Whether messages, and no client, have written the record since `time`.
+bool has_only_messages_since(const record::StateReader& view, std::optional<RecordVersion> version,
+                             WallTime time) {
+  bool has_message = false;
+  for (; version && !version->record.tombstone &&
+         WallTime{Millis{version->record.stamp.millis}} >= time;
+       version = version_before(view, *version)) {
+    const Author author = author_of(view, *version);
+    if (author == Author::client) return false;
+    has_message = has_message || author != Author::derivation;
+  }
+  return has_message;
 }
 
 }  // namespace
@@ -147,20 +175,27 @@ LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& 
   const Incoming& incoming = update.incoming;
   const bool may_be_known =
       update.was_read || incoming.may_be_forgotten || incoming.is_of_read_file;
-  if (incoming.letter || (!may_be_known && !incoming.recovers)) return apply_reread();
+  // The restored position also brings lost messages, but mixed with new ones.
+  const bool may_be_lost =
+      incoming.recovers || (!incoming.is_new && is_recovering(view, update.message.adapter));
+  if (incoming.letter || (!may_be_known && !may_be_lost)) return apply_reread();
   const auto current = version_at(view, update.mapped.collection, update.mapped.key);
   // A repair creates the records that are missing, which may take several messages.
   if (incoming.repairs) {
     if (!current || current->record.tombstone ||
-        WallTime{Millis{current->record.stamp.millis}} >= incoming.asked_at)
+        has_only_messages_since(view, current, incoming.asked_at))
       return apply_reread();
     if (update.was_read) return skip_reread(update);
   }
+  // Known content that a sender delivers again may be a stray copy or a new instruction.
+  if (update.was_read && update.message.id != update.message.hash &&
+      !(current && follows_other_content(view, update.message, *current)))
+    return park_reread(update);
   if (may_be_known)
     if (auto decision = decide_forgotten(view, update, current);
         decision.outcome != RereadOutcome::apply)
       return decision;
-  return incoming.recovers ? decide_recovered(view, update, current) : apply_reread();
+  return may_be_lost ? decide_recovered(view, update, current) : apply_reread();
 }
 
 }  // namespace mainstay::integration

@@ -223,5 +223,16 @@ TEST_F(DoubtTest, WhereNobodyCanAskPeopleDecide) {
   EXPECT_EQ(effect("ship/B/1", "/state"), "parked") << "and others go on";
 }
 
+TEST_F(DoubtTest, OtherContentUnderAnOldRecordsKeyIsAConflictAfterTheVerification) {
+  definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
+      {"type":"t","key":"/id","document":{}}]})");
+  counterpart.answer = [](const Effect&) { return known_otherwise(EffectResult::done()); };
+  order("A");
+  restore();
+  cluster.run(end_doubt(cluster.state, "erp", "kim").value());
+  run();
+  EXPECT_EQ(cluster.text(hub::letters, letter_key("erp", "out", "A"), "/class"), "conflict");
+}
+
 }  // namespace
 }  // namespace mainstay::integration

@@ -48,5 +48,14 @@ TEST_F(LaneTest, ADeletionIsADeadLetterOnlyIfTheMappingTriesToDescribeIt) {
   EXPECT_TRUE(find_letter(cluster.state, letter_key("erp", "export", "orders/A@2/gone")));
 }
 
+TEST_F(LaneTest, ADeletionIsADeadLetterIfItsKeyFailsBeforeTheDocumentDescribesIt) {
+  definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
+      {"type":"t","key":{"$format":"order/{/id}"},"document":{"deleted":"/_record/removed"}}]})");
+  order("A");
+  cluster.run(record::single(record::remove_action("orders", "A")));
+  run();
+  EXPECT_EQ(cluster.count(hub::letters), 1u);
+}
+
 }  // namespace
 }  // namespace mainstay::integration

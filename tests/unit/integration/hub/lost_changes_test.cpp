@@ -1,14 +1,17 @@
 #include "runtime/integration/hub/source.hpp"
 #include "runtime/record/conflicts.hpp"
+#include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
 
 namespace mainstay::integration {
 namespace {
 
 // During a cut, north reads an order. South reads it again after its take-over.
-struct LostChangesTest : PairTest, testing::WithParamInterface<const char*> {
+struct LostChangesTest : PairTest,
+                         testing::WithParamInterface<std::tuple<std::string, std::uint16_t>> {
   LostChangesTest() {
-    north.declare("orders", R"({"conflict":")" + std::string{GetParam()} + R"("})");
+    north.version = south.version = std::get<1>(GetParam());
+    north.declare("orders", R"({"conflict":")" + std::get<0>(GetParam()) + R"("})");
     pair();
     counterpart.messages = {order_message("A", "1")};
     read(north);
@@ -34,8 +37,10 @@ struct LostChangesTest : PairTest, testing::WithParamInterface<const char*> {
     return counts.open + counts.expiring;
   }
 };
-INSTANTIATE_TEST_SUITE_P(Rules, LostChangesTest,
-                         testing::Values("last_writer_wins", "keep_both", "home_region"));
+INSTANTIATE_TEST_SUITE_P(
+    Rules, LostChangesTest,
+    testing::Combine(testing::Values("last_writer_wins", "keep_both", "home_region"),
+                     testing::Values(record::regions_version, record::distinct_histories_version)));
 
 TEST_P(LostChangesTest, TheLastChangeAfterTheFirstReadingStays) {
   order(north, "A", "held");

@@ -46,7 +46,22 @@ TEST_F(RereadTest, ContentThatReturnsAfterOtherContentIsNews) {
   correct("A");
   give(held);
   run();
-  EXPECT_EQ(counts.duplicates, 1u);
+  EXPECT_EQ(state_of("A"), "corrected");
+  EXPECT_EQ(conflicts(), 1u);
+}
+
+TEST_F(RereadTest, AFileThatReturnsIsParkedIfItWouldUndoAnotherFile) {
+  RawMessage hold = order_message("A", std::string(32, 'a'), "held");
+  RawMessage release = order_message("A", std::string(32, 'b'), "free");
+  hold.id = "hold.csv#1", release.id = "release.csv#1";
+  for (const RawMessage& message : {hold, hold, release, hold}) {
+    EXPECT_EQ(conflicts(), 0u);
+    give(message);
+    run();
+    expire();
+  }
+  EXPECT_EQ(state_of("A"), "free");
+  EXPECT_EQ(conflicts(), 1u);
 }
 
 TEST_F(RereadTest, AnExpiredIdCanBeUsedForOtherContent) {

@@ -4,12 +4,14 @@
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/position.hpp"
 #include "runtime/record/restored.hpp"
+#include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
 namespace mainstay::integration {
 
 struct RereadTest : SourceTest {
   RereadTest() {
+    cluster.version = record::distinct_histories_version;
     definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"trace":"/id",
         "records":[{"collection":"orders","key":"/id","value":{"id":"/id","state":"/state"}}]})");
   }

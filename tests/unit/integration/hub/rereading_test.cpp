@@ -65,5 +65,43 @@ TEST_F(RereadTest, ARepairCreatesMissingRecordsAndLeavesTheOthers) {
   EXPECT_EQ(state_of("C"), "changed");
 }
 
+TEST_F(RereadTest, ARepairKeepsAnEditThatWasMadeWhileItWaited) {
+  live();
+  expire();
+  correct("C");
+  command("backfill", R"({"type":"order","again":true})");
+  EXPECT_EQ(state_of("C"), "corrected");
+}
+
+TEST_F(RereadTest, APollFromTheRestoredPositionKeepsALaterCorrection) {
+  definition.kind = "http";
+  definition.source->messages_max = 1;
+  live();
+  restore();
+  correct("C");
+  give(order_message("C", "3", "lost"));
+  give(order_message("A", "2", "lost"));
+  give(order_message("A", "3", "new"));
+  run();
+  EXPECT_EQ(state_of("C") + " " + state_of("A"), "corrected new");
+  EXPECT_EQ(conflicts(), 1u);
+  give(order_message("C", "4", "new"));
+  run();
+  EXPECT_EQ(state_of("C"), "new");
+}
+
+TEST_F(RereadTest, AMessageWithoutAVersionIsNotTakenForAForgottenOne) {
+  restore();
+  for (const char* id : {"A", "B"}) give(order_message(id, ""));
+  run();
+  ASSERT_GT(cluster.state.find_record("orders", "B")->version, record::restored_revisions);
+  correct("A");
+  expire_in_old_release();
+  counterpart.messages = {order_message("A", "", "new"), order_message("B", "", "new")};
+  command("sweep");
+  EXPECT_EQ(state_of("A") + " " + state_of("B"), "corrected new");
+  EXPECT_EQ(conflicts(), 1u);
+}
+
 }  // namespace
 }  // namespace mainstay::integration

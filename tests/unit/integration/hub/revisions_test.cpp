@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/source.hpp"
+#include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
 
 namespace mainstay::integration {
@@ -27,7 +28,8 @@ struct BlindAdapter final : Adapter {
   std::string last_key;
 };
 
-struct RevisionsTest : PairTest {
+struct RevisionsTest : PairTest, testing::WithParamInterface<std::uint16_t> {
+  RevisionsTest() { north.version = south.version = GetParam(); }
   void deliver(LabHub& region, int seconds = 1) {
     const Tenure tenure = start(region);
     Exporter exporter{definition, tenure, region, true};
@@ -52,8 +54,11 @@ struct RevisionsTest : PairTest {
   }
   BlindAdapter blind;
 };
+INSTANTIATE_TEST_SUITE_P(Versions, RevisionsTest,
+                         testing::Values(record::regions_version,
+                                         record::distinct_histories_version));
 
-TEST_F(RevisionsTest, RevisionsJumpOnceAfterATakeOver) {
+TEST_P(RevisionsTest, RevisionsJumpOnceAfterATakeOver) {
   change(north, "a");
   pair();
   change(north, "b");
@@ -72,7 +77,7 @@ TEST_F(RevisionsTest, RevisionsJumpOnceAfterATakeOver) {
   EXPECT_EQ(blind.last_key, "ship/B/1") << "nothing is lost any more";
 }
 
-TEST_F(RevisionsTest, ARecoveredMessageKeepsItsNumber) {
+TEST_P(RevisionsTest, ARecoveredMessageKeepsItsNumber) {
   pair();
   counterpart.messages = {order_message("A", "1")};
   for (LabHub* region : {&north, &south}) {
@@ -85,7 +90,7 @@ TEST_F(RevisionsTest, ARecoveredMessageKeepsItsNumber) {
   EXPECT_THAT(blind.states, ElementsAre("confirmed"));
 }
 
-TEST_F(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
+TEST_P(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
   const record::MemoryState backup = north.state;
   for (const char* state : {"a", "b", "c"}) {
     change(north, state);
@@ -94,7 +99,7 @@ TEST_F(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
   EXPECT_THAT(blind.states, ElementsAre("a", "b", "c"));
 }
 
-TEST_F(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
+TEST_P(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
   definition.kind = "file";
   const record::MemoryState backup = north.state;
   for (const char* state : {"held", "free", "held"}) change(north, state);
@@ -102,7 +107,7 @@ TEST_F(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
   EXPECT_EQ(change(north, "held", 5), 3u);
 }
 
-TEST_F(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
+TEST_P(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
   order(north, "A", "a");
   work(north);
   const record::MemoryState backup = north.state;
@@ -114,7 +119,7 @@ TEST_F(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2", "ship/A/3"));
 }
 
-TEST_F(RevisionsTest, AKeyThatBothRegionsUsedForDifferentContentIsReported) {
+TEST_P(RevisionsTest, AKeyThatBothRegionsUsedForDifferentContentIsReported) {
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
       {"type":"t","key":{"$format":"{/id}/1"},"document":{"state":"/state"}}]})");
   pair();
@@ -124,6 +129,17 @@ TEST_F(RevisionsTest, AKeyThatBothRegionsUsedForDifferentContentIsReported) {
   return_north();
   deliver(south, 3);
   EXPECT_EQ(south.text(hub::letters, letter_key("erp", "export", "A/1"), "/state"), "parked");
+}
+
+TEST_P(RevisionsTest, AnExportedVersionCountsTheWrites) {
+  definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
+      {"type":"t","key":"/state","document":["/_record/version",{"$context":"version"}]}]})");
+  order(north, "A", "a");
+  restore(record::MemoryState{north.state});
+  order(north, "A", "b");
+  deliver(north);
+  for (const char* field : {"/document/0", "/document/1"})
+    EXPECT_EQ(north.text(hub::effects, effect_key("erp", "b"), field), "2");
 }
 
 }  // namespace
