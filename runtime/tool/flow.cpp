@@ -156,7 +156,6 @@ std::string path_line(const json::Value& path) {
         " (checked only inside Mainstay, because this adapter cannot probe the external system)";
   if (text_of(path, "breaker") == "open") line += ", breaker open";
   if (!text_of(path, "trouble").empty()) line += ": " + text_of(path, "trouble");
-  if (const std::string files = left_files_text(path); !files.empty()) line += "\n" + files;
   return line + "\n";
 }
 
@@ -192,6 +191,7 @@ Result<int> status(Run& run, const FlowOptions& options) {
       words += "files of node " + cell_of(mistake.find("node")) +
                " are wrong: " + text_of(mistake, "mistake") + "\n";
     for (const json::Value& path : items_at(adapter, "paths")) words += path_line(path);
+    if (!run.json) tell_overdue_files(run, adapter);
     words.pop_back();
     return print(run, adapter, words);
   }
