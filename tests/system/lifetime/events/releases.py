@@ -6,6 +6,7 @@ from ..properties import changed_settings
 from ..sequence import event
 from ..world import Stuck, release_of
 
+RELEASED_CLUSTER_VERSION = 3
 # The upgrade checklist asks for a healthy cluster.
 HEALTHY = "!node-down !link-cut !peer-down !repository-away !depot-away !system-away !depot-paused !shop-paused"
 
@@ -68,6 +69,8 @@ def finalize(world, _):
 
 @event(f"finalized {HEALTHY}", sets="old-release old-version", clears="finalized", weight=2)
 def downgrade(world, _):
+    if world.pair:  # The previous release cannot merge the changes of a newer cluster version.
+        world.request("POST", "/v1/cluster/version", {"to": RELEASED_CLUSTER_VERSION})
     move(world, world.released, "downgrade")
     finalize_all(world, world.released)
     remove_new_release(world)
