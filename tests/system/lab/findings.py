@@ -1,7 +1,7 @@
 """What tests need to judge a single run of `mainstay doctor`, without asking again."""
 from typing import Any
 
-# These findings measure the test machine. Timed tests have the machine to themselves, and accept no finding at all.
+# These findings measure the test machine. The two timed tests of a silent doctor accept no finding at all.
 MACHINE_FINDINGS = frozenset({"slow-disk", "starved-host"})
 
 
