@@ -12,21 +12,24 @@ import re
 import subprocess
 import sys
 
+from config.cmake.forwarding_headers import forwarding_headers
 from tests.compat.releases import rows_of
 
 KINDS = ("supported", "internal", "forwarding")
+FORWARDING = forwarding_headers()
 COMMENT_OR_STRING = re.compile(r'//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"', re.DOTALL)
 
 
 def listed_headers(*kinds):
     """The installed headers of these kinds, or of all kinds."""
-    return [header for kind in kinds or KINDS for header in rows_of(f"config/cmake/headers-{kind}.txt")]
+    return [header for kind in kinds or KINDS
+            for header in (FORWARDING if kind == "forwarding" else rows_of(f"config/cmake/headers-{kind}.txt"))]
 
 
 @functools.cache
 def text_of(path):
     """The generated headers in schemas/ are not in the tree, and count as empty."""
-    return "" if path.startswith("schemas/") else pathlib.Path(path).read_text(encoding="utf-8")
+    return "" if path.startswith("schemas/") else FORWARDING.get(path) or pathlib.Path(path).read_text(encoding="utf-8")
 
 
 @functools.cache

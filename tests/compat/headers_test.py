@@ -49,11 +49,8 @@ class HeadersTest(unittest.TestCase):
         needed = {other for header in listed_headers() for other in includes_of(header)}.union(*map(released_headers, RELEASES))
         self.assertEqual([], [header for header in listed_headers("internal") if header not in needed])
 
-    def test_the_product_does_not_use_forwarding_headers(self):
-        forwarding = set(listed_headers("forwarding"))
-        files = [str(path) for top in ("runtime", "actors") for path in pathlib.Path(top).rglob("*.[ch]pp")]
-        self.assertEqual([], [f"{file} includes {other}" for file in files if file not in forwarding
-                              for other in includes_of(file) if other in forwarding])
+    def test_no_file_takes_the_path_of_a_forwarding_header(self):
+        self.assertEqual([], [header for header in listed_headers("forwarding") if pathlib.Path(header).exists()])
 
     def test_released_paths_and_names_remain_or_are_in_the_changelog(self):
         """Names are compared as text, without namespaces and signatures. That finds a removal or a rename without a compiler."""

@@ -1,6 +1,0 @@
-// Forwarding header for code written against release 0.5.0.
-// New code includes runtime/integration/hub/definition.hpp.
-#pragma once
-
-#include "runtime/integration/hub/definition.hpp"
-#include "runtime/integration/mapping.hpp"

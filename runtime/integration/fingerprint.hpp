@@ -1,5 +1,0 @@
-// Forwarding header for code written against release 0.5.0.
-// New code includes runtime/integration/hub/fingerprint.hpp.
-#pragma once
-
-#include "runtime/integration/hub/fingerprint.hpp"

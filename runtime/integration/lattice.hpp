@@ -1,5 +1,0 @@
-// Forwarding header for code written against release 0.5.0.
-// New code includes runtime/integration/canonical/lattice.hpp.
-#pragma once
-
-#include "runtime/integration/canonical/lattice.hpp"
