@@ -1,4 +1,4 @@
-"""The entry point. `mainstay demo` (runtime/tool/demo.cpp) documents the options and passes them on."""
+"""The entry point. `mainstay demo` (runtime/tool/lab/demo.cpp) documents the options and passes them on."""
 import argparse
 import contextlib
 import pathlib

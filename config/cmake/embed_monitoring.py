@@ -14,7 +14,7 @@ functions = "\n".join(f"""std::string_view {name}() {{
 }}
 """ for name, text in documents.items())
 pathlib.Path(sys.argv[3]).write_text(f"""// Made from config/metrics by config/cmake/embed_monitoring.py.
-#include "runtime/tool/monitoring.hpp"
+#include "runtime/tool/cluster/monitoring.hpp"
 
 namespace mainstay::tool {{
 

@@ -6,12 +6,12 @@
 #include <system_error>
 #include <thread>
 
-#include "runtime/tool/command_text.hpp"
+#include "runtime/tool/cli/command_text.hpp"
+#include "runtime/tool/cli/help.hpp"
+#include "runtime/tool/cli/usage_error.hpp"
 #include "runtime/tool/commands.hpp"
-#include "runtime/tool/demo.hpp"
-#include "runtime/tool/deploy.hpp"
-#include "runtime/tool/help.hpp"
-#include "runtime/tool/usage_error.hpp"
+#include "runtime/tool/deploy/deploy.hpp"
+#include "runtime/tool/lab/demo.hpp"
 
 namespace mainstay::tool {
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "runtime/doctor/collect.hpp"
+#include "runtime/tool/cluster/look.hpp"
 #include "runtime/tool/doctor/evidence.hpp"
-#include "runtime/tool/look.hpp"
 
 namespace mainstay::tool::doctor {
 

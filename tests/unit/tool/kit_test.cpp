@@ -1,7 +1,7 @@
 // backup kit: the page has all that a restore needs, and no secret.
 #include "runtime/backup/keys.hpp"
+#include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/document.hpp"
-#include "runtime/tool/kit_page.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

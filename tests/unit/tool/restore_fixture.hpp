@@ -6,7 +6,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/tool/document.hpp"
-#include "runtime/tool/restore_source.hpp"
+#include "runtime/tool/restore/restore_source.hpp"
 #include "tests/unit/store/random_commands.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 

@@ -1,0 +1,221 @@
+// backup kit: everything that a restore needs on the worst day, on a page.
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+#include "actors/services/backup/settings.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/config/toml.hpp"
+#include "runtime/sys/file.hpp"
+#include "runtime/tool/backup/backup_log.hpp"
+#include "runtime/tool/backup/backup_sets.hpp"
+#include "runtime/tool/backup/kit_page.hpp"
+#include "runtime/tool/configuration.hpp"
+#include "runtime/tool/doctor/data_directory.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t definition_bytes_max = 1 << 20;
+
+struct KitOptions {
+  std::string configuration, file;
+};
+
+// --- the files that a node needs ---
+
+// Every file that a definition names, whatever the member is called.
+void add_named(const json::Value& value, const fs::path& folder, std::set<fs::path>& files) {
+  std::error_code error;
+  if (value.is(json::Type::string) && !value.text().empty() &&
+      fs::is_regular_file(folder / value.text(), error))
+    files.insert((folder / value.text()).lexically_normal());
+  if (value.is(json::Type::array))
+    for (const json::Value& item : value.items()) add_named(item, folder, files);
+  if (value.is(json::Type::object))
+    for (const auto& [name, member] : value.members()) add_named(member, folder, files);
+}
+
+struct NamedDefinition {
+  std::string name;
+  json::Value content;
+};
+
+// The definitions of a folder, and all files that they need. Errors: io_error, invalid_argument.
+Result<std::vector<NamedDefinition>> definitions_in(const std::string& folder,
+                                                    std::set<fs::path>& files) {
+  std::vector<NamedDefinition> found;
+  std::error_code error;
+  if (folder.empty()) return found;
+  for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
+    const fs::path& file = at->path();
+    if (file.extension() != ".toml") continue;
+    TRY_ASSIGN(const std::string text, sys::read_file(file, definition_bytes_max));
+    TRY_ASSIGN(json::Value content, config::read_table(file.string(), text));
+    files.insert(file.lexically_normal());
+    add_named(content, file.parent_path(), files);
+    found.push_back({file.stem().string(), std::move(content)});
+  }
+  if (error) return Failure{sys::system_error("list", folder, error.value())};
+  std::sort(found.begin(), found.end(),
+            [](const NamedDefinition& a, const NamedDefinition& b) { return a.name < b.name; });
+  return found;
+}
+
+// --- the backups ---
+
+Result<void> look_at(KitRepository& one, std::string& cluster) {
+  TRY_ASSIGN(const auto place, backup::open_place(one.place));
+  std::vector<ClusterId> closed;
+  TRY_ASSIGN(std::vector<backup::SetName> sets, backup::list_sets(*place, &closed));
+  std::erase_if(sets, [&cluster](const backup::SetName& set) {
+    return !cluster.empty() && to_string(set.cluster) != cluster;
+  });
+  if (sets.empty())
+    return fail(Errc::not_found, "the repository contains no complete backup of this cluster");
+  sets.resize(1);
+  TRY_ASSIGN(const auto reached, reach_of(*place, sets));
+  one.newest_set = sets.front().text();
+  one.any_moment_until = time_text(reached.front().at);
+  cluster = to_string(sets.front().cluster);
+  return {};
+}
+
+// The recipients whose keys the drills on this node have.
+std::vector<KitKey> keys_of_drills(const std::vector<NamedDefinition>& services) {
+  std::vector<KitKey> known;
+  for (const NamedDefinition& service : services) {
+    const json::Value* settings = service.content.find("settings");
+    if (text_of(service.content, "kind") != cluster::backups::drill_kind || settings == nullptr)
+      continue;
+    const std::string file = text_of(*settings, "identity");
+    if (const auto keys = backup::read_key_file(file))
+      for (const backup::SecretKey& key : *keys) known.push_back({key.recipient().text(), file});
+  }
+  return known;
+}
+
+KitRepository repository_of(const NamedDefinition& service, const std::vector<KitKey>& known,
+                            std::string& cluster) {
+  KitRepository one;
+  one.service = service.name;
+  const json::Value* settings = service.content.find("settings");
+  const auto parsed =
+      services::BackupSettings::parse(settings == nullptr ? json::Value::object() : *settings);
+  if (!parsed) {
+    one.problem = parsed.error().message;
+    return one;
+  }
+  one.place = parsed->place;
+  for (const backup::Recipient& recipient : parsed->recipients) {
+    const std::string text = recipient.text();
+    const auto at = std::find_if(known.begin(), known.end(),
+                                 [&text](const KitKey& key) { return key.recipient == text; });
+    one.keys.push_back({text, at == known.end() ? "" : at->file});
+  }
+  if (const auto seen = look_at(one, cluster); !seen) one.problem = seen.error().message;
+  return one;
+}
+
+// --- all of it ---
+
+std::vector<config::Peer> nodes_of(const config::Config& config) {
+  if (!config.cluster_peers.empty()) return config.cluster_peers;
+  return {{NodeId{config.node_id}, config.peer_address(), config.api_address()}};
+}
+
+Result<Kit> kit_of(const Run& run, const std::string& file) {
+  TRY_ASSIGN(const config::Config config, read_configuration(file, run.world.environment));
+  Kit kit;
+  kit.made_at = time_text(run.world.clock.wall());
+  kit.release = run.version;
+  kit.cluster_name = config.cluster_name;
+  kit.cluster = doctor::look_at_directory(config.data_directory).cluster;
+  kit.node = config.node_id;
+  kit.nodes = nodes_of(config);
+  const std::string given = configuration_file(file, run.world.environment);
+  if (!given.empty()) kit.configuration = fs::absolute(given).string();
+  kit.data_directory = config.data_directory;
+  std::set<fs::path> files;
+  if (!given.empty()) files.insert(kit.configuration);
+  for (const std::string* named : {&config.tls_ca, &config.tls_certificate, &config.tls_key,
+                                   &config.api_tls_certificate, &config.api_tls_key})
+    if (!named->empty()) files.insert(*named);
+  TRY_ASSIGN(const auto services, definitions_in(config.services_directory, files));
+  TRY(definitions_in(config.adapters_directory, files));
+  const std::vector<KitKey> known = keys_of_drills(services);
+  for (const NamedDefinition& service : services)
+    if (text_of(service.content, "kind") == cluster::backups::kind)
+      kit.repositories.push_back(repository_of(service, known, kit.cluster));
+  for (const fs::path& one : files) kit.files.push_back(one.string());
+  return kit;
+}
+
+json::Value texts(const std::vector<std::string>& all) {
+  json::Array items;
+  for (const std::string& one : all) items.push_back(text(one));
+  return json::Value::array(std::move(items));
+}
+
+json::Value document_of(const Kit& kit) {
+  json::Array nodes, repositories;
+  for (const config::Peer& node : kit.nodes)
+    nodes.push_back(json::Value::object({{"node", number(node.id.value)},
+                                         {"peer_address", text(node.peer_address)},
+                                         {"api_address", text(node.api_address)}}));
+  for (const KitRepository& one : kit.repositories) {
+    std::vector<std::string> recipients;
+    for (const KitKey& key : one.keys) recipients.push_back(key.recipient);
+    json::Value& repository =
+        repositories.emplace_back(json::Value::object({{"service", text(one.service)},
+                                                       {"repository", text(one.place.url)},
+                                                       {"recipients", texts(recipients)}}));
+    if (!one.newest_set.empty()) {
+      repository.set("newest_set", text(one.newest_set));
+      repository.set("any_moment_until", text(one.any_moment_until));
+    }
+    if (!one.problem.empty()) repository.set("problem", text(one.problem));
+  }
+  return json::Value::object({{"cluster", text(kit.cluster)},
+                              {"cluster_name", text(kit.cluster_name)},
+                              {"nodes", json::Value::array(std::move(nodes))},
+                              {"repositories", json::Value::array(std::move(repositories))},
+                              {"files", texts(kit.files)}});
+}
+
+Result<int> make_kit(const Run& run, const KitOptions& options) {
+  TRY_ASSIGN(const Kit kit, kit_of(run, options.configuration));
+  for (const KitRepository& one : kit.repositories)
+    if (!one.problem.empty()) tell_notice(run, "service " + one.service + ": " + one.problem);
+  std::string page = page_of(kit);
+  if (!options.file.empty()) {
+    TRY(sys::write_file_durably(options.file, page));
+    page = "wrote " + options.file;
+  } else {
+    page.pop_back();
+  }
+  return print(run, document_of(kit), page);
+}
+
+}  // namespace
+
+void add_kit_command(CLI::App& backup, Run& run) {
+  const auto options = std::make_shared<KitOptions>();
+  CLI::App* kit = backup.add_subcommand(
+      "kit",
+      "Print a recovery kit for use after the loss of a site. The kit is one page that lists the "
+      "repositories, keys, files and commands that a restore needs. It contains no secrets.");
+  kit->add_option("--config", options->configuration,
+                  "Configuration file of the node to create the kit for. Run the command on that "
+                  "node's host. In a container, omit this option to use the node's `MAINSTAY_*` "
+                  "environment variables.");
+  kit->add_option("--out", options->file,
+                  "File to write the recovery kit to. Default: standard output.");
+  on(run, kit, [&run, options] { return make_kit(run, *options); });
+}
+
+}  // namespace mainstay::tool

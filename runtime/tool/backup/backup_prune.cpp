@@ -1,0 +1,105 @@
+// backup prune: what no moment of a window needs any more.
+#include "runtime/backup/retention.hpp"
+#include "runtime/config/values.hpp"
+#include "runtime/tool/backup/backup_log.hpp"
+#include "runtime/tool/backup/backup_sets.hpp"
+#include "runtime/tool/print.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+struct PruneOptions {
+  BackupPlace place;
+  std::string keep;
+};
+
+Result<std::chrono::days> window_of(const std::string& keep) {
+  const auto days = config::parse_integer(keep.substr(0, keep.size() - 1));
+  if (keep.ends_with('d') && days && *days <= INT32_MAX)
+    return std::chrono::days{static_cast<int>(*days)};
+  return fail(Errc::invalid_argument,
+              "--keep '" + keep + "' is not valid. Give a number of days, such as 35d");
+}
+
+Result<backup::Pruning> pruning_of(const Run& run, backup::Place& repository, ClusterId cluster,
+                                   std::chrono::days window) {
+  TRY_ASSIGN(const backup::SetListing listing, backup::list_sets_of(repository, cluster));
+  return backup::plan_pruning(repository, cluster, listing.sets, run.world.clock.wall(), window);
+}
+
+// A problem with one cluster does not keep the others from being pruned. It sets `exit_code`.
+Result<backup::Pruning> pruning_of_all(const Run& run, backup::Place& repository,
+                                       std::chrono::days window, int& exit_code) {
+  const auto problem = [&run, &exit_code](const Error& error) {
+    tell_problem(run, error);
+    exit_code = exit_code_of(error.code);
+  };
+  TRY(backup::dispensable({}, {}, window));  // checks the window
+  TRY_ASSIGN(const auto clusters, backup::list_clusters(repository));
+  backup::Pruning all;
+  for (const ClusterId cluster : clusters) {
+    const auto one = pruning_of(run, repository, cluster, window);
+    if (!one) {
+      problem({one.error().code,
+               "cannot prune cluster " + to_string(cluster) + ": " + one.error().message});
+      continue;
+    }
+    for (const std::string& damage : one->damage)
+      problem({Errc::corrupt, damage + ". Older backups are kept in its place, so that you can "
+                                       "still restore. Run `mainstay backup "
+                                       "verify` to check the repository"});
+    all.files.insert(all.files.end(), one->files.begin(), one->files.end());
+    all.sets += one->sets;
+    all.segments += one->segments;
+    all.unfinished += one->unfinished;
+  }
+  return all;
+}
+
+Result<int> prune(const Run& run, const PruneOptions& options) {
+  TRY_ASSIGN(const std::chrono::days window, window_of(options.keep));
+  TRY_ASSIGN(const auto repository, backup::open_place(options.place.repository));
+  int exit_code = 0;
+  TRY_ASSIGN(const backup::Pruning all, pruning_of_all(run, *repository, window, exit_code));
+  const std::string what = std::to_string(all.sets) + " backups, " + std::to_string(all.segments) +
+                           " files of the log and " + std::to_string(all.unfinished) +
+                           " unfinished ones; every moment of the last " +
+                           std::to_string(window.count()) + " days stays";
+  if (run.plan) {
+    tell_plan(run, "delete " + what);
+    return exit_code;
+  }
+  Progress progress{run.world.err, run.world.err_terminal, "files", all.files.size()};
+  std::uint64_t count = 0;
+  for (const std::string& file : all.files) {
+    TRY(repository->remove(file));
+    ++count;
+    progress.show(count, count, run.world.clock.monotonic());
+  }
+  progress.finish(count);
+  print(run,
+        json::Value::object({{"backups", number(all.sets)},
+                             {"segments", number(all.segments)},
+                             {"unfinished", number(all.unfinished)}}),
+        "deleted " + what);
+  return exit_code;
+}
+
+}  // namespace
+
+void add_prune_command(CLI::App& backup, Run& run) {
+  const auto options = std::make_shared<PruneOptions>();
+  CLI::App* command = backup.add_subcommand(
+      "prune",
+      "Delete backups that are older than the retention period. Every point in time within the "
+      "period stays restorable. The latest full backup is always kept. Older backups are deleted "
+      "only if the backup that replaces them passes an integrity check.");
+  add_repository(command, "repository", options->place);
+  command->add_option("--keep", options->keep, "Set the retention period in days, such as 35d.")
+      ->required();
+  add_plan(run, command);
+  on(run, command, [&run, options] { return prune(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,164 @@
+#include "runtime/tool/backup/backup_sets.hpp"
+
+#include <numeric>
+
+#include "runtime/backup/rebuild.hpp"
+#include "runtime/config/values.hpp"
+#include "runtime/sys/file.hpp"
+#include "runtime/tool/print.hpp"
+#include "runtime/tool/restore/restore_time.hpp"
+
+namespace mainstay::tool {
+
+using backup::SetName;
+using backup::SetReader;
+
+void add_repository(CLI::App* command, const char* name, BackupPlace& place) {
+  backup::PlaceOptions& where = place.repository;
+  command
+      ->add_option(name, where.url,
+                   "Location of the backup repository: a directory, `sftp://USER@HOST/DIR` or "
+                   "`s3://BUCKET/PREFIX`.")
+      ->required();
+  const auto add = [command](const char* option, std::string& value, const char* meaning) {
+    command->add_option(option, value, meaning);
+  };
+  add("--sftp-key", where.key_file,
+      "SSH private key file for logging in to the SFTP server. The key must not have a "
+      "passphrase.");
+  add("--sftp-known-hosts", where.known_hosts,
+      "Verify the SFTP server against this `known_hosts` file.");
+  add("--s3-endpoint", where.endpoint,
+      "URL of an S3-compatible server (`https://HOST:PORT`) to use instead of Amazon S3.");
+  add("--s3-region", where.region, "Set the region of the S3 bucket.");
+  add("--s3-ca", where.ca_file,
+      "Verify the S3 server with this CA certificate instead of the system's CAs.");
+  add("--s3-credentials", where.credentials_file,
+      "File with the S3 credentials `aws_access_key_id` and `aws_secret_access_key`.");
+  add("--s3-profile", where.profile, "Name of the profile to use from the --s3-credentials file.");
+  add("--s3-addressing", where.addressing,
+      "Put the bucket in the URL's path (`path`) or host name (`virtual`). The default, `auto`, "
+      "uses `virtual` for Alibaba OSS and Tencent COS.");
+  add("--s3-proxy", where.proxy,
+      "Connect to the S3 server through this proxy (`http://HOST:PORT`).");
+  command->add_option_function<std::string>(
+      "--s3-as-of",
+      [&where](const std::string& text) {
+        const auto time = parse_time(text);
+        if (!time) throw CLI::ValidationError{"--s3-as-of", time.error().message};
+        where.as_of = *time;
+      },
+      "Read a versioned S3 bucket as it was at the given time.");
+  command->add_flag("--s3-original-versions", where.original_versions,
+                    "Read the first version of each object in a versioned S3 bucket, and ignore "
+                    "later deletions and overwrites.");
+}
+
+void add_identity(CLI::App* command, BackupPlace& place) {
+  command
+      ->add_option("--identity", place.identity,
+                   "File with the private key (recovery key) that decrypts the backups.")
+      ->required();
+}
+
+void add_set(CLI::App* command, BackupPlace& place, const char* help) {
+  command->add_option("--backup,--set", place.set, help);
+}
+
+void add_cluster(CLI::App* command, BackupPlace& place) {
+  command->add_option("--cluster", place.cluster,
+                      "ID of the cluster whose backups to use, if the repository contains backups "
+                      "of several clusters.");
+}
+
+void add_max_age(CLI::App* command, std::string& max_age) {
+  const auto is_duration = [](const std::string& value) {
+    const auto parsed = config::parse_duration(value);
+    return parsed ? std::string{} : parsed.error().message;
+  };
+  command
+      ->add_option("--max-age", max_age,
+                   "Fail if the latest restorable state is older than the given duration, such as "
+                   "2h. An idle "
+                   "cluster writes to the repository only once an hour.")
+      ->check(is_duration);
+}
+
+Result<std::vector<SetName>> find_sets(backup::Place& repository, const BackupPlace& place,
+                                       std::vector<ClusterId>* closed) {
+  std::vector<SetName> sets;
+  if (place.cluster.empty()) {
+    TRY_ASSIGN(sets, backup::list_sets(repository, closed));
+  } else if (const auto words = words_of_hex(place.cluster)) {
+    TRY_ASSIGN(backup::SetListing listing, backup::list_sets_of(repository, ClusterId{*words}));
+    sets = std::move(listing.sets);
+  }
+  const bool has_others = !sets.empty();
+  if (!place.set.empty())
+    std::erase_if(sets, [&place](const SetName& one) { return one.text() != place.set; });
+  if (!sets.empty()) return sets;
+  if (closed != nullptr && !closed->empty())
+    return Failure{closed_folder(repository, closed->front())};
+  std::string what = "complete backup" + (place.set.empty() ? "" : " '" + place.set + "'");
+  if (!place.cluster.empty() && !has_others) what = "backup of cluster " + place.cluster;
+  return fail(Errc::not_found,
+              "'" + repository.text() + "' contains no " + what + hint_of(repository));
+}
+
+std::string hint_of(backup::Place& repository) {
+  const std::string hint = repository.recovery_hint();
+  return hint.empty() ? hint : ". " + hint;
+}
+
+Error closed_folder(const backup::Place& repository, ClusterId cluster) {
+  return {Errc::unauthorized, "this user may not read the folder of cluster " + to_string(cluster) +
+                                  " in '" + repository.text() +
+                                  "'. Run the command as the folder's owner, or give your group "
+                                  "access to the folder"};
+}
+
+Result<void> check_age(const Run& run, ClusterId cluster, WallTime until,
+                       const std::string& max_age) {
+  if (max_age.empty()) return {};
+  TRY_ASSIGN(const Millis age, config::parse_duration(max_age));
+  if (until >= run.world.clock.wall() - age) return {};
+  return fail(Errc::precondition_failed,
+              "the backup of cluster " + to_string(cluster) +
+                  " is too old: it can be restored only up to " + time_text(until) +
+                  ", and --max-age is " + max_age +
+                  ". Run `mainstay backup status` to check the backup service. If that cluster was "
+                  "only a test copy, choose the production cluster with --cluster");
+}
+
+Result<SetReader> open_set(backup::Place& repository, const SetName& name,
+                           const std::vector<backup::SecretKey>& keys) {
+  TRY_ASSIGN(SetReader set, SetReader::open(repository, name, keys));
+  TRY(backup::check_data_format(set.manifest()));
+  return set;
+}
+
+Result<void> read_rows(const Run& run, SetReader& set,
+                       const std::function<Result<void>(const store::StoredRow&)>& take) {
+  const auto& rows = set.manifest().rows;
+  Progress progress{run.world.err, run.world.err_terminal, "rows",
+                    std::accumulate(rows.begin(), rows.end(), std::uint64_t{0})};
+  for (std::uint64_t count = 0;; ++count) {
+    TRY_ASSIGN(const auto row, set.next());
+    if (!row) {
+      progress.finish(count);
+      return {};
+    }
+    TRY(take({row->table, row->key, row->value}));
+    progress.show(count, count, run.world.clock.monotonic());
+  }
+}
+
+Result<std::uint64_t> free_bytes_at(std::filesystem::path path) {
+  path = std::filesystem::absolute(path);
+  std::error_code error;
+  while (!std::filesystem::exists(path, error) && path.has_relative_path())
+    path = path.parent_path();
+  return sys::free_bytes(path);
+}
+
+}  // namespace mainstay::tool

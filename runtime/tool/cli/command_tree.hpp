@@ -1,0 +1,17 @@
+// What is made from the tree of commands itself: completions for shells. Pure.
+#pragma once
+
+#include <string>
+
+#include "runtime/tool/cli/help.hpp"  // Releases 0.5.0 and 0.5.1 declared reference_of() here.
+
+namespace CLI {
+class App;
+}
+
+namespace mainstay::tool {
+
+std::string bash_completion(const CLI::App& app);
+std::string zsh_completion(const CLI::App& app);
+
+}  // namespace mainstay::tool

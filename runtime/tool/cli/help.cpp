@@ -1,0 +1,226 @@
+#include "runtime/tool/cli/help.hpp"
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+#include <utility>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "runtime/tool/cli/command_text.hpp"
+#include "runtime/tool/cli/examples.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr std::size_t help_columns = 100;
+constexpr std::size_t reference_columns = 120;
+constexpr int shared_commands_min = 5;
+
+struct Task {
+  const char* title;
+  const char* commands;  // separated by spaces
+};
+
+// A test checks that each top-level command is listed here.
+constexpr Task tasks[] = {
+    {"Monitor and troubleshoot", "status doctor events sla time metrics debug"},
+    {"Read and write data",
+     "collection get put patch delete list history watch txn ledger op operation import export"},
+    {"Integrate external systems", "flow map"},
+    {"Manage the cluster", "deploy member transfer drain retention can-stop restart service"},
+    {"Manage access", "whoami token certs audit"},
+    {"Back up and restore", "backup restore drill"},
+    {"Replicate between two regions", "region conflict"},
+    {"Upgrade and downgrade", "upgrade downgrade"},
+    {"Test a cluster", "demo bench torture"},
+    {"Get help", "help version completion"},
+};
+
+constexpr const char* exit_codes =
+    "Exit codes: 0 success, 2 invalid usage, 3 not found, 4 conflict, 5 busy or not ready, 6 "
+    "outcome unknown, 7 access denied or rejected, 1 any other error.";
+
+using CommandList = std::vector<const CLI::App*>;
+using Rows = std::vector<std::pair<std::string, std::string>>;  // label and description
+
+CommandList commands_of(const CLI::App& app, const Task& task) {
+  CommandList commands;
+  std::istringstream names{task.commands};
+  for (std::string name; names >> name;) commands.push_back(app.get_subcommand(name));
+  return commands;
+}
+
+// --- the help ---
+
+std::string section(const std::string& title, const Rows& rows, std::size_t width_min = 0) {
+  if (rows.empty()) return {};
+  std::size_t width = width_min;
+  for (const auto& [label, description] : rows) width = std::max(width, label.size());
+  std::string text = "\n" + title + ":\n";
+  for (const auto& [label, description] : rows)
+    text += "  " + label + std::string(width - label.size() + 2, ' ') +
+            wrapped(description, width + 4, help_columns) + "\n";
+  return text;
+}
+
+Rows rows_of(const CommandList& commands) {
+  Rows rows;
+  for (const CLI::App* command : commands)
+    rows.emplace_back(command->get_name(), summary_of(*command));
+  return rows;
+}
+
+// The arguments or the options. Only the program itself lists --help.
+Rows rows_of(const CLI::App& command, bool positional) {
+  Rows rows;
+  for (const CLI::Option* option : options_of(command))
+    if (option->get_positional() == positional &&
+        (option != command.get_help_ptr() || command.get_parent() == nullptr))
+      rows.emplace_back(label_of(command, *option), description_of(*option));
+  return rows;
+}
+
+std::string overview_of(const CLI::App& app) {
+  std::size_t width = 0;
+  for (const CLI::App* command : children_of(app))
+    width = std::max(width, command->get_name().size());
+  std::string text;
+  for (const Task& task : tasks)
+    text += section(task.title, rows_of(commands_of(app, task)), width);
+  return text + section("Global options", rows_of(app, false)) + "\n" +
+         wrapped(exit_codes, 0, help_columns) +
+         "\n\nRun `mainstay help COMMAND` to see the options and examples of a command.\n";
+}
+
+// Of a command with subcommands: the first example of each.
+std::string examples_section(const CLI::App& command) {
+  std::vector<std::string> examples = examples_of(path_of(command));
+  for (const CLI::App* child : children_of(command))
+    if (const auto own = examples_of(path_of(*child)); !own.empty())
+      examples.push_back(own.front());
+  if (examples.empty()) return {};
+  std::string text = examples.size() == 1 ? "\nExample:\n" : "\nExamples:\n";
+  for (const std::string& example : examples) text += "  " + example + "\n";
+  return text;
+}
+
+// --- the reference ---
+
+// Puts the names of options into code spans.
+std::string as_markdown(const std::string& text) {
+  std::string result;
+  bool in_code = false;
+  for (std::size_t at = 0; at < text.size();) {
+    if (!in_code && text.compare(at, 2, "--") == 0) {
+      const std::size_t end = std::min(
+          text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-", at), text.size());
+      result += "`" + text.substr(at, end - at) + "`";
+      at = end;
+      continue;
+    }
+    if (text[at] == '`') in_code = !in_code;
+    result += text[at++];
+  }
+  return result;
+}
+
+std::string table_of(const char* heading, const Rows& rows) {
+  if (rows.empty()) return {};
+  std::string text = std::string{"\n| "} + heading + " | Description |\n|---|---|\n";
+  for (const auto& [label, description] : rows)
+    text += "| `" + label + "` | " + as_markdown(description) + " |\n";
+  return text;
+}
+
+// The options that many commands describe in the same words. Each label occurs only once.
+Rows shared_options_of(const CommandList& commands) {
+  std::map<Rows::value_type, int> uses;
+  for (const CLI::App* command : commands)
+    for (const auto& row : rows_of(*command, false)) ++uses[row];
+  Rows shared;
+  for (const auto& [row, count] : uses)
+    if (count >= shared_commands_min && (shared.empty() || shared.back().first != row.first))
+      shared.push_back(row);
+  return shared;
+}
+
+// A table of the command's own options, followed by the names of its shared options.
+std::string options_section(const CLI::App& command, const Rows& shared) {
+  Rows own;
+  std::string names;
+  for (const auto& row : rows_of(command, false)) {
+    if (std::ranges::find(shared, row) == shared.end())
+      own.push_back(row);
+    else
+      names += (names.empty() ? "`" : ", `") + row.first.substr(0, row.first.find(' ')) + "`";
+  }
+  if (names.empty()) return table_of("Option", own);
+  return table_of("Option", own) + "\n" +
+         wrapped("[Shared options](#shared-options): " + names, 0, reference_columns) + "\n";
+}
+
+std::string entry_of(const CLI::App& command, const Rows& shared) {
+  std::string text = "\n### " + name_of(command) + "\n\n" +
+                     wrapped(as_markdown(description_of(command)), 0, reference_columns) +
+                     "\n\nUsage: `" + usage_of(command) + "`\n" +
+                     table_of("Argument", rows_of(command, true)) +
+                     options_section(command, shared);
+  const std::vector<std::string> examples = examples_of(path_of(command));
+  if (examples.empty()) return text;
+  text += examples.size() == 1 ? "\nExample:\n\n```sh\n" : "\nExamples:\n\n```sh\n";
+  for (const std::string& example : examples) text += example + "\n";
+  return text + "```\n";
+}
+
+// The commands that can be run: those without subcommands.
+CommandList leaves_of(const CommandList& commands) {
+  CommandList leaves;
+  for (const CLI::App* command : commands) {
+    const CommandList below = leaves_of(children_of(*command));
+    if (below.empty()) leaves.push_back(command);
+    leaves.insert(leaves.end(), below.begin(), below.end());
+  }
+  return leaves;
+}
+
+std::string index_of(const CommandList& commands) {
+  std::string text = "\n| Command | Description |\n|---|---|\n";
+  for (const CLI::App* command : commands) {
+    std::string anchor = name_of(*command);
+    std::replace(anchor.begin(), anchor.end(), ' ', '-');
+    text += "| [`" + path_of(*command) + "`](#" + anchor + ") | " +
+            as_markdown(summary_of(*command)) + " |\n";
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string help_of(const CLI::App& command) {
+  const std::string head = "Usage: " + usage_of(command) + "\n\n" +
+                           wrapped(description_of(command), 0, help_columns) + "\n";
+  if (command.get_parent() == nullptr) return head + overview_of(command);
+  return head + section("Commands", rows_of(children_of(command))) +
+         section("Arguments", rows_of(command, true)) +
+         section("Options", rows_of(command, false)) + examples_section(command) +
+         "\nRun `mainstay help` to see the global options, such as --endpoint and --json.\n";
+}
+
+std::string reference_of(const CLI::App& app) {
+  std::string text = "## Global options\n\nEvery command accepts these options.\n" +
+                     table_of("Option", rows_of(app, false));
+  const Rows shared = shared_options_of(leaves_of(children_of(app)));
+  text += "\n## Shared options\n\nA command accepts these options if its section names them.\n" +
+          table_of("Option", shared);
+  for (const Task& task : tasks) {
+    const CommandList commands = leaves_of(commands_of(app, task));
+    text += std::string{"\n## "} + task.title + "\n" + index_of(commands);
+    for (const CLI::App* command : commands) text += entry_of(*command, shared);
+  }
+  return text;
+}
+
+}  // namespace mainstay::tool

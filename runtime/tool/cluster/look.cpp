@@ -1,0 +1,158 @@
+#include "runtime/tool/cluster/look.hpp"
+
+#include <algorithm>
+#include <ctime>
+#include <map>
+
+namespace mainstay::tool {
+
+namespace {
+
+using cluster::ClusterView;
+using Endpoints = std::vector<config::Endpoint>;
+
+// Whatever stands in front of a node may answer 200, too.
+void read_readiness(NodeStatus& node, const http::Reply& reply) {
+  const auto body = object_of(reply);
+  if (!body) return;
+  node.ready = node.view && reply.status == 200;
+  for (const json::Value& check : items_at(*body, "checks"))
+    node.checks.push_back({text_of(check, "name"), flag_at(check, "ok"), text_of(check, "detail")});
+}
+
+void read_view(NodeStatus& node, const Result<http::Reply>& reply) {
+  if (!reply) {
+    node.answer = reply.error().code == Errc::unauthorized ? Answer::untrusted : Answer::none;
+    node.problem = reply.error().message;
+    return;
+  }
+  auto answered = object_of(*reply);
+  auto view = answered ? cluster::view_of(*answered) : Failure{answered.error()};
+  if (reply->status == 200 && view) {
+    node.answer = Answer::given;
+    node.id = view->self;
+    node.view = std::move(*view);
+    node.answered = std::move(*answered);
+    return;
+  }
+  const bool refused = reply->status == 401 || reply->status == 403;
+  node.answer = refused ? Answer::refused : Answer::foreign;
+  node.problem = node.address + ": " + client::problem_of(*reply).message;
+}
+
+// No metric shows the wall clock of a node that has no peers, so its Date header is added as one.
+std::string with_http_date(const http::Reply& metrics) {
+  const std::string date{metrics.headers.find("Date").value_or("")};
+  std::tm fields{};
+  if (!metrics.body.ends_with('\n') ||
+      ::strptime(date.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &fields) == nullptr)
+    return metrics.body;
+  return metrics.body + "http_date_seconds " + std::to_string(::timegm(&fields)) + "\n";
+}
+
+// Asks each endpoint for its view and its readiness, all at once.
+std::vector<NodeStatus> ask(client::Session& session, const Endpoints& endpoints, Millis wait,
+                            bool metrics) {
+  std::vector<std::string> paths{"/v1/cluster", "/readyz"};
+  if (metrics) paths.emplace_back("/metrics");
+  std::vector<std::pair<config::Endpoint, std::string>> targets;
+  for (const config::Endpoint& endpoint : endpoints)
+    for (const std::string& path : paths) targets.emplace_back(endpoint, path);
+  const auto replies = session.ask_each(targets, wait);
+  std::vector<NodeStatus> nodes;
+  for (std::size_t i = 0; i < endpoints.size(); ++i) {
+    const auto* own = &replies[i * paths.size()];
+    NodeStatus node;
+    node.address = to_string(endpoints[i]);
+    read_view(node, own[0]);
+    if (own[1]) read_readiness(node, *own[1]);
+    if (metrics && own[2] && own[2]->status == 200) node.metrics = with_http_date(*own[2]);
+    nodes.push_back(std::move(node));
+  }
+  return nodes;
+}
+
+const ClusterView* newest_of(const std::vector<NodeStatus>& nodes) {
+  const ClusterView* newest = nullptr;
+  const auto rank = [](const ClusterView& view) { return std::pair{bool{view.leader}, view.term}; };
+  for (const NodeStatus& node : nodes)
+    if (node.view && (newest == nullptr || rank(*node.view) > rank(*newest))) newest = &*node.view;
+  return newest;
+}
+
+using Members = std::map<NodeId, NodeStatus>;
+
+// The members that the newest view names; `more`: those of them that were not asked.
+Members members_of(const std::vector<NodeStatus>& asked, Endpoints& more) {
+  Members members;
+  const ClusterView* view = newest_of(asked);
+  if (view == nullptr) return members;
+  for (const cluster::MemberView& member : view->members) {
+    NodeStatus& node = members[member.id];
+    node.id = member.id;
+    node.role = member.role();
+    node.address = member.api_address;
+    const bool known = std::any_of(asked.begin(), asked.end(), [&](const NodeStatus& other) {
+      return other.id == node.id || (!other.id && other.address == node.address);
+    });
+    auto endpoint = config::parse_endpoint(node.address);
+    if (!known && endpoint) more.push_back(*endpoint);
+  }
+  return members;
+}
+
+// Node ids mean something within one cluster only.
+bool is_of_another(const NodeStatus& node, const ClusterId& cluster) {
+  return node.view && node.view->formed && node.view->cluster != cluster;
+}
+
+}  // namespace
+
+const ClusterView* Look::newest() const {
+  return newest_of(nodes);
+}
+
+std::size_t Look::ready() const {
+  return static_cast<std::size_t>(
+      std::count_if(nodes.begin(), nodes.end(), [](const NodeStatus& node) { return node.ready; }));
+}
+
+bool Look::refused() const {
+  return newest() == nullptr && std::any_of(nodes.begin(), nodes.end(), [](const NodeStatus& node) {
+           return node.answer == Answer::refused || node.answer == Answer::untrusted;
+         });
+}
+
+Look look(client::Session& session, Millis wait, bool metrics) {
+  std::vector<NodeStatus> asked = ask(session, session.endpoints(), wait, metrics);
+  Endpoints more;
+  Members members = members_of(asked, more);
+  for (NodeStatus& node : ask(session, more, wait, metrics)) asked.push_back(std::move(node));
+  const ClusterView* newest = newest_of(asked);
+  const ClusterId cluster = newest == nullptr ? ClusterId{} : newest->cluster;
+  std::vector<NodeStatus> strangers;
+  for (NodeStatus& node : asked) {
+    const auto at = std::find_if(members.begin(), members.end(), [&](const auto& member) {
+      return node.id ? member.first == node.id : member.second.address == node.address;
+    });
+    if (is_of_another(node, cluster)) {
+      node.of_another_cluster = true;
+      node.ready = false;
+      node.problem = node.address + " belongs to cluster " + to_string(node.view->cluster);
+    }
+    if (at == members.end() || node.of_another_cluster) {
+      strangers.push_back(std::move(node));
+      continue;
+    }
+    if (at->second.view) continue;  // two endpoints of one node
+    node.role = at->second.role;
+    node.id = at->second.id;
+    at->second = std::move(node);
+  }
+  Look seen;
+  for (auto& member : members) seen.nodes.push_back(std::move(member.second));
+  for (NodeStatus& node : strangers) seen.nodes.push_back(std::move(node));
+  return seen;
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,23 @@
+#include "runtime/tool/cluster/member_plan.hpp"
+
+#include "runtime/tool/doctor/collect_nodes.hpp"
+
+namespace mainstay::tool {
+
+doctor::ActionPlan plan_cluster_action(const Look& seen, wire::AdminRequest request) {
+  Look own = seen;
+  std::erase_if(own.nodes, [](const NodeStatus& node) { return node.of_another_cluster; });
+  doctor::Evidence evidence;
+  evidence.nodes = doctor::nodes_seen(own, own);
+  // A plan is often made before the new node runs. Any new incarnation stands for its own.
+  const cluster::ClusterView* view = own.newest();
+  if (request.kind == wire::AdminRequest::Kind::add_member && !request.member.incarnation &&
+      view != nullptr) {
+    const cluster::MemberView* known = doctor::member_of(*view, request.member.id);
+    const bool has_first = known != nullptr && known->incarnation == Incarnation{1};
+    request.member.incarnation = has_first ? Incarnation{2} : Incarnation{1};
+  }
+  return doctor::plan_action(evidence, request);
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,232 @@
+#include "runtime/tool/cluster/restart.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <optional>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "runtime/sys/file.hpp"
+#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/doctor/collect_nodes.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+struct RestartOptions {
+  std::vector<std::uint64_t> nodes;
+  std::string command, wait = "10m";
+  bool rolling = false, accept_gap = false;
+};
+
+struct RestartStep {
+  NodeId node;
+  std::string command;
+};
+
+std::uint64_t boot_of(const NodeStatus& node) {
+  return node.view ? node.view->boot.value : 0;
+}
+
+// Release 0.5.x has no boot ID, so only this metric shows that such a node has restarted.
+std::optional<double> uptime_seconds_of(const NodeStatus& node) {
+  const doctor::Metrics metrics = doctor::parse_metrics(node.metrics);
+  const auto at = metrics.find("mainstay_uptime_seconds");
+  return at == metrics.end() ? std::nullopt : std::optional{at->second};
+}
+
+std::string with_placeholder(std::string command, std::string_view name, const std::string& value) {
+  for (std::size_t at = command.find(name); at != std::string::npos;
+       at = command.find(name, at + value.size()))
+    command.replace(at, name.size(), value);
+  return command;
+}
+
+// The host name comes from the cluster and goes to a shell, so it must be a plain name.
+Result<std::string> host_for_shell(const cluster::MemberView& member) {
+  constexpr std::string_view plain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.:_-";
+  const auto endpoint = config::parse_endpoint(member.peer_address);
+  if (endpoint && !endpoint->host.starts_with('-') &&
+      endpoint->host.find_first_not_of(plain) == std::string::npos)
+    return endpoint->host;
+  return fail(Errc::invalid_argument,
+              fmt::format("cannot fill in {{host}} for node {}, because its peer address '{}' has "
+                          "no plain host name. Use {{node}} in --command instead",
+                          member.id.value, member.peer_address));
+}
+
+Result<RestartStep> restart_step(const Look& seen, const cluster::MemberView& member,
+                                 const RestartOptions& options) {
+  const NodeStatus* node = responding_node(seen, member.id);
+  if (node == nullptr)
+    return fail(Errc::not_ready,
+                fmt::format("no node was restarted, because node {} does not respond at {}. Start "
+                            "that node, or list the IDs of the nodes that you want to restart",
+                            member.id.value, member.api_address));
+  if (boot_of(*node) == 0 && !uptime_seconds_of(*node))
+    return fail(Errc::unsupported,
+                fmt::format("no node was restarted, because node {0} runs a release before 0.6.0 "
+                            "and serves no /metrics, so its restart could not be verified. Restart "
+                            "the node yourself after `mainstay can-stop {0}` succeeds",
+                            member.id.value));
+  std::string command = with_placeholder(options.command, "{node}", to_string(member.id));
+  if (command.find("{host}") == std::string::npos) return RestartStep{member.id, command};
+  TRY_ASSIGN(const std::string host, host_for_shell(member));
+  return RestartStep{member.id, with_placeholder(command, "{host}", host)};
+}
+
+// Nodes that do not take part come first, because their restart costs nothing and may repair them.
+// The leader comes last, so that leadership moves only once.
+Result<std::vector<RestartStep>> plan_restart(const Look& seen, const RestartOptions& options) {
+  const cluster::ClusterView* view = seen.newest();
+  if (view == nullptr || !view->leader)
+    return fail(Errc::not_ready,
+                "no node was restarted, because no leader was found. Run `mainstay doctor`");
+  for (const std::uint64_t id : options.nodes)
+    if (std::ranges::count(view->members, NodeId{id}, &cluster::MemberView::id) == 0)
+      return fail(Errc::not_found, fmt::format("node {} is not a member of the cluster. To see the "
+                                               "members, run `mainstay member list`",
+                                               id));
+  std::vector<RestartStep> steps;
+  for (const cluster::MemberView& member : view->members) {
+    if (!options.nodes.empty() && std::ranges::count(options.nodes, member.id.value) == 0) continue;
+    TRY_ASSIGN(RestartStep step, restart_step(seen, member, options));
+    steps.push_back(std::move(step));
+  }
+  if (steps.size() > 1 && steps[0].command == options.command)
+    return fail(Errc::invalid_argument,
+                "--command must contain {node} or {host}, so that it restarts one node at a time");
+  std::ranges::stable_sort(steps, {}, [&](const RestartStep& step) {
+    return std::pair{step.node == view->leader, takes_part(seen, step.node)};
+  });
+  return steps;
+}
+
+// The command keeps the terminal, so that ssh and sudo can ask for a password. Its output goes to
+// standard error, because standard output carries the tool's result.
+Result<void> run_restart_step(const RestartStep& step) {
+  std::string shell = "/bin/sh", flag = "-c", script = "exec >&2\n" + step.command;
+  const std::array<char*, 4> words{shell.data(), flag.data(), script.data(), nullptr};
+  ::pid_t child = 0;
+  if (const int error = ::posix_spawn(&child, words[0], nullptr, nullptr, words.data(), environ))
+    return Failure{sys::system_error("run", shell, error)};
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0)
+    if (errno != EINTR) return Failure{sys::system_error("wait for", shell, errno)};
+  if (status == 0) return {};
+  return fail(
+      Errc::io_error,
+      fmt::format("the command for node {} failed with {} {}: {}", step.node.value,
+                  WIFEXITED(status) ? "exit code" : "signal",
+                  WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), step.command));
+}
+
+// A command such as `reboot` returns while the old process still runs and is ready.
+bool has_restarted(const NodeStatus& node, std::uint64_t boot_before,
+                   std::chrono::duration<double> since_command) {
+  if (boot_before != 0 || boot_of(node) != 0) return boot_of(node) != boot_before;
+  const auto uptime = uptime_seconds_of(node);
+  return uptime && *uptime <= since_command.count();
+}
+
+Result<void> restart_and_verify(Run& run, const RestartStep& step, std::uint64_t boot_before,
+                                Millis wait) {
+  const MonotonicTime began = run.world.clock.monotonic();
+  TRY(run_restart_step(step));
+  TRY_ASSIGN(const bool restarted, poll_until(run, wait, [&](Millis) -> Result<bool> {
+               TRY_ASSIGN(const Look seen, look_at_cluster(run, boot_before == 0));
+               const NodeStatus* node = responding_node(seen, step.node);
+               return node != nullptr &&
+                      has_restarted(*node, boot_before, run.world.clock.monotonic() - began);
+             }));
+  if (restarted) return {};
+  return fail(Errc::not_ready,
+              fmt::format("node {} did not respond as a newly started process within {} s. Read "
+                          "the node's log, and check that this command restarts it: {}",
+                          step.node.value, wait.count() / 1000, step.command));
+}
+
+Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions& options,
+                         Millis wait) {
+  TRY_ASSIGN(const Look seen, look_at_cluster(run));
+  const NodeStatus* before = responding_node(seen, step.node);
+  if (before == nullptr)
+    return fail(Errc::not_ready,
+                fmt::format("node {} stopped responding before its restart. Run `mainstay doctor`",
+                            step.node.value));
+  // --accept-gap is for small clusters here. It must not let the restart run on without a leader.
+  const bool small =
+      std::ranges::count(seen.newest()->members, true, &cluster::MemberView::voter) < 3;
+  TRY(wait_until_spare(run, step.node, wait, options.accept_gap && small));
+  tell_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));
+  TRY(restart_and_verify(run, step, boot_of(*before), wait));
+  TRY(wait_until_taking_part(run, step.node, wait));
+  tell_notice(run, fmt::format("node {} is ready", step.node.value));
+  return {};
+}
+
+Result<int> restart_rolling(Run& run, const RestartOptions& options) {
+  TRY_ASSIGN(const Millis wait, config::parse_duration(options.wait));
+  TRY_ASSIGN(const Look seen, look_at_cluster(run, true));
+  TRY_ASSIGN(const std::vector<RestartStep> steps, plan_restart(seen, options));
+  std::vector<std::uint64_t> left;
+  std::string commands;
+  json::Array restarted;
+  for (const RestartStep& step : steps) {
+    left.push_back(step.node.value);
+    restarted.push_back(number(step.node.value));
+    commands += "\n  " + step.command;
+  }
+  const std::string order = fmt::format("{}", fmt::join(left, " "));
+  if (run.plan) return tell_plan(run, "restart the nodes in the order " + order + ":" + commands);
+  for (const RestartStep& step : steps) {
+    if (const auto done = restart_one(run, step, options, wait); !done)
+      return fail(done.error().code,
+                  fmt::format("{}\nThe rolling restart has stopped. Remaining nodes: {}",
+                              done.error().message, fmt::join(left, " ")));
+    left.erase(left.begin());
+  }
+  return print(run, json::Value::object({{"restarted", json::Value::array(std::move(restarted))}}),
+               "restarted the nodes in the order " + order);
+}
+
+}  // namespace
+
+void add_restart_command(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<RestartOptions>();
+  CLI::App* command = app.add_subcommand(
+      "restart",
+      "Restart the nodes one at a time without losing the quorum. If a node does not become ready "
+      "again, the command exits without restarting the remaining nodes.");
+  command->add_option("nodes", options->nodes,
+                      "IDs of the nodes to restart. Default: all members.");
+  command
+      ->add_flag("--rolling", options->rolling,
+                 "Restart each node only when the other nodes have a quorum without it. The leader "
+                 "is restarted last.")
+      ->required();
+  command
+      ->add_option("--command", options->command,
+                   "Shell command that restarts one node. `{node}` is replaced with the node's ID, "
+                   "and `{host}` with the host at which the other nodes reach it.")
+      ->required();
+  command
+      ->add_option("--wait", options->wait,
+                   "Maximum time to wait for each step: until a node can be stopped, until it "
+                   "responds again, and until it has caught up.")
+      ->capture_default_str();
+  command->add_flag("--accept-gap", options->accept_gap,
+                    "Allow the restart of a cluster with fewer than three voters. Such a cluster "
+                    "is unavailable while a node restarts.");
+  add_plan(run, command);
+  on(run, command, [&run, options] { return restart_rolling(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,82 @@
+// The command `mainstay sla`. It reads the stored spans itself, so it works with every release.
+#include "runtime/cluster/sla_report.hpp"
+#include "runtime/tool/cluster/cluster_time.hpp"
+#include "runtime/tool/commands.hpp"
+#include "runtime/tool/print.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace levels = cluster::service_levels;
+using levels::Span;
+
+struct SlaOptions {
+  std::string month;
+  bool budget = false;
+};
+
+Result<std::vector<Span>> served_spans(Run& run) {
+  std::vector<Span> served;
+  const auto read = each_item(run, collection_target(levels::spans) + "/records?limit=1000",
+                              "records", "", [&served](const json::Value& record) {
+                                const json::Value* row = record.find("value");
+                                const auto span =
+                                    row == nullptr ? std::nullopt : levels::span_of(*row);
+                                if (span) served.push_back(*span);
+                                return true;
+                              });
+  if (!read && read.error().code != Errc::not_found) return Failure{read.error()};
+  return served;
+}
+
+std::string told_text(const json::Value& told) {
+  std::vector<Row> rows{{"availability", cell_of(told.find("availability_percent")) + " %"},
+                        {"measured", text_of(told, "from") + " to " + text_of(told, "until")},
+                        {"down", cell_of(told.find("down_seconds")) + " s"}};
+  if (const json::Value* budget = told.find("budget_seconds"))
+    rows.push_back({"error budget", cell_of(told.find("budget_remaining_seconds")) + " s of " +
+                                        cell_of(budget) + " s left (target " +
+                                        levels::target_percent + " %)"});
+  if (json::flag_at(told, "stale"))
+    rows.push_back({"stale", "nothing was measured after " + text_of(told, "until") +
+                                 ". Check that the '" + levels::kind + "' service is running"});
+  for (const json::Value& outage : json::items_at(told, "outages"))
+    rows.push_back(
+        {"outage",
+         text_of(outage, "from") + ", " + cell_of(outage.find("seconds")) + " s" +
+             (json::flag_at(outage, "uncertain") ? " (uncertain: the clocks were wrong)" : "")});
+  std::string text = table_text(rows);
+  text.pop_back();
+  return text;
+}
+
+Result<int> show_levels(Run& run, const SlaOptions& options) {
+  const WallTime now = run.world.clock.wall();
+  const auto month =
+      options.month.empty() ? levels::month_at(now) : levels::month_of(options.month);
+  if (!month)
+    return fail(Errc::invalid_argument,
+                "--month must be a month such as 2026-12, not '" + options.month + "'");
+  TRY_ASSIGN(const ClusterTime time, read_cluster_time(run));
+  TRY_ASSIGN(std::vector<Span> served, served_spans(run));
+  TRY_ASSIGN(const levels::Report report, levels::report_of(*month, std::move(served), time, now));
+  json::Value told = to_value(report, tool::time_text);
+  if (options.budget) add_budget(told, report);
+  return print(run, told, told_text(told));
+}
+
+}  // namespace
+
+void add_sla_command(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<SlaOptions>();
+  CLI::App* command =
+      app.add_subcommand("sla", "Show the cluster's availability and outages for one month.");
+  command->add_option("--month", options->month,
+                      "Report on this month (UTC), such as 2026-12. Default: the current month.");
+  command->add_flag("--budget", options->budget,
+                    "Also show how much downtime the availability target still allows that month.");
+  on(run, command, [&run, options] { return show_levels(run, *options); });
+}
+
+}  // namespace mainstay::tool

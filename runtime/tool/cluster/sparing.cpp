@@ -1,0 +1,254 @@
+#include "runtime/tool/cluster/sparing.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include <fmt/format.h>
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr Millis spare_poll_interval{250};
+// Much longer than any election.
+constexpr Millis leaderless_max{30'000};
+// The nodes are asked at slightly different times, so under load their indexes always differ.
+constexpr std::uint64_t entries_under_way_max = 32;
+
+const cluster::ClusterView* view_of_leader(const Look& seen) {
+  const cluster::ClusterView* newest = seen.newest();
+  const NodeStatus* leader = newest == nullptr ? nullptr : responding_node(seen, newest->leader);
+  return leader != nullptr && leader->view && leader->view->role == "leader" ? &*leader->view
+                                                                             : nullptr;
+}
+
+bool voter_takes_part(const Look& seen, const cluster::ClusterView& leader,
+                      const cluster::MemberView& member) {
+  const NodeStatus* node = responding_node(seen, member.id);
+  const cluster::ClusterView* own = node != nullptr && node->view ? &*node->view : nullptr;
+  if (own != nullptr && (!node->ready || own->incarnation != member.incarnation)) return false;
+  if (leader.voters != 0) return member.takes_part;
+  // Before 0.6.0, the leader does not judge the voters, and a node is ready even when far behind.
+  return member.voter && member.connected && member.match > 0 && own != nullptr &&
+         std::min(member.match, own->applied) + entries_under_way_max >= leader.commit;
+}
+
+// A leader before 0.6.0 does not report this, so the nodes' own reports count, too.
+bool is_space_needed(const Look& seen, const cluster::ClusterView& leader, NodeId node) {
+  std::uint64_t voters = 0, others_with_space = 0;
+  for (const cluster::MemberView& member : leader.members) {
+    const NodeStatus* own = responding_node(seen, member.id);
+    const bool is_low = own != nullptr && own->view && own->view->disk_low;
+    if (member.id == node && (is_low || member.space_needed)) return !is_low;
+    if (member.voter) ++voters;
+    if (member.id != node && !is_low && voter_takes_part(seen, leader, member)) ++others_with_space;
+  }
+  return takes_part(seen, node) && others_with_space < cluster::quorum_of(voters);
+}
+
+Failure stop_refused(const cluster::Sparing& answer) {
+  const bool waiting_is_useless = answer.reason == cluster::SpareReason::too_few_voters;
+  return fail(
+      Errc::not_ready,
+      answer.detail + (waiting_is_useless ? ". To accept the interruption, add --accept-gap" : ""));
+}
+
+struct CanStopOptions {
+  std::uint64_t node = 0;
+  std::string wait = "0s";
+  bool accept_gap = false;
+};
+
+Result<cluster::Sparing> ask_cluster(Run& run, NodeId node) {
+  TRY_ASSIGN(const Look seen, look_at_cluster(run));
+  const cluster::ClusterView* leader = view_of_leader(seen);
+  const bool known = std::ranges::count(seen.nodes, node, &NodeStatus::id) != 0;
+  if (leader != nullptr && !known)
+    return fail(Errc::not_found,
+                fmt::format("node {} is not a member of the cluster. To see the members, run "
+                            "`mainstay member list`",
+                            node.value));
+  return can_spare(seen, node);
+}
+
+std::optional<cluster::SpareReason> reason_named(std::string_view name) {
+  using Reason = cluster::SpareReason;
+  for (const Reason reason : {Reason::quorum_remains, Reason::not_a_voter, Reason::quorum_at_risk,
+                              Reason::too_few_voters, Reason::no_leader, Reason::old_leader})
+    if (to_string(reason) == name) return reason;
+  return std::nullopt;
+}
+
+// Asks the only endpoint about itself. This needs a token only if release 0.5.x is involved.
+Result<cluster::Sparing> ask_endpoint(Run& run) {
+  TRY_ASSIGN(client::Session * session, run.session());
+  if (session->endpoints().size() != 1)
+    return fail(Errc::invalid_argument,
+                "several endpoints are configured, so name the node that you want to stop, as in "
+                "`mainstay can-stop 2`");
+  const auto reply =
+      session->ask_each({{session->endpoints().front(), "/sparez"}}, look_wait_max)[0];
+  if (!reply && reply.error().code == Errc::unauthorized) return Failure{reply.error()};
+  if (!reply)
+    return cluster::Sparing{
+        cluster::SpareReason::no_leader,
+        "cannot ask the node whether it can be stopped: " + reply.error().message};
+  const json::Value answer = object_of(*reply).value_or(json::Value::object());
+  const auto reason = reason_named(text_of(answer, "reason"));
+  if (reason && *reason != cluster::SpareReason::old_leader)
+    return cluster::Sparing{*reason, text_of(answer, "detail")};
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+  return ask_cluster(run, view.self);
+}
+
+Result<int> can_stop(Run& run, const CanStopOptions& options) {
+  TRY_ASSIGN(const Millis wait, config::parse_duration(options.wait));
+  TRY_ASSIGN(
+      const StopDecision decision, decide_stop(run, wait, options.accept_gap, [&run, &options] {
+        return options.node == 0 ? ask_endpoint(run) : ask_cluster(run, NodeId{options.node});
+      }));
+  const cluster::Sparing& answer = decision.answer;
+  const std::string sentence = !decision.allowed ? stop_refused(answer).value().message
+                               : answer.ok()     ? answer.detail
+                                                 : "allowed by --accept-gap: " + answer.detail;
+  print(run,
+        json::Value::object({{"ok", json::Value::boolean(decision.allowed)},
+                             {"reason", text(to_string(answer.reason))},
+                             {"detail", text(answer.detail)}}),
+        sentence);
+  return decision.allowed ? 0 : exit_code_of(Errc::not_ready);
+}
+
+}  // namespace
+
+const NodeStatus* responding_node(const Look& seen, NodeId node) {
+  const auto at = std::ranges::find_if(seen.nodes, [node](const NodeStatus& status) {
+    return status.id == node && status.view && !status.of_another_cluster;
+  });
+  return at == seen.nodes.end() ? nullptr : &*at;
+}
+
+bool takes_part(const Look& seen, NodeId node) {
+  const cluster::ClusterView* leader = view_of_leader(seen);
+  if (leader == nullptr) return false;
+  return std::ranges::any_of(leader->members, [&](const cluster::MemberView& member) {
+    return member.id == node && voter_takes_part(seen, *leader, member);
+  });
+}
+
+cluster::Sparing can_spare(const Look& seen, NodeId node) {
+  const cluster::ClusterView* leader = view_of_leader(seen);
+  if (leader == nullptr) {
+    const NodeStatus* own = responding_node(seen, node);
+    if (own != nullptr && own->view && own->view->voters != 0)
+      return cluster::can_spare(*own->view, node);
+    return {cluster::SpareReason::no_leader,
+            fmt::format("cannot tell whether node {} can be stopped, because no leader responds. "
+                        "Run `mainstay doctor`",
+                        node.value)};
+  }
+  std::uint64_t voters = 0, others = 0;
+  bool is_voter = false;
+  std::string missing;
+  for (const cluster::MemberView& member : leader->members) {
+    if (!member.voter) continue;
+    ++voters;
+    if (member.id == node)
+      is_voter = true;
+    else if (voter_takes_part(seen, *leader, member))
+      ++others;
+    else
+      missing += (missing.empty() ? "node " : ", node ") + to_string(member.id);
+  }
+  if (!is_voter) return cluster::can_spare_non_voter(node);
+  cluster::Sparing answer =
+      cluster::can_spare_voter(node, voters, others, is_space_needed(seen, *leader, node));
+  if (!missing.empty()) answer.detail += " (not ready: " + missing + ")";
+  return answer;
+}
+
+Result<Look> look_at_cluster(Run& run, bool metrics) {
+  TRY_ASSIGN(client::Session * session, run.session());
+  Look seen = look(*session, std::min(run.deadline, look_wait_max), metrics);
+  if (seen.refused())
+    return fail(Errc::unauthorized,
+                "cannot read the state of the cluster: " + seen.nodes.front().problem);
+  return seen;
+}
+
+Result<bool> poll_until(const Run& run, Millis longest,
+                        const std::function<Result<bool>(Millis)>& attempt) {
+  const MonotonicTime began = run.world.clock.monotonic();
+  for (Millis paused{};; paused += spare_poll_interval) {
+    const Millis passed =
+        std::max(paused, std::chrono::duration_cast<Millis>(run.world.clock.monotonic() - began));
+    TRY_ASSIGN(const bool done, attempt(passed));
+    if (done || passed >= longest) return done;
+    run.world.pause(spare_poll_interval);
+  }
+}
+
+Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap,
+                                 const std::function<Result<cluster::Sparing>()>& ask) {
+  StopDecision decision;
+  Millis leader_seen{};
+  bool told = false;
+  TRY(poll_until(run, longest, [&](Millis passed) -> Result<bool> {
+    TRY_ASSIGN(decision.answer, ask());
+    const cluster::SpareReason reason = decision.answer.reason;
+    if (reason != cluster::SpareReason::no_leader) leader_seen = passed;
+    const bool too_few = reason == cluster::SpareReason::too_few_voters;
+    decision.allowed =
+        decision.answer.ok() || (accept_gap && (too_few || passed - leader_seen >= leaderless_max));
+    if (decision.allowed || too_few) return true;
+    if (passed >= Millis{1'000} && !std::exchange(told, true))
+      tell_notice(run, "waiting: " + decision.answer.detail);
+    return false;
+  }));
+  return decision;
+}
+
+Result<void> wait_until_spare(Run& run, NodeId node, Millis longest, bool accept_gap) {
+  TRY_ASSIGN(const StopDecision decision,
+             decide_stop(run, longest, accept_gap, [&run, node]() -> Result<cluster::Sparing> {
+               TRY_ASSIGN(const Look seen, look_at_cluster(run));
+               return can_spare(seen, node);
+             }));
+  if (!decision.allowed) return stop_refused(decision.answer);
+  return {};
+}
+
+Result<void> wait_until_taking_part(Run& run, NodeId node, Millis longest) {
+  TRY_ASSIGN(const bool done, poll_until(run, longest, [&run, node](Millis) -> Result<bool> {
+               TRY_ASSIGN(const Look seen, look_at_cluster(run));
+               return takes_part(seen, node);
+             }));
+  if (done) return {};
+  return fail(Errc::not_ready,
+              fmt::format("node {} did not become a ready voter within {} s. Run `mainstay status` "
+                          "to see why",
+                          node.value, longest.count() / 1000));
+}
+
+void add_can_stop_command(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<CanStopOptions>();
+  CLI::App* command = app.add_subcommand(
+      "can-stop",
+      "Check whether a node can be stopped without interrupting the cluster. The exit code is 0 if "
+      "the other voters that are ready and have free disk space form a quorum. Otherwise it is 5.");
+  command
+      ->add_option("node", options->node,
+                   "ID of the node. If you omit it, the command checks the node at --endpoint and "
+                   "needs no token. In that case, give only one endpoint.")
+      ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{65535}));
+  command
+      ->add_option("--wait", options->wait, "Maximum time to wait until the node can be stopped.")
+      ->capture_default_str();
+  command->add_flag(
+      "--accept-gap", options->accept_gap,
+      "Allow the stop in two cases where waiting cannot help: the cluster has fewer than three "
+      "voters, or it has had no leader for 30 seconds. The stop then interrupts the cluster.");
+  on(run, command, [&run, options] { return can_stop(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,45 @@
+// Decides from outside the cluster whether a node can be stopped, and waits for that. Every command
+// that restarts nodes uses these functions. They also work with nodes of release 0.5.x.
+#pragma once
+
+#include <functional>
+
+#include "runtime/cluster/sparing.hpp"
+#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/commands.hpp"
+
+namespace mainstay::tool {
+
+// The node with this ID if it has answered and belongs to this cluster, else null.
+const NodeStatus* responding_node(const Look& seen, NodeId node);
+
+// True if the node is a voter that answers the leader, has caught up and is not draining.
+bool takes_part(const Look& seen, NodeId node);
+
+cluster::Sparing can_spare(const Look& seen, NodeId node);
+
+// Looks at all nodes once. Errors: unauthorized, and those of the context.
+Result<Look> look_at_cluster(Run& run, bool metrics = false);
+
+// Calls `attempt` until it returns true or fails, for at most `longest`. It is called at least
+// once, with the time that has passed. Returns the last result.
+Result<bool> poll_until(const Run& run, Millis longest,
+                        const std::function<Result<bool>(Millis)>& attempt);
+
+// Repeats `ask` until the node can be stopped or `longest` has passed, and returns the last answer.
+// With `accept_gap`, the stop is also allowed when waiting cannot help: the cluster has fewer than
+// three voters, or has had no leader for 30 seconds.
+struct StopDecision {
+  bool allowed = false;
+  cluster::Sparing answer;
+};
+Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap,
+                                 const std::function<Result<cluster::Sparing>()>& ask);
+
+// Errors: not_ready, with the reason; unauthorized.
+Result<void> wait_until_spare(Run& run, NodeId node, Millis longest, bool accept_gap);
+Result<void> wait_until_taking_part(Run& run, NodeId node, Millis longest);
+
+void add_can_stop_command(CLI::App& app, Run& run);
+
+}  // namespace mainstay::tool

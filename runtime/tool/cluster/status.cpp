@@ -1,0 +1,284 @@
+// status: every node of the cluster on one screen.
+#include <algorithm>
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "runtime/cluster/node_report.hpp"
+#include "runtime/cluster/zones.hpp"
+#include "runtime/record/pairing.hpp"
+#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/commands.hpp"
+#include "runtime/tool/print.hpp"
+#include "runtime/tool/region/region_status.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+using cluster::ClusterView;
+
+constexpr Millis first_comparison_wait{3'000};
+
+std::string state_of(const NodeStatus& node) {
+  switch (node.answer) {
+    case Answer::none:
+      return "unreachable";
+    case Answer::refused:
+      return "token refused";
+    case Answer::untrusted:
+      return "not trusted";
+    case Answer::foreign:
+      return "no node's answer";
+    case Answer::given:
+      break;
+  }
+  if (node.of_another_cluster) return "of another cluster";
+  const cluster::NodeState state = cluster::state_of(*node.view, node.ready);
+  if (state == cluster::NodeState::lost_writes) return "holds lost writes";
+  return state == cluster::NodeState::not_ready ? "not ready" : std::string{to_string(state)};
+}
+
+// The checks of its readiness that fail; "" none.
+std::string failing_of(const NodeStatus& node) {
+  std::string failing;
+  for (const cluster::Check& check : node.checks)
+    if (!check.ok) failing += (failing.empty() ? "" : ",") + check.name;
+  return failing;
+}
+
+std::string reason_of(const NodeStatus& node) {
+  const std::string state = state_of(node), failing = failing_of(node);
+  return state + (state == "not ready" && !failing.empty() ? ": " + failing : "");
+}
+
+// A node without a leader compares nothing, and a node that is behind has not compared its own
+// hash.
+std::string hashes_of(const NodeStatus& node) {
+  const ClusterView& view = *node.view;
+  if (!view.hashes_agree) return "DIFFER";
+  const bool is_compared =
+      view.checked_index != 0 && (node.ready || view.applied >= view.checked_index);
+  return view.leader && is_compared ? "agree" : "-";
+}
+
+// A node that has just started becomes ready up to a second before its first comparison.
+bool awaits_first_comparison(const NodeStatus& node) {
+  return node.ready && node.view && node.view->leader && hashes_of(node) == "-";
+}
+
+// True if low disks leave too few voters for a quorum. All writes but deletes then fail, although
+// the nodes are ready.
+bool is_storage_full(const Look& seen) {
+  const ClusterView* newest = seen.newest();
+  if (newest == nullptr) return false;
+  std::uint64_t voters = 0, low = 0, down = 0;
+  for (const cluster::MemberView& member : newest->members) {
+    if (!member.voter) continue;
+    ++voters;
+    const NodeStatus* node = responding_node(seen, member.id);
+    if (node != nullptr && node->view->disk_low) ++low;
+    if (node == nullptr && !member.connected) ++down;
+  }
+  return low != 0 && voters - low - down < cluster::quorum_of(voters);
+}
+
+// What fits on a screen of 80 columns; --json has the rest.
+Row row_of(const NodeStatus& node, std::uint64_t commit) {
+  const std::string id = node.id ? to_string(node.id) : "?";
+  if (!node.view) return {id, node.role, state_of(node), node.address, "-", "-", "-"};
+  const ClusterView& view = *node.view;
+  const bool disk_measured = view.formed || view.disk_total_bytes != 0;
+  return {id,
+          view.role,
+          state_of(node),
+          node.address,
+          std::to_string(commit - std::min(commit, view.applied)),
+          hashes_of(node),
+          disk_measured ? size_text(view.disk_free_bytes) + (view.disk_low ? " LOW" : "") : "-"};
+}
+
+// A cluster without labels does not get these columns.
+void add_zone_columns(const Look& seen, std::vector<Row>& rows) {
+  if (seen.newest() == nullptr) return;
+  std::vector<cluster::MemberView> members = seen.newest()->members;
+  for (const NodeStatus& node : seen.nodes)
+    if (node.view && !node.of_another_cluster) cluster::learn_labels(members, *node.view);
+  if (!cluster::has_labels(members)) return;
+  rows.front().insert(rows.front().end(), {"ZONE", "PRIORITY"});
+  for (std::size_t i = 0; i < seen.nodes.size(); ++i) {
+    const auto member = std::ranges::find(members, seen.nodes[i].id, &cluster::MemberView::id);
+    const bool is_known =
+        member != members.end() && member->labels_known && !seen.nodes[i].of_another_cluster;
+    rows[i + 1].push_back(is_known && !member->zone.empty() ? member->zone : "-");
+    rows[i + 1].push_back(is_known ? std::to_string(member->priority) : "-");
+  }
+}
+
+// The beginning of its id is enough to tell clusters apart.
+std::string cluster_name(const ClusterView& view) {
+  constexpr std::size_t digits = 8;
+  return view.formed ? to_string(view.cluster).substr(0, digits) : "(not formed yet)";
+}
+
+// The actors of a node, its services among them, that do not do what they are there for.
+std::string failing_actors_of(const NodeStatus& node) {
+  std::string lines;
+  if (!node.view) return lines;
+  for (const cluster::ActorView& actor : node.view->actors)
+    if (is_trouble(actor.state) || actor.state == "quarantined")
+      lines += fmt::format("\nnode {}: {} is {}{}", node.id.value, actor.name, actor.state,
+                           actor.last_end.empty() ? "" : ": " + actor.last_end);
+  return lines;
+}
+
+// A failing readiness check in words.
+std::string cause_of(const cluster::Check& check) {
+  if (check.name == "formed")
+    // Release 0.5 words the detail differently.
+    return check.detail.starts_with("waiting") ? "it is " + check.detail
+                                               : "the cluster has not formed yet";
+  if (check.name == "member") return "it is not a member of the cluster yet";
+  if (check.name == "leader") return "it has no contact with a leader";
+  if (check.name == "applied") return "it has not caught up with the leader (" + check.detail + ")";
+  if (check.name == "voter") return "it is a learner and has not become a voter yet";
+  return "the check '" + check.name + "' fails" +
+         (check.detail.empty() ? "" : " (" + check.detail + ")");
+}
+
+// What the table has no room for: why a node is not ready.
+std::string remark_of(const NodeStatus& node) {
+  if (!node.problem.empty()) return "\n" + node.problem;
+  if (node.view && node.view->isolated_ms != 0)
+    return fmt::format("\nnode {} is isolated by a zone drill for another {} s", node.id.value,
+                       (node.view->isolated_ms + 999) / 1000);
+  if (state_of(node) != "not ready") return "";
+  std::string causes;
+  for (const cluster::Check& check : node.checks) {
+    if (check.ok) continue;
+    causes += (causes.empty() ? "\n  " : ", and ") + cause_of(check);
+    if (check.name == "formed") break;  // It explains the other failures.
+  }
+  return "\nnode " + to_string(node.id) + " is " + reason_of(node) +
+         (causes.empty() ? "" : causes + ". Run `mainstay doctor` for details.");
+}
+
+std::string screen(const Look& seen) {
+  std::string result;
+  std::uint64_t commit = 0;
+  for (const NodeStatus& node : seen.nodes)
+    if (node.view && !node.of_another_cluster) commit = std::max(commit, node.view->commit);
+  if (const ClusterView* view = seen.newest())
+    result = fmt::format("cluster {}: {}, term {}, revision {}, {} of {} nodes ready\n\n",
+                         cluster_name(*view),
+                         view->leader ? "leader node " + to_string(view->leader) : "NO LEADER",
+                         view->term, view->revision, seen.ready(), seen.nodes.size());
+  std::vector<Row> rows{{"NODE", "ROLE", "STATE", "API", "BEHIND", "HASHES", "DISK FREE"}};
+  for (const NodeStatus& node : seen.nodes) rows.push_back(row_of(node, commit));
+  add_zone_columns(seen, rows);
+  result += table_text(rows);
+  for (const NodeStatus& node : seen.nodes) result += remark_of(node) + failing_actors_of(node);
+  if (is_storage_full(seen))
+    result +=
+        "\nthe cluster rejects writes: too few nodes have enough free disk space\n"
+        "  Free some space on the nodes marked LOW. The limit is storage.free_min.";
+  return result + (result.back() == '\n' ? "" : "\n");
+}
+
+json::Value document(const Look& seen) {
+  json::Array nodes;
+  for (const NodeStatus& node : seen.nodes) {
+    json::Value object = json::Value::object({{"address", text(node.address)},
+                                              {"state", text(reason_of(node))},
+                                              {"ready", json::Value::boolean(node.ready)}});
+    if (node.id) object.set("id", number(node.id.value));
+    if (node.id && !node.of_another_cluster)
+      object.set("can_stop", json::Value::boolean(can_spare(seen, node.id).ok()));
+    if (node.view) object.set("view", node.answered);
+    if (!node.problem.empty()) object.set("problem", text(node.problem));
+    nodes.push_back(std::move(object));
+  }
+  const ClusterView* newest = seen.newest();
+  const NodeId leader = newest == nullptr ? NodeId{} : newest->leader;
+  return json::Value::object({{"ready", json::Value::boolean(seen.whole())},
+                              {"nodes", json::Value::array(std::move(nodes))},
+                              {"leader", leader ? number(leader.value) : json::Value{}},
+                              {"storage_full", json::Value::boolean(is_storage_full(seen))}});
+}
+
+// The state of the pair, from a ready node if there is one. Empty if the cluster is not paired.
+std::optional<json::Value> paired_region_of(client::Session& session, const Look& seen) {
+  const NodeStatus* asked = nullptr;
+  for (const NodeStatus& node : seen.nodes)
+    if (node.view && !node.of_another_cluster && (asked == nullptr || !asked->ready)) asked = &node;
+  if (asked == nullptr || asked->view->cluster_version < record::regions_version) return {};
+  const auto endpoint = config::parse_endpoint(asked->address);
+  if (!endpoint) return {};
+  const auto reply =
+      session.ask_node(*endpoint, {http::Method::get, "/v1/region?level=local"}, look_wait_max);
+  if (!reply) return {};
+  auto region = object_of(*reply);
+  if (!region || !flag_at(*region, "paired")) return {};
+  return *std::move(region);
+}
+
+std::string status_output(const Run& run, client::Session& session, const Look& seen) {
+  const auto region = paired_region_of(session, seen);
+  if (!run.json) return screen(seen) + (region ? "\n" + region_summary(*region) + "\n" : "");
+  json::Value all = document(seen);
+  if (region) all.set("region", *region);
+  return json::to_text(all) + "\n";
+}
+
+struct StatusOptions {
+  bool watch = false;
+  std::uint64_t count = 0;
+  std::string interval = "1s";
+};
+
+int exit_code_for(const Look& seen) {
+  if (!seen.whole()) return exit_code_of(seen.refused() ? Errc::unauthorized : Errc::not_ready);
+  return is_storage_full(seen) ? exit_code_of(Errc::storage_full) : 0;
+}
+
+Result<int> show(Run& run, const StatusOptions& options) {
+  TRY_ASSIGN(const Millis deadline, config::parse_duration(run.deadline_text));
+  TRY_ASSIGN(const Millis interval, config::parse_duration(options.interval));
+  TRY_ASSIGN(client::Session * session, run.session());
+  for (std::uint64_t shown = 1;; ++shown) {
+    Look seen;
+    const bool may_wait = !options.watch && !run.json;
+    TRY(poll_until(run, may_wait ? std::min(deadline, first_comparison_wait) : Millis{0},
+                   [&](Millis) -> Result<bool> {
+                     seen = look(*session, std::min(deadline, look_wait_max));
+                     return std::ranges::none_of(seen.nodes, awaits_first_comparison);
+                   }));
+    const std::string output = status_output(run, *session, seen);
+    if (options.watch && run.world.terminal) run.world.out << "\x1b[H\x1b[2J";
+    run.world.out << output << std::flush;
+    if (!options.watch || shown == options.count) return exit_code_for(seen);
+    run.world.pause(interval);
+  }
+}
+
+}  // namespace
+
+void add_status_command(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<StatusOptions>();
+  CLI::App* status = app.add_subcommand(
+      "status",
+      "Show the state of every node. The exit code is 0 if all nodes are ready. It is 5 if a node "
+      "is not ready, or if the cluster rejects writes because of low disk space. It "
+      "is 7 if the nodes reject the token, or if the tool does not trust the nodes' certificates.");
+  status->add_flag("--watch", options->watch, "Refresh the status until you press Ctrl-C.");
+  status
+      ->add_option("--interval", options->interval,
+                   "Time between status updates when you use --watch.")
+      ->capture_default_str();
+  status->add_option("--count", options->count,
+                     "Number of status updates to show before exiting, when you use --watch.");
+  on(run, status, [&run, options] { return show(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,420 @@
+// upgrade: the nodes go to another release, one after the other.
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "runtime/config/values.hpp"
+#include "runtime/tool/lab/torture.hpp"
+#include "runtime/tool/planned_action.hpp"
+#include "runtime/upgrade/older_release.hpp"
+#include "runtime/upgrade/plan.hpp"
+#include "runtime/upgrade/progress.hpp"
+#include "runtime/upgrade/releases.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr Millis look_every{500};
+// The cluster takes a moment for its version; people look for themselves what holds it up.
+constexpr Millis finalize_max{10'000};
+
+struct UpgradeOptions {
+  std::string to, operation, watch = "2m", wait_max = "24h";
+  bool wait = false, accept_gap = false, accept_loss = false, skip_rehearsal = false,
+       skip_shadow_reads = false;
+};
+
+Result<std::vector<upgrade::Host>> hosts_in(const json::Value& answer) {
+  std::vector<upgrade::Host> hosts;
+  for (const json::Value& row : items_at(answer, "nodes")) {
+    TRY_ASSIGN(upgrade::Host host, upgrade::host_of(row));
+    hosts.push_back(std::move(host));
+  }
+  return hosts;
+}
+
+// What the cluster's version going down rewrites, and loses.
+Result<upgrade::Lowering> lowering_to(Run& run, record::ClusterVersion version) {
+  TRY_ASSIGN(const json::Value change,
+             run.get("/v1/cluster/version?to=" + std::to_string(version)));
+  return upgrade::Lowering{version, number_at(change, "rows"), number_at(change, "lossy")};
+}
+
+void tell_release_warnings(Run& run, const std::string& from, const std::string& to) {
+  for (const cluster::CodedText& warning : upgrade::older_release_warnings(from, to))
+    tell_notice(run, warning.text);
+}
+
+// Only a node knows the version of the other region, but its plan needs a higher role than a check.
+void tell_downgrade_warnings(Run& run, const std::string& from, const std::string& to) {
+  if (!upgrade::is_older(to, from)) return;
+  const json::Value yes = json::Value::boolean(true);
+  const auto plan = post_json(run, "/v1/upgrade?dry_run=true",
+                              json::to_text(json::Value::object(
+                                  {{"to", text(to)}, {"accept_gap", yes}, {"accept_loss", yes}})));
+  if (!plan) return tell_release_warnings(run, from, to);
+  for (const json::Value& effect : items_at(*plan, "effects"))
+    if (flag_at(effect, "warning")) tell_notice(run, text_of(effect, "text"));
+}
+
+Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
+  TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
+  if (const json::Value* last = answer.find("upgrade")) TRY(upgrade::check_ended(*last));
+  TRY_ASSIGN(std::vector<upgrade::Host> hosts, hosts_in(answer));
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+  const upgrade::Facts facts = upgrade::facts_of(view, std::move(hosts));
+  const upgrade::Wish wish{
+      options.to, {}, options.accept_gap, options.accept_loss, options.skip_rehearsal};
+  TRY_ASSIGN(const upgrade::Plan plan, upgrade::make_plan(wish, facts, view.leader.value));
+  std::optional<upgrade::Lowering> lowering;
+  if (const auto version = upgrade::version_needed_by(plan.to, facts)) {
+    TRY_ASSIGN(lowering, lowering_to(run, *version));
+  }
+  std::string steps;
+  for (const cluster::CodedText& step : upgrade::describe_start(plan, lowering))
+    steps += (steps.empty() ? "" : "; then ") + step.text;
+  tell_downgrade_warnings(run, plan.from, plan.to);
+  return tell_plan(run, steps);
+}
+
+std::string sentence_of(const json::Value& plan) {
+  const std::string why = text_of(plan, "why");
+  const std::string state = text_of(plan, "state");
+  std::string text = "upgrade from " + text_of(plan, "from") + " to " + text_of(plan, "to") + ": ";
+  if (state == "ended")
+    text += why.empty() ? "done" : "taken back";
+  else
+    text += state + (flag_at(plan, "paused") ? ", paused" : "") + ", " +
+            cell_of(plan.find("moved")) + " of " + std::to_string(items_at(plan, "order").size()) +
+            " nodes";
+  return text + (why.empty() ? "" : ": " + why);
+}
+
+// Prints the note unless it is the one that was printed last.
+void tell_rehearsal_note(Run& run, const json::Value& plan, std::string& last) {
+  const std::string note = text_of(plan, "rehearsal_note");
+  if (!note.empty() && note != last) tell_notice(run, note);
+  last = note;
+}
+
+// `answer` is the response to GET /v1/upgrade.
+Result<std::optional<record::ClusterVersion>> version_to_finalize(Run& run,
+                                                                  const json::Value& answer) {
+  std::optional<upgrade::Plan> last;
+  if (const json::Value* plan = answer.find("upgrade");
+      plan != nullptr && plan->is(json::Type::object)) {
+    TRY_ASSIGN(last, upgrade::plan_of(*plan));
+  }
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+  return upgrade::unfinalized_version(last, upgrade::facts_of(view, {}));
+}
+
+// A downgrade waits until every node has discarded the log from before the version change.
+Result<void> tell_log_holders(Run& run) {
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+  for (const auto& [holder, from] : view.log_holds)
+    tell_notice(
+        run, fmt::format("node {} keeps its log from entry {} for '{}'. A backup service needs "
+                         "these log entries until its new full backup is complete. Run `mainstay "
+                         "backup status` to check",
+                         view.self.value, from, holder));
+  return {};
+}
+
+void tell_blocked_rollback(Run& run, const json::Value& row, const json::Value& answer) {
+  const auto plan = upgrade::plan_of(row);
+  const auto hosts = hosts_in(answer);
+  if (!plan || !hosts) return;
+  for (const cluster::CodedText& blocked : upgrade::blocked_rollbacks(*plan, *hosts))
+    tell_notice(run, blocked.text);
+}
+
+Result<int> show_upgrade(Run& run) {
+  TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
+  if (run.json) return print(run, answer, "");
+  const json::Value* plan = answer.find("upgrade");
+  if (plan != nullptr && plan->is(json::Type::object))
+    run.world.out << sentence_of(*plan) << "\n\n";
+  if (std::string none; plan != nullptr) tell_rehearsal_note(run, *plan, none);
+  if (plan != nullptr) tell_blocked_rollback(run, *plan, answer);
+  if (plan != nullptr && text_of(*plan, "state") == "lowering") TRY(tell_log_holders(run));
+  TRY_ASSIGN(const auto version, version_to_finalize(run, answer));
+  if (version)
+    tell_notice(run, fmt::format("all nodes support cluster version {}, but the cluster uses an "
+                                 "older one. To raise it, run `mainstay upgrade finalize`",
+                                 *version));
+  json::Array rows;
+  for (json::Value row : items_at(answer, "nodes")) {
+    if (text_of(row, "problem").empty()) row.set("problem", text(text_of(row, "why")));
+    rows.push_back(std::move(row));
+  }
+  return print_rows(run, rows,
+                    {{"NODE", "node"},
+                     {"RELEASE", "release"},
+                     {"READY SINCE", "ready_since"},
+                     {"INSTALLED", "installed"},
+                     {"PROBLEM", "problem"}});
+}
+
+std::string times_as_long(double times) {
+  return fmt::format("{:.2f} times", times);
+}
+
+json::Value report_row(const upgrade::Host& host, const upgrade::Judgement& judgement) {
+  return json::Value::object({{"node", number(host.node)},
+                              {"reads", text(times_as_long(judgement.reads))},
+                              {"writes", text(times_as_long(judgement.writes))},
+                              {"memory", text(times_as_long(judgement.memory))},
+                              {"verdict", text(to_string(judgement.verdict))}});
+}
+
+json::Value unmeasured_row(const upgrade::Host& host, const std::string& to) {
+  return json::Value::object(
+      {{"node", number(host.node)},
+       {"reads", text("-")},
+       {"writes", text("-")},
+       {"memory", text("-")},
+       {"verdict", text(host.release == to ? "not measured long enough" : "not upgraded yet")}});
+}
+
+Result<int> compare_releases(Run& run) {
+  TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
+  const json::Value* plan = answer.find("upgrade");
+  if (plan == nullptr || !plan->is(json::Type::object))
+    return fail(Errc::not_found, "there is nothing to report, because no upgrade has been run");
+  TRY_ASSIGN(const std::vector<upgrade::Host> hosts, hosts_in(answer));
+  const std::string to = text_of(*plan, "to");
+  const bool paused = flag_at(*plan, "paused");
+  json::Array rows;
+  for (const upgrade::Host& host : hosts) {
+    const auto judgement = upgrade::judge(hosts, host.node, to);
+    if (judgement.verdict >= upgrade::Verdict::as_good)
+      rows.push_back(report_row(host, judgement));
+    else if (paused && !run.json)
+      rows.push_back(unmeasured_row(host, to));
+  }
+  if (paused)
+    tell_notice(run, sentence_of(*plan));
+  else if (rows.empty())
+    tell_notice(run,
+                "there is no report, because the upgrade did not monitor any node for long enough. "
+                "To get a report, run the upgrade with --watch 12s or longer");
+  return print_rows(run, rows,
+                    {{"NODE", "node"},
+                     {"READS TAKE", "reads"},
+                     {"WRITES TAKE", "writes"},
+                     {"MEMORY", "memory"},
+                     {"IT IS", "verdict"}});
+}
+
+// Until nothing is left to do but what people decide.
+Result<int> wait_for_upgrade(Run& run, Millis longest) {
+  std::string told, noted;
+  for (Millis waited{}; waited < longest; waited += look_every) {
+    TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
+    const json::Value& plan = *answer.find("upgrade");
+    const std::string now = sentence_of(plan), state = text_of(plan, "state");
+    if (now != told) tell_notice(run, now);
+    told = now;
+    tell_rehearsal_note(run, plan, noted);
+    if (state == "soaking") return print(run, plan, "all nodes run release " + text_of(plan, "to"));
+    const std::string why = text_of(plan, "why");
+    if (state == "ended" && why.empty()) return print(run, plan, now);
+    if (state == "ended" || flag_at(plan, "paused")) return fail(Errc::conflict, now);
+    run.world.pause(look_every);
+  }
+  return fail(Errc::deadline_exceeded,
+              "the upgrade is still in progress. Run `mainstay upgrade status` to follow it");
+}
+
+Result<json::Value> ask_upgrade(Run& run, const UpgradeOptions& options, const std::string& what,
+                                const json::Value& body) {
+  Write write{http::Method::post, "/v1/upgrade" + what};
+  if (!body.members().empty()) {
+    write.body = json::to_text(body);
+    write.content_type = "application/json";
+  }
+  write.operation = options.operation;
+  TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
+  return object_of(reply);
+}
+
+Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
+  TRY_ASSIGN(const Millis wait_max, config::parse_duration(options.wait_max));
+  if (run.plan) return check_upgrade(run, options);
+  TRY_ASSIGN(const Millis watch, config::parse_duration(options.watch));
+  json::Value body =
+      json::Value::object({{"to", text(options.to)}, {"watch_ms", number(watch.count())}});
+  if (options.accept_gap) body.set("accept_gap", json::Value::boolean(true));
+  if (options.accept_loss) body.set("accept_loss", json::Value::boolean(true));
+  if (options.skip_rehearsal) body.set("skip_rehearsal", json::Value::boolean(true));
+  if (options.skip_shadow_reads) body.set("skip_shadow_reads", json::Value::boolean(true));
+  TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
+  if (const json::Array& nodes = items_at(state, "nodes"); !nodes.empty())
+    tell_downgrade_warnings(run, text_of(nodes.front(), "release"), options.to);
+  TRY_ASSIGN(const json::Value answer, ask_upgrade(run, options, "", body));
+  if (options.wait) return wait_for_upgrade(run, wait_max);
+  return print(run, answer,
+               "the upgrade to release " + options.to + " begins: mainstay upgrade status");
+}
+
+Result<int> run_downgrade(Run& run, const UpgradeOptions& options) {
+  TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
+  TRY_ASSIGN(const std::vector<upgrade::Host> hosts, hosts_in(answer));
+  for (const upgrade::Host& host : hosts)
+    if (upgrade::is_older(host.release, options.to))
+      return fail(
+          Errc::conflict,
+          fmt::format("cannot downgrade to release {}, because it is newer than the current "
+                      "release {} on node {}. To upgrade, run `mainstay upgrade run --to {}`",
+                      options.to, host.release, host.node, options.to));
+  return run_upgrade(run, options);
+}
+
+// Finalizes a release that the nodes got without `upgrade run`.
+Result<int> raise_cluster_version(Run& run, record::ClusterVersion version) {
+  if (run.plan) {
+    // The plan of a version change fails if the other region of a pair does not know the version.
+    if (const auto change = lowering_to(run, version);
+        !change && change.error().code == Errc::conflict)
+      return Failure{change.error()};
+    return tell_plan(run, fmt::format("raise the cluster version to {}", version));
+  }
+  http::Call call{http::Method::post, "/v1/cluster/version"};
+  call.headers.emplace_back("Content-Type", "application/json");
+  call.body = Bytes{json::to_text(json::Value::object({{"to", number(version)}}))};
+  TRY_ASSIGN(const http::Reply reply, run.ask(call));
+  TRY_ASSIGN(const json::Value done, object_of(reply));
+  return print(run, done, text_of(done, "result"));
+}
+
+using UpgradeOptionsPtr = std::shared_ptr<UpgradeOptions>;
+
+void add_release(CLI::App* command, const UpgradeOptionsPtr& options) {
+  command
+      ->add_option(
+          "--to", options->to,
+          "Release that the nodes should run. The release must be installed on every host.")
+      ->required();
+  command->add_flag("--accept-gap", options->accept_gap,
+                    "Allow an upgrade or downgrade of a cluster with fewer than three voting "
+                    "nodes. Such a cluster is unavailable while a node restarts.");
+}
+
+// Of whatever takes the nodes to a release.
+void add_way(Run& run, CLI::App* command, const UpgradeOptionsPtr& options) {
+  add_release(command, options);
+  command
+      ->add_option(
+          "--watch", options->watch,
+          "How long to monitor each restarted node before continuing with the next node. If this "
+          "time is shorter than 12s, the cluster does not compare the latency of the two releases.")
+      ->capture_default_str();
+  command->add_flag("--accept-loss", options->accept_loss,
+                    "When returning to an older release, allow the loss of stored data that it "
+                    "does not support.");
+  command->add_flag("--wait", options->wait,
+                    "Wait until all nodes run the target release. The command also stops waiting "
+                    "if the upgrade is rolled back or paused.");
+  command->add_option("--wait-max", options->wait_max, "Maximum time to wait when you use --wait.")
+      ->capture_default_str();
+  add_operation(run, command, options->operation);
+}
+
+struct Steering {
+  const char *name, *what, *plan, *done;
+  const char* action = name;  // in the API's path, and accepted as a name, too
+};
+
+void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
+  const auto options = std::make_shared<UpgradeOptions>();
+  CLI::App* command = group->add_subcommand(steering.name, steering.what);
+  if (std::string_view{steering.action} != steering.name) command->alias(steering.action);
+  add_operation(run, command, options->operation);
+  on(run, command, [&run, options, steering]() -> Result<int> {
+    if (std::string_view{steering.name} == "finalize") {
+      TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
+      TRY_ASSIGN(const auto version, version_to_finalize(run, state));
+      if (version) return raise_cluster_version(run, *version);
+    }
+    if (run.plan)
+      return tell_planned_action(run, std::string{"/v1/upgrade/"} + steering.action, "",
+                                 steering.plan);
+    if (std::string_view{steering.name} == "rollback") {
+      TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
+      if (const json::Value* plan = state.find("upgrade");
+          plan != nullptr && text_of(*plan, "state") != "ended")
+        tell_release_warnings(run, text_of(*plan, "to"), text_of(*plan, "from"));
+    }
+    TRY_ASSIGN(
+        const json::Value answer,
+        ask_upgrade(run, *options, std::string{"/"} + steering.action, json::Value::object()));
+    if (steering.done == nullptr) return wait_for_upgrade(run, finalize_max);
+    return print(run, answer, steering.done);
+  });
+}
+
+}  // namespace
+
+void add_upgrade_commands(CLI::App& app, Run& run) {
+  CLI::App* group = add_group(app, "upgrade", "Run, monitor and roll back a rolling upgrade.");
+
+  const auto checked = std::make_shared<UpgradeOptions>();
+  CLI::App* check =
+      group->add_subcommand("check", "Check whether the cluster can be upgraded to a release.");
+  add_release(check, checked);
+  on(run, check, [&run, checked] { return check_upgrade(run, *checked); });
+
+  const auto up = std::make_shared<UpgradeOptions>();
+  CLI::App* begin =
+      group->add_subcommand("run",
+                            "Upgrade the nodes one at a time. If the new release fails its checks, "
+                            "the cluster rolls back automatically.");
+  add_way(run, begin, up);
+  begin->add_flag("--skip-rehearsal", up->skip_rehearsal,
+                  "Skip the rehearsal to save time and disk space. The rehearsal is a trial run of "
+                  "the new release on a copy of one node's log.");
+  begin->add_flag("--skip-shadow-reads", up->skip_shadow_reads,
+                  "Do not compare read results between the old and new releases. Use this option "
+                  "if the new release changes a response on purpose.");
+  on(run, begin, [&run, up] { return run_upgrade(run, *up); });
+
+  on(run,
+     group->add_subcommand("status",
+                           "Show the progress of the upgrade and the release of each node."),
+     [&run] { return show_upgrade(run); });
+  on(run,
+     group->add_subcommand("report",
+                           "Compare each node's latency and memory before and after the upgrade."),
+     [&run] { return compare_releases(run); });
+
+  add_upgrade_steering(
+      run, group,
+      {"pause", "Pause the upgrade before it restarts the next node.",
+       "pause the upgrade before the next node", "no further node goes to the release"});
+  add_upgrade_steering(
+      run, group,
+      {"resume", "Resume a paused upgrade.", "resume the upgrade", "the upgrade goes on"});
+  add_upgrade_steering(run, group,
+                       {"rollback",
+                        "Roll all nodes back to the previous release. You can roll back until the "
+                        "upgrade is finalized.",
+                        "roll all nodes back to the previous release",
+                        "the nodes go back: mainstay upgrade status", "back"});
+  add_upgrade_steering(
+      run, group,
+      {"finalize",
+       "Finalize an upgrade after all nodes run the new release. After this command, you cannot "
+       "roll back. To return to an older release, use `mainstay downgrade`.",
+       "finalize the upgrade, after which it cannot be rolled back", nullptr});
+  add_exercise_command(*group, run);
+
+  const auto down = std::make_shared<UpgradeOptions>();
+  CLI::App* back =
+      app.add_subcommand("downgrade", "Return to an older release after an upgrade was finalized.");
+  add_way(run, back, down);
+  on(run, back, [&run, down] { return run_downgrade(run, *down); });
+}
+
+}  // namespace mainstay::tool

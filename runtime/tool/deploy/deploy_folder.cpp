@@ -1,0 +1,269 @@
+#include "runtime/tool/deploy/deploy_folder.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/sys/file.hpp"
+#include "runtime/sys/new_file.hpp"
+#include "runtime/tls/certificates.hpp"
+#include "runtime/tls/digest.hpp"
+#include "runtime/tool/configuration.hpp"
+#include "runtime/tool/deploy/deploy_files.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t hosts_min = 3;
+constexpr std::uint16_t api_port = 7400, peer_port = 7401;
+constexpr std::size_t token_bytes_max = 4096;
+
+bool is_login(const std::string& login) {
+  return !login.empty() && login.front() != '-' &&
+         std::all_of(login.begin(), login.end(), [](unsigned char c) {
+           return std::isalnum(c) != 0 ||
+                  std::string_view{".-_:@"}.find(static_cast<char>(c)) != std::string_view::npos;
+         });
+}
+
+std::string at_port(const DeployHost& host, std::uint16_t port) {
+  return to_string(config::Endpoint{host.address, port});
+}
+
+std::string configuration_text(const std::string& cluster, const std::vector<DeployHost>& hosts,
+                               const DeployHost& host, const std::string& token) {
+  std::string peers;
+  for (const DeployHost& each : hosts)
+    peers += fmt::format("  {{id = {}, peer = \"{}\", api = \"{}\"}},\n", to_string(each.node),
+                         at_port(each, peer_port), at_port(each, api_port));
+  const char* everywhere = host.address.find(':') == std::string::npos ? "0.0.0.0" : "[::]";
+  return fmt::format(R"([node]
+id = {0}
+
+[cluster]
+name = "{1}"
+peers = [
+{2}]
+
+[peer]
+listen = "{3}:{4}"
+
+[api]
+listen = "{3}:{5}"
+tls_certificate = "/etc/mainstay/api.pem"
+tls_key = "/etc/mainstay/api.key"
+
+[auth]
+bootstrap_token_hash = "sha256:{6}"
+
+[tls]
+ca = "/etc/mainstay/ca.pem"
+certificate = "/etc/mainstay/node-{0}.pem"
+key = "/etc/mainstay/node-{0}.key"
+)",
+                     to_string(host.node), cluster, peers, everywhere, peer_port, api_port,
+                     tls::sha256_hex(token));
+}
+
+std::string configuration_name(NodeId node) {
+  return "node-" + to_string(node) + ".toml";
+}
+
+// Ports and all else may have been changed by people.
+bool is_for(const config::Config& configuration, const std::vector<DeployHost>& hosts) {
+  return std::equal(configuration.cluster_peers.begin(), configuration.cluster_peers.end(),
+                    hosts.begin(), hosts.end(),
+                    [](const config::Peer& peer, const DeployHost& host) {
+                      const auto at = config::parse_endpoint(peer.peer_address);
+                      return peer.id == host.node && at && at->host == host.address;
+                    });
+}
+
+Result<std::string> token_in(const fs::path& folder) {
+  TRY_ASSIGN(std::string token, sys::read_file(folder / "token", token_bytes_max));
+  token.erase(std::min(token.find_last_not_of(" \r\n") + 1, token.size()));
+  return token;
+}
+
+Result<void> copy_file_to(const fs::path& from, const fs::path& to) {
+  std::error_code error;
+  fs::copy_file(from, to, fs::copy_options::overwrite_existing, error);
+  if (error) return Failure{sys::system_error("copy to " + to.string(), from, error.value())};
+  return {};
+}
+
+// One line "ID API-ADDRESS" for each other node.
+Result<std::string> peers_text(const fs::path& folder, NodeId own) {
+  TRY_ASSIGN(const config::Config configuration, configuration_in(folder, own));
+  std::string text;
+  for (const config::Peer& peer : configuration.cluster_peers) {
+    if (peer.id == own) continue;
+    TRY_ASSIGN(const config::Config other, configuration_in(folder, peer.id));
+    text += to_string(peer.id) + " " + other.api_address() + "\n";
+  }
+  return text;
+}
+
+struct DefinitionDirectory {
+  std::string name;  // in the administrator's folder, and of the configuration's section
+  fs::path target;   // relative to /etc/mainstay; empty if the setting names no directory there
+};
+
+// Those that the administrator's folder has.
+std::vector<DefinitionDirectory> definition_directories(const fs::path& folder,
+                                                        const config::Config& configuration) {
+  std::vector<DefinitionDirectory> found;
+  for (const auto& [name, setting] : {std::pair{"services", configuration.services_directory},
+                                      std::pair{"adapters", configuration.adapters_directory}}) {
+    std::error_code error;
+    if (!fs::is_directory(folder / name, error)) continue;
+    const fs::path target =
+        fs::path{setting}.lexically_normal().lexically_relative("/etc/mainstay");
+    const bool inside = !target.empty() && !target.string().starts_with('.');
+    found.push_back({name, inside ? target : fs::path{}});
+  }
+  return found;
+}
+
+}  // namespace
+
+// Follows symbolic links, because their targets do not exist on the host.
+Result<void> copy_definitions(const fs::path& from, const fs::path& to) {
+  TRY(sys::make_directory(to));
+  std::error_code error;
+  for (fs::directory_iterator at{from, error}, end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path().filename();
+    if (name.starts_with('.') || name.ends_with('~')) continue;
+    if (name.find('\n') != std::string::npos || name.ends_with(' '))
+      return fail(Errc::invalid_argument, "cannot deploy '" + at->path().string() +
+                                              "', because its name contains a line break or ends "
+                                              "with a space. Rename the file");
+    std::error_code unknown;
+    TRY(at->is_directory(unknown) ? copy_definitions(at->path(), to / name)
+                                  : copy_file_to(at->path(), to / name));
+  }
+  if (error) return Failure{sys::system_error("list", from, error.value())};
+  return {};
+}
+
+Result<std::vector<DeployHost>> hosts_of(const std::vector<std::string>& logins) {
+  std::vector<DeployHost> hosts;
+  std::set<std::string> addresses;
+  for (const std::string& login : logins) {
+    const std::string address = login.substr(login.find('@') + 1);
+    if (!is_login(login) || address.empty())
+      return fail(
+          Errc::invalid_argument,
+          "'" + login + "' is not a valid host. Give a host name, an IP address or user@host");
+    if (!addresses.insert(address).second)
+      return fail(Errc::invalid_argument,
+                  address + " is listed twice. Each node needs its own host");
+    hosts.push_back({NodeId{hosts.size() + 1}, login, address});
+  }
+  if (hosts.size() < hosts_min)
+    return fail(Errc::invalid_argument,
+                "a cluster needs at least three hosts to survive the failure of one node. Use "
+                "--hosts a,b,c");
+  return hosts;
+}
+
+Result<std::vector<std::string>> complete_folder(const Run& run, const fs::path& folder,
+                                                 const std::string& cluster,
+                                                 const std::vector<DeployHost>& hosts) {
+  std::vector<std::string> made;
+  const auto complete = [&](const std::string& name,
+                            const std::function<Result<void>()>& make) -> Result<void> {
+    if (fs::exists(folder / name)) return {};
+    TRY(make());
+    made.push_back(name);
+    return {};
+  };
+  const WallTime now = run.world.clock.wall();
+  TRY(complete("ca.pem", [&] { return tls::make_authority(folder, cluster, now); }));
+  std::vector<std::string> api_hosts{"localhost", "127.0.0.1"};
+  for (const DeployHost& host : hosts) {
+    api_hosts.push_back(host.address);
+    TRY(complete(tls::node_certificate_file(folder, host.node).filename(), [&] {
+      return tls::make_node_certificate(folder, {cluster, host.node}, {host.address}, now);
+    }));
+  }
+  TRY(complete("api.pem",
+               [&] { return tls::make_api_certificate(folder, "api", api_hosts, now); }));
+  TRY(complete("token",
+               [&] { return sys::write_new_file(folder / "token", new_token(run) + "\n", 0600); }));
+  TRY_ASSIGN(const std::string token, token_in(folder));
+  for (const DeployHost& host : hosts) {
+    const std::string name = configuration_name(host.node);
+    TRY(complete(name, [&] {
+      return sys::write_new_file(folder / name, configuration_text(cluster, hosts, host, token),
+                                 0644);
+    }));
+    TRY_ASSIGN(const config::Config configuration, configuration_in(folder, host.node));
+    if (!is_for(configuration, hosts))
+      return fail(Errc::conflict,
+                  (folder / name).string() +
+                      " belongs to an existing cluster whose hosts do not match --hosts. To add or "
+                      "remove nodes of that cluster, use `mainstay member`. To create a new "
+                      "cluster, choose another directory with --directory or --output");
+  }
+  return made;
+}
+
+Result<config::Config> configuration_in(const fs::path& folder, NodeId node) {
+  return read_configuration(folder / configuration_name(node), {});
+}
+
+Result<void> pack(const fs::path& folder, const DeployHost& host,
+                  const std::vector<fs::path>& packages, bool named_only, const fs::path& parcel) {
+  const fs::path settings = parcel / "etc";
+  // A playbook's parcel may hold files of an earlier run.
+  for (const fs::path& earlier : {settings, parcel / "packages"}) {
+    std::error_code error;
+    fs::remove_all(earlier, error);
+    if (error) return Failure{sys::system_error("remove", earlier, error.value())};
+  }
+  TRY(sys::make_directory(settings));
+  TRY_ASSIGN(const std::string peers, peers_text(folder, host.node));
+  TRY(sys::write_file_durably(parcel / "peers", peers));
+  TRY(sys::write_file_durably(parcel / "host.sh", host_script()));
+  for (const fs::path& file :
+       {tls::authority_file(folder), folder / "api.key", folder / "api.pem",
+        tls::node_key_file(folder, host.node), tls::node_certificate_file(folder, host.node)})
+    TRY(copy_file_to(file, settings / file.filename()));
+  TRY(copy_file_to(folder / configuration_name(host.node), settings / "mainstayd.toml"));
+  if (!packages.empty()) TRY(sys::make_directory(parcel / "packages"));
+  for (const fs::path& package : packages) {
+    const fs::path file = parcel / "packages" / package.filename();
+    TRY(named_only ? sys::write_file_durably(file, "") : copy_file_to(package, file));
+  }
+  return {};
+}
+
+Result<void> pack_definitions(const fs::path& folder, const config::Config& configuration,
+                              const fs::path& parcel) {
+  for (const DefinitionDirectory& directory : definition_directories(folder, configuration))
+    if (!directory.target.empty())
+      TRY(copy_definitions(folder / directory.name, parcel / "etc" / directory.target));
+  return {};
+}
+
+std::vector<std::string> definitions_left_out(const fs::path& folder,
+                                              const config::Config& configuration) {
+  std::vector<std::string> sentences;
+  for (const DefinitionDirectory& directory : definition_directories(folder, configuration))
+    if (directory.target.empty())
+      sentences.push_back(fmt::format(
+          "{0} is not copied to node {1}. To copy it, set directory = \"/etc/mainstay/{2}\" in the "
+          "[{2}] section of node-{1}.toml",
+          (folder / directory.name).string(), configuration.node_id, directory.name));
+  return sentences;
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,92 @@
+#include "runtime/tool/deploy/deploy_host.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+#include "runtime/sys/file.hpp"
+#include "runtime/tool/backup/kit_page.hpp"
+#include "runtime/tool/print.hpp"
+#include "runtime/torture/process.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr Millis plan_max{120'000}, apply_max{3'600'000};
+constexpr std::size_t output_bytes_max = 64 << 20;
+constexpr int exit_unreachable = 255, exit_refused = 3, exit_not_spared = 5;
+constexpr std::size_t detail_lines_max = 30;
+
+// $1 the parcel, $2 the login, $3 the command there, $4 and $5 files for what it prints.
+constexpr const char* command_here =
+    R"sh(tar -C "$1" --owner=0 --group=0 -c . | )sh"
+    R"sh(ssh -o BatchMode=yes -o ConnectTimeout=10 "$2" "$3" >"$4" 2>"$5")sh";
+
+// The parcel holds keys: it is gone at the end, also when the connection breaks.
+std::string command_there(const std::string& arguments) {
+  const std::string script = "sh \"$d/host.sh\" " + arguments;
+  return R"sh(d=$(mktemp -d) && trap 'rm -rf "$d"' EXIT && tar -C "$d" -x && )sh"
+         R"sh(if [ "$(id -u)" = 0 ]; then )sh" +
+         script + "; else sudo -n " + script + "; fi; exit $?";
+}
+
+std::vector<std::string> told_lines(const fs::path& file) {
+  std::vector<std::string> lines;
+  std::istringstream text{sys::read_file(file, output_bytes_max).value_or("")};
+  for (std::string line; std::getline(text, line);)
+    if (!line.empty()) lines.push_back(on_one_line(line));
+  return lines;
+}
+
+// The last line is the reason. The lines before it are the output of the program that failed.
+std::string failure_text(const std::vector<std::string>& told) {
+  std::string text = told.back();
+  for (std::size_t at = told.size() - std::min(told.size(), detail_lines_max); at + 1 < told.size();
+       ++at)
+    text += "\n  " + told[at];
+  return text;
+}
+
+}  // namespace
+
+std::string arguments_of(const DeployHost& host, const config::Config& configuration) {
+  return to_string(host.node) + " " + shell_word(configuration.data_directory) + " " +
+         shell_word(configuration.api_address());
+}
+
+bool repairs_node(const std::vector<std::string>& steps) {
+  return std::ranges::any_of(steps, [](const std::string& step) {
+    return step == "start the node" || step == "restart the node, which is not ready";
+  });
+}
+
+bool restarts_ready_node(const std::vector<std::string>& steps) {
+  return std::ranges::count(steps, "restart the node") != 0;
+}
+
+Result<std::vector<std::string>> set_up(const DeployHost& host, DeployMode mode,
+                                        const std::string& arguments, const fs::path& parcel,
+                                        const fs::path& scratch) {
+  const bool plan = mode == DeployMode::plan;
+  const fs::path steps = scratch / "steps", problems = scratch / "problems";
+  TRY_ASSIGN(torture::Process process,
+             torture::Process::start(
+                 {{"/bin/sh", "-c", command_here, "sh", parcel, host.login,
+                   command_there((plan ? "plan " : "apply ") + arguments), steps, problems},
+                  {},
+                  scratch / "log"}));
+  const std::optional<int> code = process.wait(plan ? plan_max : apply_max);
+  if (code == 0) return told_lines(steps);
+  const std::vector<std::string> told = told_lines(problems);
+  const std::string why = !code          ? "the operation timed out"
+                          : told.empty() ? "exit code " + std::to_string(*code)
+                                         : failure_text(told);
+  if (code == exit_unreachable)
+    return fail(Errc::unavailable, host.login + " cannot be reached: " + why);
+  if (code == exit_not_spared) return fail(Errc::not_ready, host.login + ": " + why);
+  return fail(code == exit_refused ? Errc::conflict : Errc::internal, host.login + ": " + why);
+}
+
+}  // namespace mainstay::tool

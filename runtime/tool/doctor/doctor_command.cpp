@@ -1,0 +1,178 @@
+// doctor: finds out what is wrong, how it is known, what it risks, and what mends it.
+#include <algorithm>
+#include <ostream>
+
+#include "runtime/doctor/diagnosis.hpp"
+#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/commands.hpp"
+#include "runtime/tool/doctor/collect_host.hpp"
+#include "runtime/tool/doctor/collect_nodes.hpp"
+#include "runtime/tool/doctor/findings.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+struct DoctorOptions {
+  std::vector<std::string> configurations, directories;
+  std::string interval = "2s";
+  bool offline = false, list = false, strict = false;
+};
+
+void look_online(client::Session& session, const Run& run, Millis interval,
+                 doctor::Evidence& evidence) {
+  const Look before = look(session, look_wait_max, true);
+  run.world.pause(interval);
+  evidence.nodes = doctor::nodes_seen(before, look(session, look_wait_max, true));
+}
+
+// The leader's copy of the stored state is the most recent, so the leader is asked if it responds.
+Result<std::vector<doctor::Problem>> ask_for_findings(client::Session& session, const Run& run,
+                                                      const doctor::Evidence& evidence) {
+  const cluster::ClusterView* leader = doctor::leader_view(evidence);
+  const NodeId node = (leader != nullptr ? leader : doctor::newest_view(evidence))->self;
+  const doctor::NodeSeen* seen = doctor::find_node(evidence, node);
+  if (seen == nullptr) return fail(Errc::not_found, "no node responds");
+  TRY_ASSIGN(const config::Endpoint endpoint, config::parse_endpoint(seen->address));
+  const http::Call call{http::Method::get,
+                        evidence.strict ? "/v1/doctor?strict=true" : "/v1/doctor"};
+  TRY_ASSIGN(const http::Reply reply, session.ask_node(endpoint, call, run.deadline));
+  TRY_ASSIGN(const json::Value document, object_of(reply));
+  return doctor::problems_in(document);
+}
+
+// Returns a node's findings. If the node gives none, as with release 0.5, the tool reads the stored
+// state into `evidence` and judges it by the same rules.
+std::vector<doctor::Problem> look_at_stored_state(client::Session& session, Run& run,
+                                                  doctor::Evidence& evidence) {
+  const doctor::Fetch fetch = [&run](const std::string& target) { return run.get(target); };
+  // The advice for a node that is down depends on an upgrade in progress. Without one, it still
+  // holds.
+  static_cast<void>(doctor::collect_upgrade(fetch, evidence));
+  if (auto findings = ask_for_findings(session, run, evidence)) return *std::move(findings);
+  doctor::collect_stored_state(fetch, evidence);
+  return {};
+}
+
+void look_at_hosts(const Run& run, const DoctorOptions& options, doctor::Evidence& evidence) {
+  for (const std::string& file : run.flags.configurations)
+    evidence.hosts.push_back(doctor::look_at_host(file, run.world.environment));
+  for (const std::string& directory : options.directories)
+    evidence.hosts.push_back(doctor::look_at_data(directory));
+  doctor::note_who_answers(evidence);
+}
+
+json::Value document_of(const std::vector<doctor::Problem>& findings,
+                        const doctor::Evidence& evidence, bool healthy) {
+  json::Array items;
+  for (const doctor::Problem& finding : findings)
+    items.push_back(json::Value::object({{"condition", text(finding.code)},
+                                         {"severity", text(to_string(finding.severity))},
+                                         {"subject", text(finding.subject)},
+                                         {"evidence", text(finding.evidence)},
+                                         {"risk", text(finding.risk)},
+                                         {"mend", text(finding.fix)},
+                                         {"params", finding.params},
+                                         {"runbook", text(finding.runbook)}}));
+  return json::Value::object({{"healthy", json::Value::boolean(healthy)},
+                              {"nodes", number(std::uint64_t{evidence.nodes.size()})},
+                              {"hosts", number(std::uint64_t{evidence.hosts.size()})},
+                              {"findings", json::Value::array(std::move(items))}});
+}
+
+void print_findings(std::ostream& out, const std::vector<doctor::Problem>& findings) {
+  for (const doctor::Problem& finding : findings)
+    out << to_string(finding.severity) << ": " << finding.code << ": " << finding.subject
+        << "\n  evidence: " << finding.evidence << "\n  risk:     " << finding.risk
+        << "\n  mend:     " << finding.fix << "\n";
+}
+
+void tell_if_time_is_unchecked(Run& run, const doctor::Evidence& evidence) {
+  const cluster::ClusterView* leader = doctor::leader_view(evidence);
+  const doctor::NodeSeen* node =
+      leader == nullptr ? nullptr : doctor::find_node(evidence, leader->self);
+  if (node != nullptr && node->metrics.contains("mainstay_uptime_seconds") &&
+      !node->metrics.contains("mainstay_cluster_time_seconds"))
+    tell_notice(run,
+                "the cluster time was not checked, because that needs release 0.6.0 or later on "
+                "the leader");
+}
+
+Result<int> examine(Run& run, const DoctorOptions& options) {
+  if (options.list) {
+    run.world.out << doctor::conditions_document();
+    return 0;
+  }
+  run.flags.configurations =
+      doctor::configurations_to_examine(options.configurations, run.world.environment);
+  if (options.offline && run.flags.configurations.empty() && options.directories.empty())
+    return fail(Errc::invalid_argument, "--offline requires --config or --data");
+  TRY_ASSIGN(const Millis interval, config::parse_duration(options.interval));
+  doctor::Evidence evidence;
+  evidence.now = run.world.clock.wall();
+  evidence.strict = options.strict;
+  std::vector<doctor::Problem> from_node;
+  if (!options.offline) {
+    TRY_ASSIGN(client::Session * session, run.session());
+    evidence.has_token = run.has_token;
+    look_online(*session, run, interval, evidence);
+    // A cluster that does not answer, or is not formed, is judged by its nodes alone.
+    const cluster::ClusterView* view = doctor::newest_view(evidence);
+    if (view != nullptr && view->formed) from_node = look_at_stored_state(*session, run, evidence);
+  }
+  if (!run.json) tell_if_time_is_unchecked(run, evidence);
+  look_at_hosts(run, options, evidence);
+  std::vector<doctor::Problem> own;
+  for (const doctor::Finding& finding : doctor::examine(evidence))
+    own.push_back(doctor::problem_of(finding));
+  const auto findings =
+      doctor::merge_problems(std::move(own), evidence, from_node, doctor::conditions());
+  const bool healthy = std::all_of(
+      findings.begin(), findings.end(),
+      [](const doctor::Problem& finding) { return finding.severity == doctor::Severity::note; });
+  if (run.json)
+    run.world.out << json::to_text(document_of(findings, evidence, healthy)) << "\n";
+  else
+    print_findings(run.world.out, findings);
+  if (doctor::is_barred(evidence)) return exit_code_of(Errc::unauthorized);
+  return healthy ? 0 : 1;
+}
+
+}  // namespace
+
+void add_doctor_command(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<DoctorOptions>();
+  CLI::App* command = app.add_subcommand(
+      "doctor",
+      "Diagnose problems in the cluster and suggest fixes. Each finding shows the evidence, the "
+      "risk and the fix. If there are no findings, the command prints nothing. The exit code is 0 "
+      "for a healthy cluster and 1 if there is a problem. It is 7 if the nodes reject the token, "
+      "or if the tool does not trust the nodes' certificates.");
+  command
+      ->add_option("--config", options->configurations,
+                   "Configuration file of a node on the local host. Doctor then also checks the "
+                   "local host, even if the node is stopped. If no endpoint is set, doctor "
+                   "connects to the API address in this file. Can be repeated. In a container, the "
+                   "default is the node that the `MAINSTAY_*` environment variables configure.")
+      ->allow_extra_args(false);
+  command
+      ->add_option("--data", options->directories,
+                   "Local data directory to include in the checks. Can be repeated.")
+      ->allow_extra_args(false);
+  command->add_flag(
+      "--offline", options->offline,
+      "Check only the local files given with --config and --data. Do not contact any node.");
+  command
+      ->add_option("--interval", options->interval,
+                   "Time between the two status queries that doctor sends to each node. Doctor "
+                   "compares the two responses to detect changes.")
+      ->capture_default_str();
+  command->add_flag(
+      "--strict", options->strict,
+      "Also report a finding if the cluster has no backup service or no restore drill.");
+  command->add_flag("--list", options->list,
+                    "List all conditions that doctor can detect, and exit.");
+  on(run, command, [&run, options] { return examine(run, *options); });
+}
+
+}  // namespace mainstay::tool

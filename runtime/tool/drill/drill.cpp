@@ -1,0 +1,138 @@
+// drill: practises the loss of records, and of everything, before it happens.
+#include "runtime/tool/drill/drill.hpp"
+
+#include <array>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "runtime/backup/evidence.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/tls/signature.hpp"
+#include "runtime/tool/configuration.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr int failed = 1;
+
+Result<backup::Sign> signature_of(const Run& run, const std::string& configuration) {
+  if (configuration.empty()) return backup::Sign{};
+  TRY_ASSIGN(const config::Config config, read_configuration(configuration, run.world.environment));
+  if (config.tls_certificate.empty())
+    return fail(
+        Errc::invalid_argument,
+        configuration +
+            ": cannot sign the drill report, because this file does not set 'tls.certificate'");
+  return backup::Sign{[config](std::string_view text) {
+    return tls::sign_text(config.tls_certificate, config.tls_key, text);
+  }};
+}
+
+std::string host_name() {
+  std::array<char, 256> name{};
+  ::gethostname(name.data(), name.size() - 1);
+  return name.data();
+}
+
+// Needs no key: also for a drill that found none that fits.
+Result<void> keep_evidence(const Run& run, const DrillOptions& options, WallTime began,
+                           json::Value evidence) {
+  evidence.set("host", text(host_name()));
+  evidence.set("release", text(run.version));
+  TRY_ASSIGN(const backup::Sign sign, signature_of(run, options.configuration));
+  TRY_ASSIGN(const auto place, backup::open_place(options.source.place.repository));
+  TRY_ASSIGN(const auto sets, sets_of(*place, options.source));
+  TRY_ASSIGN(const std::string name,
+             backup::keep_evidence(*place, sets.front().cluster, began, evidence, sign));
+  tell_notice(run, "saved the drill report in the repository: " + name);
+  return {};
+}
+
+}  // namespace
+
+void add_drill_options(CLI::App* command, DrillOptions& options) {
+  add_repository(command, "--from", options.source.place);
+  add_identity(command, options.source.place);
+  add_cluster(command, options.source);
+  add_max_age(command, options.source.max_age);
+  command->add_option("--scratch", options.scratch,
+                      "Directory in which to store the restored data temporarily. Default: the "
+                      "system's temporary directory.");
+  CLI::Option* evidence = command->add_flag("--evidence", options.evidence,
+                                            "Save a report of the drill in the backup repository.");
+  command
+      ->add_option("--config", options.configuration,
+                   "Configuration file of a node. The drill report is signed with that node's TLS "
+                   "certificate. Requires --evidence.")
+      ->needs(evidence);
+}
+
+void add_evidence_options(CLI::App* command, DrillOptions& options) {
+  add_repository(command, "--evidence", options.source.place);
+  command->get_option("--evidence")
+      ->required(false)
+      ->description(
+          "Save a report of the drill in the cluster's backup repository. Give its location as a "
+          "directory, `sftp://USER@HOST/DIR` or `s3://BUCKET/PREFIX`.");
+  command
+      ->add_option("--config", options.configuration,
+                   "Configuration file of a node. The drill report is signed with that node's TLS "
+                   "certificate. Requires --evidence.")
+      ->needs("--evidence");
+}
+
+Result<void> prepare_evidence(Run& run, DrillOptions& options) {
+  options.evidence = !options.source.place.repository.url.empty();
+  if (!options.evidence) return {};
+  TRY_ASSIGN(const backup::Sign sign, signature_of(run, options.configuration));
+  if (sign) TRY(sign("test"));
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+  options.source.place.cluster = to_string(view.cluster);
+  TRY_ASSIGN(const auto place, backup::open_place(options.source.place.repository));
+  TRY(find_sets(*place, options.source.place));
+  return {};
+}
+
+Result<void> declare_probes(Run& run) {
+  const auto known = run.get(collection_target(probes));
+  if (known) return {};
+  if (known.error().code != Errc::not_found) return Failure{known.error()};
+  TRY(send_write(run, {http::Method::put, collection_target(probes), "{}", "application/json"}));
+  return {};
+}
+
+json::Value seconds_value(std::chrono::duration<double> time) {
+  return json::Value::number(fmt::format("{:.1f}", time.count()));
+}
+
+Result<int> end_drill(const Run& run, const DrillOptions& options, const std::string& name,
+                      WallTime began, const Drilled& drilled, const std::string& text) {
+  const bool passed = drilled.problem.empty();
+  json::Value all = json::Value::object({{"at", tool::text(mainstay::time_text(began))}});
+  all.set(name, drilled.figures);
+  all.set("passed", json::Value::boolean(passed));
+  if (!passed) all.set("problem", tool::text(drilled.problem));
+  print(run, all, passed ? text : "the drill has failed: " + drilled.problem);
+  if (options.evidence) TRY(keep_evidence(run, options, began, std::move(all)));
+  return passed ? 0 : failed;
+}
+
+Result<int> end_drill(const Run& run, const DrillOptions& options, const std::string& name,
+                      WallTime began, const Error& why) {
+  if (why.code == Errc::invalid_argument || why.code == Errc::storage_full) return Failure{why};
+  return end_drill(run, options, name, began, {.problem = why.message}, "");
+}
+
+void add_drill_commands(CLI::App& app, Run& run) {
+  CLI::App* drill =
+      add_group(app, "drill", "Test recovery and failover without changing production data.");
+  add_record_drill(*drill, run);
+  add_moment_drill(*drill, run);
+  add_site_drill(*drill, run);
+  add_zone_drill(*drill, run);
+  add_region_drill(*drill, run);
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,364 @@
+// drill region: a switchover, a cut link and a conflict, rehearsed on a running pair.
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "runtime/base/ids.hpp"
+#include "runtime/http/target.hpp"
+#include "runtime/placement/region_role.hpp"
+#include "runtime/tool/drill/drill.hpp"
+#include "runtime/tool/held_signals.hpp"
+#include "runtime/tool/planned_action.hpp"
+#include "runtime/tool/print.hpp"
+#include "runtime/tool/region/region_compare.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr const char* home_probes = "drill-home-probes";
+// If the tool is killed, the link resumes by itself after this time.
+constexpr const char* drill_pause_body = R"({"seconds":60})";
+
+struct RegionDrillOptions {
+  DrillOptions common;
+  PeerOptions peer;
+};
+
+// `hand-over --back` restores only a pair whose homes were all in place.
+Result<void> check_ready_for_drill(const RegionStatus& status) {
+  const std::string start = "cannot start the drill, because ";
+  if (status.link != "up" || !status.has_lease)
+    return fail(
+        Errc::not_ready,
+        fmt::format("{}region {} has {}. Run `mainstay region status` there", start, status.name,
+                    status.link == "up" ? "no valid lease" : "a link that is " + status.link));
+  for (const RegionStatus::Home& one : status.homes)
+    if (one.home != one.holder)
+      return fail(Errc::conflict,
+                  fmt::format("{}region {} holds a home of region {}. Run `mainstay region "
+                              "hand-over --back` in region {} first",
+                              start, one.holder, one.home, one.holder));
+  return {};
+}
+
+Result<void> check_hand_over(const Side& primary) {
+  TRY_ASSIGN(const json::Value plan,
+             post_json(*primary.run, "/v1/region/hand-over?dry_run=true", "{}"));
+  const json::Value* refusal = json::find(plan, "refusal", json::Type::object);
+  if (refusal == nullptr) return {};
+  return fail(Errc::conflict, text_of(*refusal, "detail"));
+}
+
+Result<void> drill_write(const Side& side, http::Method method, const std::string& target,
+                         const std::string& body = {}) {
+  TRY(send_write(*side.run, {method, target, body, body.empty() ? "" : "application/json"}));
+  return {};
+}
+
+// The adapters and services that a region runs as the primary, by names such as "adapter shop".
+using DrilledDuties = std::map<std::string, json::Value>;
+
+Result<DrilledDuties> drilled_duties(const Side& side) {
+  DrilledDuties duties;
+  for (const std::string noun : {"adapter", "service"})
+    TRY(each_item(*side.run, "/v1/" + noun + "s", noun + "s", "", [&](const json::Value& one) {
+      if (!flag_at(one, "paused") && !items_at(one, "candidates").empty() &&
+          !placement::runs_in_both_regions(text_of(one, "kind")))
+        duties.emplace(noun + " " + text_of(one, noun), one);
+      return true;
+    }));
+  return duties;
+}
+
+// Whether it works, and each of its paths has had a heartbeat in the last `age_max`.
+bool shows_life(const json::Value& duty, Millis age_max) {
+  const std::string state = text_of(duty, "state");
+  return (state == "running" || state == "verifying" || state == "misconfigured") &&
+         std::ranges::all_of(items_at(duty, "paths"), [age_max](const json::Value& path) {
+           return path.find("arrived") != nullptr && Millis{number_at(path, "age_ms")} <= age_max;
+         });
+}
+
+class RegionDrill {
+ public:
+  RegionDrill(RegionPair& pair, bool is_primary_here, std::string key)
+      : pair_{pair},
+        primary_{is_primary_here ? pair.here() : pair.there()},
+        standby_{is_primary_here ? pair.there() : pair.here()},
+        key_{std::move(key)} {
+    drilled_.figures.set("primary", text(primary_.name));
+    drilled_.figures.set("standby", text(standby_.name));
+  }
+
+  // Leaves the pair as it was, even if a step fails.
+  Drilled run() {
+    note(rehearse());
+    pair_.ignore_signals();
+    if (is_paused_) note(resume_link());
+    if (is_handed_over_) note(timed("hand_back_seconds", &RegionDrill::hand_back));
+    if (drilled_.problem.empty()) note(await_duties(primary_));
+    remove_probes();
+    return drilled_;
+  }
+
+  void compare() {
+    const auto result = compare_regions(pair_, {});
+    if (!result) return note(Failure{result.error()});
+    drilled_.figures.set("compared", number(result->items));
+    drilled_.figures.set("differences", number(result->differences.size()));
+    drilled_.figures.set("changing", number(result->changing.size()));
+    if (!result->differences.empty())
+      note(fail(Errc::corrupt,
+                "the regions hold different data. Run `mainstay region compare` to list it"));
+    else if (!result->changing.empty())
+      note(
+          fail(Errc::busy, count_text(result->changing.size(), "item") +
+                               " could not be compared. Run `mainstay region compare` for a list"));
+  }
+
+  const Drilled& drilled() const { return drilled_; }
+
+ private:
+  void note(const Result<void>& step) {
+    if (!step) drilled_.problem += (drilled_.problem.empty() ? "" : "; ") + step.error().message;
+  }
+
+  Result<void> timed(const char* figure, Result<void> (RegionDrill::*step)()) {
+    const sys::Clock& clock = primary_.run->world.clock;
+    const MonotonicTime began = clock.monotonic();
+    TRY((this->*step)());
+    drilled_.figures.set(figure, seconds_value(clock.monotonic() - began));
+    return {};
+  }
+
+  MonotonicTime now() const { return primary_.run->world.clock.monotonic(); }
+
+  // The homes must also be able to return, and nodes of release 0.6 check neither direction.
+  Result<void> find_duties() {
+    TRY_ASSIGN(duties_, drilled_duties(primary_));
+    TRY_ASSIGN(const DrilledDuties others, drilled_duties(standby_));
+    for (const DrilledDuties* list : {&std::as_const(duties_), &others})
+      for (const auto& [name, duty] : *list)
+        if (duties_.contains(name) != others.contains(name))
+          return fail(Errc::conflict,
+                      fmt::format("region {} cannot run {}. Copy its definition there, or pause it",
+                                  others.contains(name) ? primary_.name : standby_.name, name));
+    drilled_.figures.set("adapters_and_services", number(duties_.size()));
+    return await_duties(primary_);
+  }
+
+  Result<void> await_duties(const Side& side) const {
+    std::string obstacle;
+    const auto all_work = [&](const RegionStatus&) {
+      const auto found = drilled_duties(side);
+      const Millis age_max =
+          moved_at_ ? std::chrono::ceil<Millis>(now() - *moved_at_) : Millis::max();
+      obstacle = found ? "" : found.error().message;
+      for (auto duty = duties_.begin(); duty != duties_.end() && obstacle.empty(); ++duty) {
+        const auto seen = found->find(duty->first);
+        if (seen == found->end() || !shows_life(seen->second, age_max) ||
+            (items_at(seen->second, "paths").empty() && !items_at(duty->second, "paths").empty()))
+          obstacle = fmt::format("{} did not work in region {} within --wait-max: {}", duty->first,
+                                 side.name,
+                                 seen == found->end() || text_of(seen->second, "detail").empty()
+                                     ? "it has no new heartbeat"
+                                     : text_of(seen->second, "detail"));
+      }
+      return obstacle.empty();
+    };
+    auto waited = pair_.wait_for(side, "run its adapters and services", all_work);
+    if (waited || waited.error().code != Errc::deadline_exceeded || obstacle.empty()) return waited;
+    return fail(Errc::not_ready, obstacle);
+  }
+
+  Result<void> rehearse() {
+    TRY(find_duties());
+    TRY(declare_probes(*primary_.run));
+    TRY(drill_write(primary_, http::Method::put, collection_target(home_probes),
+                    R"({"conflict":"home_region"})"));
+    TRY(timed("hand_over_seconds", &RegionDrill::hand_over));
+    TRY(await_duties(standby_));
+    TRY(write_on_both_sides());
+    TRY(timed("converge_seconds", &RegionDrill::converge));
+    return settle_probe_conflict();
+  }
+
+  Result<void> put_probe_in(const Side& side, const char* collection) const {
+    return drill_write(side, http::Method::put, record_target(collection, key_),
+                       json::to_text(json::Value::object({{"region", text(side.name)}})));
+  }
+
+  // The region that wrote the test record, as `side` sees it.
+  Result<std::string> probe_writer(const Side& side) const {
+    TRY_ASSIGN(const json::Value probe, side.run->get(record_target(probes, key_)));
+    return text_of(probe, "region");
+  }
+
+  // Waits until `to` accepts writes to the default home, and checks that `from` rejects them.
+  Result<void> confirm_move(const Side& from, const Side& to) const {
+    TRY(pair_.wait_for(to, "become the primary",
+                       [](const RegionStatus& now) { return now.is_primary && now.has_lease; }));
+    TRY(put_probe_in(to, home_probes));
+    const auto late = put_probe_in(from, home_probes);
+    if (late)
+      return fail(Errc::corrupt,
+                  "region " + from.name + " accepted a write to a home that it had handed over");
+    if (late.error().code != Errc::wrong_region) return Failure{late.error()};
+    return {};
+  }
+
+  Result<void> hand_over() {
+    moved_at_ = now();
+    const auto sent = drill_write(primary_, http::Method::post, "/v1/region/hand-over", "{}");
+    is_handed_over_ = sent || sent.error().code == Errc::outcome_unknown;
+    TRY(sent);
+    return confirm_move(primary_, standby_);
+  }
+
+  Result<void> hand_back() {
+    auto done = pair_.wait_for(standby_, "receive the homes", [](const RegionStatus& status) {
+      return status.is_primary && status.has_lease && status.link == "up";
+    });
+    moved_at_ = now();
+    if (done)
+      done = drill_write(standby_, http::Method::post, "/v1/region/hand-over", R"({"back":true})");
+    if (done) return confirm_move(standby_, primary_);
+    return fail(done.error().code,
+                fmt::format("the homes were not returned: {}. Run `mainstay region hand-over "
+                            "--back` in region {}",
+                            done.error().message, standby_.name));
+  }
+
+  // Each write is read back after both were made, which shows that neither has crossed.
+  Result<void> write_on_both_sides() {
+    const auto paused =
+        drill_write(primary_, http::Method::post, "/v1/region/link/pause", drill_pause_body);
+    is_paused_ = paused || paused.error().code == Errc::outcome_unknown;
+    TRY(paused);
+    for (const Side* side : {&primary_, &standby_}) TRY(put_probe_in(*side, probes));
+    for (const Side* side : {&primary_, &standby_}) {
+      TRY_ASSIGN(const std::string writer, probe_writer(*side));
+      if (writer != side->name)
+        return fail(Errc::corrupt,
+                    "a test record reached region " + side->name + " although the link was paused");
+    }
+    return {};
+  }
+
+  Result<void> resume_link() {
+    TRY(drill_write(primary_, http::Method::post, "/v1/region/link/resume", "{}"));
+    is_paused_ = false;
+    return {};
+  }
+
+  Result<void> converge() {
+    TRY(resume_link());
+    TRY(pair_.catch_up());
+    TRY_ASSIGN(const std::string first, probe_writer(primary_));
+    TRY_ASSIGN(const std::string second, probe_writer(standby_));
+    if (first != second)
+      return fail(Errc::corrupt, "the regions kept different versions of the test record");
+    drilled_.figures.set("winner", text(first));
+    return {};
+  }
+
+  Result<std::string> find_probe_conflict(const Side& side) const {
+    std::string id;
+    TRY(each_item(*side.run, std::string{"/v1/conflicts?collection="} + probes, "conflicts", "",
+                  [&](const json::Value& conflict) {
+                    if (text_of(conflict, "key") == key_) id = text_of(conflict, "id");
+                    return id.empty();
+                  }));
+    if (!id.empty()) return id;
+    return fail(Errc::corrupt,
+                "region " + side.name + " does not list the conflict of the test record");
+  }
+
+  Result<void> settle_probe_conflict() {
+    TRY(pair_.catch_up());
+    TRY(find_probe_conflict(primary_));
+    TRY_ASSIGN(const std::string id, find_probe_conflict(standby_));
+    return drill_write(standby_, http::Method::post,
+                       "/v1/conflicts/" + http::percent_encode(id) + "/drop", "{}");
+  }
+
+  // After a failed step, the records may be missing or out of reach, which is no further problem.
+  void remove_probes() {
+    const bool has_passed = drilled_.problem.empty();
+    for (const char* collection : {probes, home_probes}) {
+      const auto removed =
+          drill_write(primary_, http::Method::remove, record_target(collection, key_));
+      if (has_passed) note(removed);
+    }
+  }
+
+  RegionPair& pair_;
+  const Side &primary_, &standby_;  // their roles before and after the drill
+  const std::string key_;
+  Drilled drilled_;
+  DrilledDuties duties_;
+  std::optional<MonotonicTime> moved_at_;  // when the homes last began to move
+  bool is_handed_over_ = false;
+  bool is_paused_ = false;
+};
+
+std::string region_drill_text(const json::Value& figures) {
+  return fmt::format(
+      "region {} took the homes in {} s and returned them in {} s\nconflicting writes converged in "
+      "{} s, and the losing version was kept\nthe regions show no difference in {} compared "
+      "items",
+      text_of(figures, "standby"), cell_of(figures.find("hand_over_seconds")),
+      cell_of(figures.find("hand_back_seconds")), cell_of(figures.find("converge_seconds")),
+      number_at(figures, "compared"));
+}
+
+Result<int> drill_region(Run& run, RegionDrillOptions options) {
+  TRY_ASSIGN(RegionPair pair, RegionPair::open(run, options.peer));
+  TRY_ASSIGN(const RegionStatus here, pair.here().status());
+  TRY_ASSIGN(const RegionStatus there, pair.there().status());
+  TRY(check_ready_for_drill(here));
+  TRY(check_ready_for_drill(there));
+  TRY(prepare_evidence(run, options.common));
+  if (run.plan) TRY(check_hand_over(here.is_primary ? pair.here() : pair.there()));
+  if (run.plan)
+    return tell_plan(
+        run,
+        fmt::format("hand the homes and adapters of region {0} to region {1}, pause the link, "
+                    "write conflicting test records, resume the link, hand the homes back, and "
+                    "compare the regions. Region {0} would reject writes to its homes meanwhile",
+                    here.is_primary ? here.name : there.name,
+                    here.is_primary ? there.name : here.name));
+  const WallTime began = run.world.clock.wall();
+  RegionDrill drill{pair, here.is_primary,
+                    hex_of({run.world.random.next(), run.world.random.next()})};
+  {
+    const HeldSignals signals;
+    const std::string problem = drill.run().problem;
+    if (is_ended()) tell_notice(run, problem);
+  }
+  // The comparison takes longest, so it comes after the homes have returned.
+  if (drill.drilled().problem.empty()) drill.compare();
+  return end_drill(run, options.common, "region", began, drill.drilled(),
+                   region_drill_text(drill.drilled().figures));
+}
+
+}  // namespace
+
+void add_region_drill(CLI::App& drill, Run& run) {
+  const auto options = std::make_shared<RegionDrillOptions>();
+  CLI::App* command = drill.add_subcommand(
+      "region",
+      "Test a switchover between two regions. The command moves the primary region's homes (write "
+      "rights) and adapters to the other region. It pauses replication to write conflicting test "
+      "records, then moves the homes back and compares the regions. For some seconds, the primary "
+      "rejects writes to collections with the conflict rule `home_region`. The exit code is 1 if "
+      "the drill fails.");
+  add_peer_options(command, options->peer);
+  add_evidence_options(command, options->common);
+  add_plan(run, command);
+  on(run, command, [&run, options] { return drill_region(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,278 @@
+// drill zone: isolates a zone of the running cluster, keeps writing, and verifies every write.
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "runtime/base/ids.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/http/target.hpp"
+#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/drill/drill.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+// The nodes close their connections after one second, and the drill must get to see that.
+constexpr std::uint32_t zone_drill_seconds_min = 5;
+constexpr Millis zone_write_every{50};
+constexpr Millis zone_attempt_max{1'000};
+constexpr Millis zone_rejoin_max{120'000};
+constexpr std::size_t writes_before_isolation = 10;
+constexpr std::size_t deletes_per_transaction = 100;
+
+struct ZoneDrillOptions {
+  std::string zone;
+  std::uint32_t seconds = 60;
+  DrillOptions report;
+};
+
+Result<json::Value> ask_for_isolation(Run& run, const ZoneDrillOptions& options, bool is_dry_run) {
+  const http::Call call{http::Method::post,
+                        "/v1/zones/" + http::percent_encode(options.zone) + "/isolation" +
+                            (is_dry_run ? "?dry_run=true" : ""),
+                        {{"Content-Type", "application/json"}},
+                        Bytes{fmt::format(R"({{"seconds":{}}})", options.seconds)}};
+  TRY_ASSIGN(const http::Reply reply,
+             run.ask(call, is_dry_run ? client::Repeat::always : client::Repeat::unless_sent));
+  return object_of(reply);
+}
+
+class ZoneDrill {
+ public:
+  ZoneDrill(Run& run, const ZoneDrillOptions& options, client::Session& session)
+      : run_{run},
+        options_{options},
+        session_{session},
+        prefix_{"zone-" + hex_of({run.world.random.next(), run.world.random.next()}) + "-"} {}
+
+  // Errors: those that keep the drill from starting. The zone is not isolated then.
+  Result<void> start() {
+    TRY_ASSIGN(const Look seen, look_at_cluster(run_));
+    if (seen.newest() != nullptr) leader_before_ = seen.newest()->leader;
+    for (const NodeStatus& node : seen.nodes)
+      if (node.ready && node.view->zone != options_.zone)
+        if (const auto endpoint = config::parse_endpoint(node.address))
+          survivors_.push_back(*endpoint);
+    // Behind a load balancer, the tool may be unable to reach single nodes.
+    if (survivors_.empty()) survivors_ = session_.endpoints();
+    auto started = [this]() -> Result<json::Value> {
+      while (written_ < writes_before_isolation) TRY(write_next());
+      return ask_for_isolation(run_, options_, false);
+    }();
+    if (started) return {};
+    remove_records();
+    return Failure{std::move(started).error()};
+  }
+
+  Drilled finish() {
+    tell_notice(run_, fmt::format("zone {} is isolated for {} s", options_.zone, options_.seconds));
+    write_during_isolation();
+    const MonotonicTime ended = now();
+    const Result<void> rejoined = wait_for_rejoin();
+    if (rejoined) rejoin_time_ = now() - ended;
+    const Result<void> verified = verify_writes();
+    Drilled drilled;
+    if (!verified)
+      drilled.problem = verified.error().message;
+    else if (failed_ != 0)
+      drilled.problem = fmt::format("{} of {} writes failed. The last error was: {}", failed_,
+                                    written_, last_failure_);
+    else if (!leader_during_)
+      drilled.problem = fmt::format(
+          "zone {} was never seen disconnected from the other zones, so the drill proves nothing. "
+          "Check the logs of that zone's nodes",
+          options_.zone);
+    else if (!rejoined)
+      drilled.problem = rejoined.error().message;
+    drilled.figures = figures();
+    if (verified) remove_records();
+    return drilled;
+  }
+
+  std::string summary() const {
+    return fmt::format(
+        "the cluster survived the loss of zone {} for {} s: all {} writes were acknowledged and "
+        "verified, and the slowest took {} ms",
+        options_.zone, options_.seconds, written_, longest_pause_.count());
+  }
+
+ private:
+  MonotonicTime now() const { return run_.world.clock.monotonic(); }
+
+  // Tries the remaining nodes in turn, as a client does.
+  Result<void> write_next() {
+    const std::string key = fmt::format("{}{:06}", prefix_, ++written_);
+    const http::Call call{http::Method::put,
+                          record_target(probes, key),
+                          {{"Content-Type", "application/json"}, {"Idempotency-Key", key}},
+                          Bytes{json::to_text(json::Value::object({{"probe", text(key)}}))}};
+    const MonotonicTime began = now();
+    Result<http::Reply> reply = session_.ask_node(survivors_[at_], call, zone_attempt_max);
+    for (Millis paused{0}; !reply && std::max(began + paused, now()) < began + run_.deadline;
+         paused += zone_write_every) {
+      run_.world.pause(zone_write_every);
+      at_ = (at_ + 1) % survivors_.size();
+      reply = session_.ask_node(survivors_[at_], call, zone_attempt_max);
+    }
+    longest_pause_ = std::max(longest_pause_, std::chrono::ceil<Millis>(now() - began));
+    if (!reply) return Failure{std::move(reply).error()};
+    acknowledged_.insert(key);
+    return {};
+  }
+
+  void write_during_isolation() {
+    const MonotonicTime began = now(), end = began + std::chrono::seconds{options_.seconds};
+    for (Millis paused{0}; std::max(began + paused, now()) < end; paused += zone_write_every) {
+      if (const auto done = write_next(); !done) {
+        ++failed_;
+        last_failure_ = done.error().message;
+      } else if (!leader_during_) {
+        look_for_isolation();
+      }
+      run_.world.pause(zone_write_every);
+    }
+  }
+
+  // A node that has just taken a write must have a leader, and no connection to the zone.
+  void look_for_isolation() {
+    const auto view = [this]() -> Result<cluster::ClusterView> {
+      TRY_ASSIGN(const http::Reply reply,
+                 session_.ask_node(survivors_[at_], http::Call{http::Method::get, "/v1/cluster"},
+                                   zone_attempt_max));
+      TRY_ASSIGN(const json::Value document, object_of(reply));
+      return cluster::view_of(document);
+    }();
+    if (view && std::ranges::none_of(view->members, [&](const cluster::MemberView& member) {
+          return member.zone == options_.zone && (member.connected || member.id == view->leader);
+        }))
+      leader_during_ = view->leader;
+  }
+
+  Result<void> wait_for_rejoin() {
+    TRY_ASSIGN(const bool is_back,
+               poll_until(run_, zone_rejoin_max, [this](Millis) -> Result<bool> {
+                 const auto survey = run_.get("/v1/zones");
+                 return survey &&
+                        std::ranges::any_of(items_at(*survey, "zones"), [this](const auto& zone) {
+                          return text_of(zone, "name") == options_.zone &&
+                                 text_of(zone, "state") == "ready";
+                        });
+               }));
+    if (is_back) return {};
+    return fail(Errc::not_ready,
+                fmt::format("zone {} was not ready {} s after the isolation. Run `mainstay doctor`",
+                            options_.zone, zone_rejoin_max.count() / 1000));
+  }
+
+  Result<void> verify_writes() {
+    std::set<std::string> missing = acknowledged_;
+    const auto listed = each_item(run_, collection_target(probes) + "/records?prefix=" + prefix_,
+                                  "records", "", [this, &missing](const json::Value& record) {
+                                    const std::string key = text_of(record, "key");
+                                    const json::Value* value = record.find("value");
+                                    stored_.push_back(key);
+                                    if (value != nullptr && text_of(*value, "probe") == key)
+                                      missing.erase(key);
+                                    return true;
+                                  });
+    if (!listed)
+      return fail(listed.error().code, "cannot verify the writes: " + listed.error().message);
+    lost_ = missing.size();
+    if (missing.empty()) return {};
+    return fail(Errc::corrupt,
+                fmt::format("{} of {} acknowledged writes are missing or wrong, such as {}/{}",
+                            missing.size(), acknowledged_.size(), probes, *missing.begin()));
+  }
+
+  void remove_records() {
+    if (stored_.empty()) stored_.assign(acknowledged_.begin(), acknowledged_.end());
+    for (std::size_t first = 0; first < stored_.size(); first += deletes_per_transaction) {
+      json::Array actions;
+      for (std::size_t i = first; i < std::min(stored_.size(), first + deletes_per_transaction);
+           ++i)
+        actions.push_back(json::Value::object(
+            {{"delete",
+              json::Value::object({{"collection", text(probes)}, {"key", text(stored_[i])}})}}));
+      const auto done = send_write(
+          run_, {http::Method::post, "/v1/transactions",
+                 json::to_text(
+                     json::Value::object({{"operations", json::Value::array(std::move(actions))}})),
+                 "application/json"});
+      if (!done)
+        return tell_notice(run_, fmt::format("cannot delete the test records {}/{}*: {}", probes,
+                                             prefix_, done.error().message));
+    }
+  }
+
+  json::Value figures() const {
+    const auto node = [](NodeId id) { return id ? number(id.value) : json::Value{}; };
+    return json::Value::object(
+        {{"name", text(options_.zone)},
+         {"seconds", json::Value::number(options_.seconds)},
+         {"writes", json::Value::number(written_)},
+         {"failed_writes", json::Value::number(failed_)},
+         {"lost_writes", lost_ ? json::Value::number(*lost_) : json::Value{}},
+         {"longest_pause_ms", json::Value::number(longest_pause_.count())},
+         {"leader_before", node(leader_before_)},
+         {"leader_during", node(leader_during_)},
+         {"rejoin_seconds", rejoin_time_ ? seconds_value(*rejoin_time_) : json::Value{}}});
+  }
+
+  Run& run_;
+  const ZoneDrillOptions& options_;
+  client::Session& session_;
+  const std::string prefix_;                 // Of the keys of the test records.
+  std::vector<config::Endpoint> survivors_;  // The nodes outside the zone.
+  std::size_t at_ = 0;                       // The survivor that gets the next request.
+  std::set<std::string> acknowledged_;
+  std::vector<std::string> stored_;
+  std::size_t written_ = 0;
+  std::size_t failed_ = 0;
+  std::optional<std::size_t> lost_;
+  std::string last_failure_;
+  Millis longest_pause_{0};
+  NodeId leader_before_;
+  NodeId leader_during_;  // Set when the isolation has been observed.
+  std::optional<std::chrono::duration<double>> rejoin_time_;
+};
+
+Result<int> drill_zone(Run& run, ZoneDrillOptions options) {
+  TRY(ask_for_isolation(run, options, true));
+  TRY(prepare_evidence(run, options.report));
+  if (run.plan)
+    return tell_plan(run, fmt::format("isolate zone {} for {} s, write test records to {} "
+                                      "meanwhile, and verify them",
+                                      options.zone, options.seconds, probes));
+  TRY(declare_probes(run));
+  TRY_ASSIGN(client::Session * session, run.session());
+  const WallTime at = run.world.clock.wall();
+  ZoneDrill drill{run, options, *session};
+  TRY(drill.start());
+  const Drilled drilled = drill.finish();
+  return end_drill(run, options.report, "zone", at, drilled, drill.summary());
+}
+
+}  // namespace
+
+void add_zone_drill(CLI::App& drill, Run& run) {
+  const auto options = std::make_shared<ZoneDrillOptions>();
+  CLI::App* command = drill.add_subcommand(
+      "zone",
+      "Test that the running cluster survives the loss of a zone. For the time set by --seconds, "
+      "the zone's nodes disconnect from the other zones and serve no clients. Meanwhile, the "
+      "command writes test records, and afterwards it verifies them. The drill does not start "
+      "unless the other zones have a healthy quorum. The exit code is 1 if the drill fails.");
+  command->add_option("zone", options->zone, "Name of the zone to isolate.")->required();
+  command->add_option("--seconds", options->seconds, "Duration of the isolation in seconds.")
+      ->check(CLI::Range(zone_drill_seconds_min, limits::zone_isolation_seconds_max))
+      ->capture_default_str();
+  add_evidence_options(command, options->report);
+  add_plan(run, command);
+  on(run, command, [&run, options] { return drill_zone(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,34 @@
+#include "runtime/tool/flow/asked_command.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr Millis begin_wait_max{5000};
+constexpr Millis poll{100};
+
+}  // namespace
+
+Result<int> tell_begin(Run& run, json::Value asked, const std::string& look) {
+  const std::string adapter = text_of(asked, "adapter");
+  const std::string target =
+      record_target("hub-commands", adapter + "/" + text_of(asked, "command"));
+  json::Value command;
+  std::string state = "asked";
+  for (Millis waited{}; state == "asked" && waited < begin_wait_max; waited += poll) {
+    run.world.pause(poll);
+    TRY_ASSIGN(command, run.get(target));
+    state = text_of(command, "state");
+  }
+  if (state == "failed") return fail(Errc::conflict, text_of(command, "detail"));
+  if (state == "asked")
+    tell_notice(run,
+                "adapter " + adapter +
+                    " has not started the request yet. The adapter may be busy, paused or stopped, "
+                    "or it may not support this request. To check, run `mainstay flow status " +
+                    adapter + "`");
+  asked.set("state", text(state));
+  return print(run, asked, state + "; " + look);
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,20 @@
+#include "runtime/tool/flow/flow_repair.hpp"
+
+#include "runtime/http/target.hpp"
+#include "runtime/integration/hub/repair_plan.hpp"
+
+namespace mainstay::tool {
+
+Result<int> tell_repair_plan(Run& run, const std::string& adapter, const std::string& name,
+                             const std::string& key) {
+  std::string target = "/v1/adapters/" + http::percent_encode(adapter) + "/discrepancies";
+  if (!name.empty()) target += "?name=" + http::percent_encode(name);
+  integration::RepairPlan plan{adapter, key};
+  TRY(each_item(run, target, "discrepancies", "", [&plan](const json::Value& item) {
+    if (const auto row = integration::discrepancy_row(item)) plan.add(*row);
+    return true;
+  }));
+  return tell_plan(run, plan.text());
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,331 @@
+// export: a collection as NDJSON or CSV, page by page; goes on after the last whole line of a file.
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <ostream>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "runtime/base/ascii.hpp"
+#include "runtime/http/target.hpp"
+#include "runtime/sys/file.hpp"
+#include "runtime/text/table.hpp"
+#include "runtime/tool/commands.hpp"
+#include "runtime/tool/print.hpp"
+#include "runtime/tool/records/import_source.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view mark = "\xEF\xBB\xBF";
+
+struct ExportOptions {
+  std::string collection, file, format, prefix;
+  std::string key;                   // the title of the column with the keys
+  std::vector<std::string> columns;  // of CSV, behind it
+  bool spreadsheet = false;          // of CSV
+  bool resume = false, replace = false;
+  bool csv = false, ledger = false;  // found out
+  std::string time_column;           // of a ledger
+
+  std::string id_member() const { return ledger ? "id" : "key"; }
+  const json::Value* content_of(const json::Value& record) const {
+    return record.find(ledger ? "entry" : "value");
+  }
+  // In a table: texts are words of users, and shall not be calculated.
+  std::string cell_of_text(const std::string& text) const {
+    return spreadsheet ? text::as_text_cell(text) : text;
+  }
+  // The title of the keys has an apostrophe in any case: by it import knows where to take them off.
+  std::vector<std::string> header() const {
+    std::vector<std::string> titles{spreadsheet ? "'" + key : key};
+    for (const std::string& column : columns) titles.push_back(cell_of_text(column));
+    return titles;
+  }
+};
+
+// What a file that is resumed holds: whole lines only.
+struct Held {
+  std::string last_key;
+  std::uint64_t records = 0;
+  std::uint64_t bytes = 0;
+};
+
+Result<std::ifstream> open_held(const std::string& path) {
+  errno = 0;
+  std::ifstream file{path, std::ios::binary};
+  if (!file) return Failure{sys::system_error("open", path, errno)};
+  return file;
+}
+
+Failure no_export(const std::string& path) {
+  return fail(Errc::invalid_argument, path +
+                                          " was not written by `mainstay export`, so --resume "
+                                          "cannot continue it. Use --replace to overwrite it");
+}
+
+// Also takes over its columns.
+Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
+  TRY_ASSIGN(std::ifstream file, open_held(options.file));
+  std::string beginning(mark.size(), '\0');
+  file.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
+  const auto table_of = [&file](const text::TableForm& form) {
+    file.clear();
+    file.seekg(0);
+    return text::Table::open(text::Source::of(file), form);
+  };
+  text::TableForm form;
+  form.separator = ',';
+  form.header_line = 1;
+  form.keep_text = true;
+  const auto with_header = table_of(form);
+  if (!with_header) return no_export(options.file);
+  const std::vector<std::string>& titles = with_header->columns();
+  if (with_header->header_text() != text::table_line(titles, ',', ""))
+    return no_export(options.file);  // saved by another program
+  options.spreadsheet = beginning == mark && titles.front().starts_with('\'');
+  const auto text_of = [&options](const std::string& cell) {
+    return options.spreadsheet ? text::of_text_cell(cell) : cell;
+  };
+  options.key = text_of(titles.front());
+  options.columns.clear();
+  std::transform(titles.begin() + 1, titles.end(), std::back_inserter(options.columns), text_of);
+  // The header as a row, too: so a record that looks like it is one.
+  form.header_line = 0;
+  form.columns = titles;
+  TRY_ASSIGN(auto rows, table_of(form));
+  TRY(rows.next());
+  Held held;
+  held.bytes = (beginning == mark ? mark.size() : 0) + with_header->header_text().size() + 1;
+  while (true) {
+    TRY_ASSIGN(const auto row, rows.next());
+    if (!row || !row->fault.empty() || held.bytes + row->text.size() >= file_bytes) return held;
+    held.bytes += row->text.size() + 1;
+    held.last_key = text_of(row->fields.front());
+    ++held.records;
+  }
+}
+
+Result<Held> read_held_lines(const ExportOptions& options) {
+  Held held;
+  TRY_ASSIGN(std::ifstream file, open_held(options.file));
+  for (std::string line; std::getline(file, line) && !file.eof();) {
+    auto record = json::parse(line);
+    if (!record) return no_export(options.file);
+    held.bytes += line.size() + 1;
+    held.last_key = text_of(*record, options.id_member());
+    ++held.records;
+  }
+  return held;
+}
+
+// Cuts a half line off.
+Result<Held> read_held(ExportOptions& options) {
+  std::error_code error;
+  const std::uint64_t bytes = fs::file_size(options.file, error);
+  TRY_ASSIGN(Held held, options.csv ? read_held_table(options, bytes) : read_held_lines(options));
+  fs::resize_file(options.file, held.bytes, error);
+  if (error) return fail(Errc::io_error, options.file + ": " + error.message());
+  return held;
+}
+
+class Export {
+ public:
+  // `goal`: how many records there are; 0: unknown.
+  Export(Run& run, ExportOptions options, std::ostream& out, std::uint64_t goal)
+      : run_{run},
+        options_{std::move(options)},
+        out_{out},
+        progress_{run.world.err, run.world.err_terminal && !options_.file.empty(), "records",
+                  goal} {}
+
+  Result<std::uint64_t> all(const Held& held) {
+    count_ = held.records;
+    if (options_.csv && held.bytes == 0) {
+      TRY(write_header());
+    }
+    columns_.insert(options_.columns.begin(), options_.columns.end());
+    bool good = true;
+    TRY(each(held.last_key, [&](const json::Value& record) {
+      write(record);
+      good = out_.good();
+      if (!options_.file.empty()) progress_.show(count_, count_, run_.world.clock.monotonic());
+      return good;
+    }));
+    out_.flush();
+    if (!good || !out_.good())
+      return fail(Errc::io_error,
+                  "cannot write the export. Fix the cause, then continue with --resume");
+    progress_.finish(count_);
+    for (const auto& [member, key] : left_out_)
+      tell_notice(run_, fmt::format("the field '{}' was not exported, because the CSV file has no "
+                                    "column for it. It first appears in record {}",
+                                    member, key));
+    return count_;
+  }
+
+ private:
+  Result<void> each(const std::string& after, const std::function<bool(const json::Value&)>& take) {
+    std::string target = collection_target(options_.collection) +
+                         (options_.ledger ? "/entries" : "/records") + "?limit=1000";
+    if (!options_.prefix.empty()) target += "&prefix=" + http::percent_encode(options_.prefix);
+    TRY(each_item(run_, target, options_.ledger ? "entries" : "records", after, take));
+    return {};
+  }
+
+  // Without --columns there is one for each member that any record has: all are read once before.
+  Result<void> write_header() {
+    chosen_ = !options_.columns.empty();
+    std::set<std::string> seen;
+    const auto add = [&](const std::string& name) {
+      if (seen.insert(name).second) options_.columns.push_back(name);
+    };
+    if (!chosen_) {
+      TRY(each("", [&](const json::Value& record) {
+        const json::Value* value = options_.content_of(record);
+        if (value == nullptr || !value->is(json::Type::object)) add("value");
+        if (value != nullptr && value->is(json::Type::object))
+          for (const auto& [name, member] : value->members()) add(name);
+        return true;
+      }));
+    }
+    if (std::count(options_.columns.begin(), options_.columns.end(), options_.key) != 0)
+      return fail(Errc::conflict, "the records have a field named '" + options_.key +
+                                      "', which is also the name of the key column. Use --key to "
+                                      "give the key column a different name");
+    out_ << (options_.spreadsheet ? mark : "") << text::table_line(options_.header(), ',', "\n");
+    return {};
+  }
+
+  void write(const json::Value& record) {
+    ++count_;
+    if (!options_.csv) {
+      out_ << json::to_text(record) << "\n";
+      return;
+    }
+    const std::string key = text_of(record, options_.id_member());
+    const json::Value* value = options_.content_of(record);
+    std::vector<std::string> row{options_.cell_of_text(key)};
+    for (const std::string& column : options_.columns)
+      row.push_back(options_.ledger && column == options_.time_column ? field_of(&record, "time")
+                                                                      : field_of(value, column));
+    out_ << text::table_line(row, ',', "\n");
+    if (chosen_ || value == nullptr) return;
+    // A record that came since the columns were found, or since the file was begun.
+    if (!value->is(json::Type::object) && !columns_.contains("value"))
+      left_out_.emplace("value", key);
+    if (value->is(json::Type::object))
+      for (const auto& [name, member] : value->members())
+        if (!columns_.contains(name)) left_out_.emplace(name, key);
+  }
+
+  std::string field_of(const json::Value* value, const std::string& column) const {
+    if (value == nullptr) return {};
+    const bool object = value->is(json::Type::object);
+    const json::Value* member = object ? value->find(column) : column == "value" ? value : nullptr;
+    if (member == nullptr || member->is(json::Type::null)) return {};
+    if (!member->is(json::Type::string)) return json::to_text(*member);
+    return options_.cell_of_text(member->text());
+  }
+
+  Run& run_;
+  ExportOptions options_;
+  std::ostream& out_;
+  Progress progress_;
+  std::uint64_t count_ = 0;
+  bool chosen_ = false;  // the columns, by whoever asks
+  std::set<std::string> columns_;
+  std::map<std::string, std::string> left_out_;  // members, with the first record's key
+};
+
+Result<bool> is_csv(const ExportOptions& options) {
+  if (!options.format.empty()) return options.format == "csv";
+  const std::string ending = lower(fs::path{options.file}.extension().string());
+  constexpr std::string_view others[] = {".xlsx", ".xlsm", ".xlsb", ".xls",     ".ods", ".tsv",
+                                         ".xml",  ".html", ".pdf",  ".parquet", ".zip", ".gz"};
+  if (std::find(std::begin(others), std::end(others), ending) == std::end(others))
+    return ending == ".csv";
+  return fail(Errc::invalid_argument,
+              "cannot export to a " + ending +
+                  " file, because the command writes only CSV and NDJSON. For Excel, export to a "
+                  ".csv file with --spreadsheet. To keep this name, add --format");
+}
+
+Result<int> export_file(Run& run, ExportOptions options) {
+  TRY_ASSIGN(options.csv, is_csv(options));
+  if (options.file == "-") options.file.clear();
+  TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.collection)));
+  if (const json::Value* declaration = collection.find("declaration"))
+    options.ledger = text_of(*declaration, "kind") == "ledger";
+  options.time_column = entry_time_column(collection);
+  if (options.key.empty()) options.key = options.id_member();
+  if (options.file.empty()) {
+    TRY(Export(run, options, run.world.out, 0).all({}));
+    return 0;
+  }
+  std::error_code error;
+  const bool there = fs::exists(options.file, error) && fs::file_size(options.file, error) != 0;
+  if (there && !options.resume && !options.replace)
+    return fail(Errc::already_exists, options.file +
+                                          " already exists. Use --resume to continue after its "
+                                          "last record, or --replace to overwrite it");
+  if (run.plan)
+    return tell_plan(run, std::string{there && options.replace ? "replace " : "write "} +
+                              options.file + ": " + cell_of(collection.find("records")) +
+                              " records");
+  Held held;
+  if (there && options.resume) {
+    TRY_ASSIGN(held, read_held(options));
+  }
+  errno = 0;
+  std::ofstream file{options.file, options.resume && there ? std::ios::binary | std::ios::app
+                                                           : std::ios::binary | std::ios::trunc};
+  if (!file) return Failure{sys::system_error("write", options.file, errno)};
+  const std::uint64_t goal = options.prefix.empty() ? number_at(collection, "records") : 0;
+  TRY_ASSIGN(const std::uint64_t count, Export(run, options, file, goal).all(held));
+  return print(run, json::Value::object({{"file", text(options.file)}, {"records", number(count)}}),
+               "exported " + std::to_string(count) + " records to " + options.file);
+}
+
+}  // namespace
+
+void add_export_command(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<ExportOptions>();
+  CLI::App* command = app.add_subcommand("export", "Export a collection as NDJSON or CSV.");
+  command->add_option("collection", options->collection, "Name of the collection.")->required();
+  command->add_option("file", options->file,
+                      "File to write, or `-` for standard output. Default: standard output.");
+  command
+      ->add_option(
+          "--format", options->format,
+          "Choose the file format. The default is csv for a `.csv` file and ndjson otherwise.")
+      ->check(CLI::IsMember({"ndjson", "csv"}));
+  command->add_option("--prefix", options->prefix,
+                      "Include only keys that start with this prefix.");
+  command
+      ->add_option(
+          "--columns", options->columns,
+          "Export only these fields, separated by commas (CSV only). Default: all fields. For a "
+          "ledger, you can also name `time`, the time at which each entry was posted.")
+      ->delimiter(',');
+  command->add_option(
+      "--key", options->key,
+      "Name of the CSV column that holds the record keys. Default: `key`, or `id` for a ledger.");
+  command->add_flag(
+      "--spreadsheet", options->spreadsheet,
+      "Write CSV that is safe to open in a spreadsheet. The command adds a byte-order mark. It "
+      "also puts an apostrophe before text that a spreadsheet would convert to a number, date or "
+      "formula. `mainstay import` removes the mark and the apostrophes.");
+  command->add_flag("--resume", options->resume,
+                    "Continue an interrupted export after the last complete record in the file.");
+  command->add_flag("--replace", options->replace, "Overwrite the file if it exists.");
+  add_plan(run, command);
+  on(run, command, [&run, options] { return export_file(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,321 @@
+// import: records or ledger entries of a file into a collection, in batches. Each line has an
+// operation id made of the file's name, the line and its place, and the place up to which
+// everything is written is kept: so it goes on where it was, and a repetition doubles nothing.
+#include <ostream>
+#include <set>
+
+#include "runtime/base/limits.hpp"
+#include "runtime/config/values.hpp"
+#include "runtime/tool/commands.hpp"
+#include "runtime/tool/print.hpp"
+#include "runtime/tool/records/import_position.hpp"
+#include "runtime/tool/records/import_source.hpp"
+#include "runtime/tool/records/import_writer.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+// Leaves room in a request for its frame.
+constexpr std::size_t batch_bytes_max = limits::http_body_bytes_max / 2;
+
+struct ImportCommand {
+  ImportOptions source;
+  std::string separator;
+  std::string unpacked_max = "1GiB";
+  std::uint64_t batch = 250;
+  bool restart = false, keep_going = false;
+};
+
+int print_tally(const Run& run, const ImportCommand& options, const ImportWriter::Tally& tally) {
+  print(run,
+        json::Value::object({{"written", number(tally.written)},
+                             {"unchanged", number(tally.unchanged)},
+                             {"refused", number(tally.refused)}}),
+        "imported " + std::to_string(tally.written) + " into " + options.source.collection + ", " +
+            std::to_string(tally.unchanged) + " were there already, " +
+            std::to_string(tally.refused) + " refused");
+  return tally.refused == 0 ? 0 : exit_code_of(Errc::conflict);
+}
+
+class Import {
+ public:
+  // `newest`: the cluster's revision.
+  Import(Run& run, const ImportCommand& options, ImportSource source, PositionFile& place,
+         const ImportPosition& from, std::uint64_t newest)
+      : run_{run},
+        options_{options},
+        source_{std::move(source)},
+        place_{place},
+        reached_{from},
+        writer_{run, options.source, {from.began, newest}, options.keep_going},
+        progress_{run.world.err, run.world.err_terminal, "records",
+                  size_of_file(options.source.file)} {}
+
+  Result<int> all() {
+    keep_place();  // which says when it began, should it be interrupted
+    while (true) {
+      TRY_ASSIGN(auto item, source_.next());
+      const std::size_t bytes = item ? json::to_text(item->write).size() : 0;
+      const bool full = items_.size() >= options_.batch || bytes_ + bytes > batch_bytes_max;
+      const bool is_repeated = item && item->fault.empty() && keys_.contains(item->key);
+      if (is_repeated && repeated_++ == 0) first_repeated_ = item->line;
+      if (!item || full || !item->fault.empty() || is_repeated) {
+        TRY(send());
+      }
+      if (!item) break;
+      if (!item->fault.empty()) {
+        TRY(writer_.refuse(item->line, item->key, {Errc::invalid_argument, item->fault}));
+      } else {
+        bytes_ += bytes;
+        keys_.insert(item->key);
+        items_.push_back(std::move(*item));
+      }
+      go_to(source_.position());
+    }
+    TRY_ASSIGN(reached_.ended, newest_revision(run_));
+    keep_place();
+    progress_.finish(writer_.tally().written);
+    if (!source_.notice().empty()) tell_notice(run_, source_.notice());
+    if (repeated_ != 0 && !options_.source.ledger)
+      tell_notice(run_, "the file has duplicate keys on " + count_text(repeated_, "line") +
+                            ", starting at line " + std::to_string(first_repeated_) +
+                            ". For each duplicate key, only the last line was kept. Check that "
+                            "--key names the right column");
+    return print_tally(run_, options_, writer_.tally());
+  }
+
+ private:
+  static std::uint64_t size_of_file(const std::string& file) {
+    std::error_code error;
+    const std::uint64_t bytes = std::filesystem::file_size(file, error);
+    return error ? 0 : bytes;  // a pipe
+  }
+
+  void go_to(const ImportPosition& position) {
+    reached_.bytes = position.bytes;
+    reached_.lines = position.lines;
+    reached_.items = position.items;
+    reached_.last = position.last;
+  }
+
+  Result<void> send() {
+    if (items_.empty()) return {};
+    TRY(writer_.write(items_));
+    items_.clear();
+    keys_.clear();
+    bytes_ = 0;
+    keep_place();
+    progress_.show(reached_.bytes, writer_.tally().written, run_.world.clock.monotonic());
+    return {};
+  }
+
+  // The import is worth more than its position.
+  void keep_place() {
+    reached_.refused = refused_before_ + writer_.tally().refused;
+    const auto kept = place_.write(reached_, options_.source.collection);
+    if (!kept && !std::exchange(told_, true))
+      tell_notice(run_,
+                  "cannot save the import position, so an interrupted import will start from the "
+                  "beginning: " +
+                      kept.error().message);
+  }
+
+  Run& run_;
+  const ImportCommand& options_;
+  ImportSource source_;
+  PositionFile& place_;
+  ImportPosition reached_;  // behind the last item that was taken
+  const std::uint64_t refused_before_ = reached_.refused;
+  ImportWriter writer_;
+  Progress progress_;
+  std::vector<ImportItem> items_;  // of the batch
+  std::set<std::string> keys_;     // theirs
+  std::size_t bytes_ = 0;
+  std::uint64_t repeated_ = 0, first_repeated_ = 0;  // lines with a key that was there
+  bool told_ = false;
+};
+
+// All of the file was imported before, and it is the same file: whether its records are still what
+// it says. Whoever repeats a command to be sure must not undo what others did meanwhile, nor be
+// told that all is well when it is not.
+Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFile& place,
+                             ImportPosition before) {
+  ImportWriter::Tally tally;
+  tally.refused = before.refused;
+  tally.unchanged = before.items - before.refused;
+  if (options.source.ledger) return print_tally(run, options, tally);  // entries never change
+  Changes changes{run, options.source.collection};
+  std::uint64_t changed = 0, line = 0;
+  TRY_ASSIGN(const bool any, changes.any(before.ended));
+  if (any) {
+    TRY_ASSIGN(ImportSource source, ImportSource::open(options.source, run.world.in));
+    while (true) {
+      TRY_ASSIGN(const auto item, source.next());
+      if (!item) break;
+      if (!item->fault.empty()) continue;
+      TRY_ASSIGN(const bool other, changes.undid(before.ended, item->key, item->value()));
+      if (other && changed++ == 0) line = item->line;
+    }
+  }
+  if (changed != 0)
+    return fail(
+        Errc::conflict,
+        "nothing was written: " + options.source.file + " was imported before, and " +
+            (changes.unknown()
+                 ? "its records may have changed since then (the change history has expired)"
+                 : std::to_string(changed) +
+                       " of its records changed afterwards. The first changed record is on line " +
+                       std::to_string(line)) +
+            ". Use --restart to overwrite them with the file's contents");
+  TRY_ASSIGN(before.ended, newest_revision(run));
+  if (const auto kept = place.write(before, options.source.collection); !kept)
+    tell_notice(run, kept.error().message);
+  return print_tally(run, options, tally);
+}
+
+Result<int> plan_import(Run& run, const ImportCommand& options, ImportSource source) {
+  std::uint64_t count = 0, faults = 0;
+  while (true) {
+    TRY_ASSIGN(const auto item, source.next());
+    if (!item) break;
+    ++(item->fault.empty() ? count : faults);
+    if (!item->fault.empty()) tell_problem(run, {Errc::invalid_argument, item->fault});
+  }
+  if (!source.notice().empty()) tell_notice(run, source.notice());
+  return tell_plan(run, "write " + std::to_string(count) + " records into " +
+                            options.source.collection +
+                            (faults == 0 ? "" : ", and refuse " + std::to_string(faults)));
+}
+
+Result<void> take_separator(ImportCommand& options) {
+  if (options.separator == "tab" || options.separator == "\\t") options.separator = "\t";
+  if (options.separator.size() > 1)
+    return fail(Errc::invalid_argument,
+                "--separator must be one character, such as ';', or the word 'tab'");
+  if (!options.separator.empty()) options.source.table.separator = options.separator[0];
+  return {};
+}
+
+Result<ImportPosition> where_to_begin(Run& run, const ImportCommand& options,
+                                      const PositionFile& place) {
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+  ImportPosition beginning;
+  beginning.cluster = to_string(view.cluster);
+  if (options.restart) return beginning;
+  TRY_ASSIGN(auto kept, place.read(options.source.collection));
+  if (!kept) return beginning;
+  if (!kept->cluster.empty() && kept->cluster != beginning.cluster) {
+    tell_notice(run,
+                "this file was previously imported into another cluster. Starting from the "
+                "beginning of the file");
+    return beginning;
+  }
+  kept->cluster = beginning.cluster;
+  return *kept;
+}
+
+Result<int> import_file(Run& run, ImportCommand options) {
+  TRY(take_separator(options));
+  const auto unpacked_max = config::parse_size(options.unpacked_max);
+  if (!unpacked_max)
+    return fail(Errc::invalid_argument, "--unpacked-max: " + unpacked_max.error().message);
+  options.source.unpacked_bytes_max = *unpacked_max;
+  TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.source.collection)));
+  if (const json::Value* declaration = collection.find("declaration"))
+    options.source.ledger = text_of(*declaration, "kind") == "ledger";
+  options.source.time_column = entry_time_column(collection);
+  PositionFile place{options.source.file, run.world.environment, options.source.sheet};
+  TRY_ASSIGN(ImportPosition from, where_to_begin(run, options, place));
+  TRY_ASSIGN(ImportSource source, ImportSource::open(options.source, run.world.in));
+  if (from.items != 0) {
+    TRY(source.skip_to(from));
+    tell_notice(run, "resuming after line " + std::to_string(from.lines) + " (" +
+                         count_text(from.items, "record") + " already imported)");
+  }
+  if (run.plan) return plan_import(run, options, std::move(source));
+  if (from.ended != 0) {
+    TRY_ASSIGN(const bool more, source.has_more());
+    if (!more) return judge_repetition(run, options, place, from);
+  }
+  TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
+  if (from.began == 0 || from.ended != 0) from.began = newest;
+  from.ended = 0;
+  return Import{run, options, std::move(source), place, from, newest}.all();
+}
+
+void add_table_options(CLI::App* command, const std::shared_ptr<ImportCommand>& options) {
+  ImportOptions& source = options->source;
+  command
+      ->add_option("--as-json", source.json_columns,
+                   "Read these table columns as JSON values instead of text. For example, `12` "
+                   "becomes a number. Separate the column names with commas.")
+      ->delimiter(',');
+  command
+      ->add_option("--decimal", source.decimal,
+                   "Set the decimal separator (point or comma) for numbers in the --as-json "
+                   "columns. Use it when a number such as 1,234 is ambiguous.")
+      ->check(CLI::IsMember({"point", "comma"}));
+  command->add_flag("--keep-totals", source.keep_totals,
+                    "Import a row such as `Total,6` as a record. By default, the command rejects "
+                    "rows that look like totals.");
+  command->add_option("--separator", options->separator,
+                      "Set the CSV field separator: one character or the word `tab`. Default: "
+                      "detected from the file.");
+  command->add_option(
+      "--header-line", source.table.header_line,
+      "Number of the line or row that contains the column names. Default: the first "
+      "line that contains the key column.");
+  command->add_flag(
+      "--fill-short", source.table.fill_short,
+      "Accept CSV lines that have too few fields, and treat the missing fields as empty.");
+  command->add_option("--sheet", source.sheet,
+                      "Name of the sheet to read from an Excel workbook, or its position starting "
+                      "from 1. Default: the only visible sheet that has the key column.");
+  command
+      ->add_option("--unpacked-max", options->unpacked_max,
+                   "Reject an Excel workbook whose unpacked size exceeds this limit.")
+      ->capture_default_str();
+}
+
+}  // namespace
+
+void add_import_command(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<ImportCommand>();
+  CLI::App* command = app.add_subcommand(
+      "import",
+      "Import records or ledger entries from a JSON, CSV or Excel file. If an import "
+      "is interrupted, run the same command again to resume it.");
+  command->add_option("collection", options->source.collection, "Name of the collection.")
+      ->required();
+  command
+      ->add_option("file", options->source.file,
+                   "File to import, or `-` to read standard input. The file must be NDJSON, a "
+                   "JSON array, CSV with a header line, or an .xlsx workbook.")
+      ->required();
+  command
+      ->add_option("--format", options->source.format,
+                   "Choose the file format. Default: detected from the file's name or contents.")
+      ->check(CLI::IsMember({"ndjson", "csv", "xlsx"}));
+  command
+      ->add_option("--key", options->source.key,
+                   "Name of the JSON field or CSV column that contains each record's key. For a "
+                   "ledger, the default is `id`.")
+      ->capture_default_str();
+  command->add_option("--encoding", options->source.encoding,
+                      "Set the character encoding, such as windows-1252 or gbk. Default: utf-8, "
+                      "unless the file has a byte-order mark for another encoding.");
+  add_table_options(command, options);
+  command->add_option("--batch", options->batch, "Number of records to send in each request.")
+      ->check(CLI::Range(1, 1000))
+      ->capture_default_str();
+  command->add_flag("--restart", options->restart,
+                    "Import the file from the beginning instead of resuming an earlier import.");
+  command->add_flag(
+      "--keep-going", options->keep_going,
+      "Report rejected lines and continue. If any line was rejected, the exit code is 4.");
+  add_plan(run, command);
+  on(run, command, [&run, options] { return import_file(run, *options); });
+}
+
+}  // namespace mainstay::tool

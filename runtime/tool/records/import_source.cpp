@@ -1,0 +1,408 @@
+#include "runtime/tool/records/import_source.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <memory>
+
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/integration/mapping/exact.hpp"
+#include "runtime/integration/mapping/signs.hpp"
+#include "runtime/sys/file.hpp"
+#include "runtime/tool/document.hpp"
+#include "runtime/tool/records/import_wording.hpp"
+#include "runtime/workbook/workbook.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+// A value of the largest size, spread over lines as people read it.
+constexpr std::size_t document_bytes_max = 4 * limits::record_value_bytes_max;
+
+std::string at_line(std::uint64_t line) {
+  return "line " + std::to_string(line) + ": ";
+}
+
+Result<std::shared_ptr<std::istream>> open_file(const std::string& path) {
+  std::error_code error;
+  if (std::filesystem::is_directory(path, error))
+    return fail(Errc::invalid_argument, path + " is a directory, not a file");
+  errno = 0;
+  auto stream = std::make_shared<std::ifstream>(path, std::ios::binary);
+  if (!*stream) return Failure{sys::system_error("open", path, errno)};
+  return std::shared_ptr<std::istream>{std::move(stream)};
+}
+
+// Behind marks and spaces of any encoding.
+std::string_view content_of(std::string_view bytes) {
+  constexpr std::string_view before{"\xEF\xBB\xBF\xFF\xFE\0 \t\r\n", 10};
+  return bytes.substr(std::min(bytes.find_first_not_of(before), bytes.size()));
+}
+
+// What ERPs export as .xls, and spreadsheets as "web page" or "XML table".
+bool is_page(std::string_view bytes) {
+  const std::string beginning = lower(content_of(bytes).substr(0, 10));
+  for (const char* tag : {"<html", "<!doctype", "<table", "<meta", "<?xml"})
+    if (beginning.starts_with(tag)) return true;
+  return false;
+}
+
+bool is_table(const ImportOptions& options, std::string_view beginning) {
+  if (!options.format.empty()) return options.format == "csv";
+  const std::string ending = lower(std::filesystem::path{options.file}.extension().string());
+  if (ending == ".csv" || ending == ".tsv") return true;
+  if (ending == ".ndjson" || ending == ".jsonl" || ending == ".json") return false;
+  const std::string_view content = content_of(beginning);
+  return !content.empty() && content.front() != '{' && content.front() != '[';
+}
+
+bool is_workbook(const ImportOptions& options, std::string_view beginning) {
+  if (!options.format.empty()) return options.format == "xlsx";
+  // Some programs export CSV under the name of a workbook.
+  const std::string ending = lower(std::filesystem::path{options.file}.extension().string());
+  return workbook::has_zip_signature(beginning) ||
+         (ending == ".xlsx" && (beginning.empty() || beginning.starts_with("\xD0\xCF")));
+}
+
+// A ZIP archive is read from its end, so the content of a pipe must be stored first.
+Result<workbook::Bytes> workbook_bytes(const ImportOptions& options, std::string piece,
+                                       const text::Source::Read& read) {
+  std::error_code error;
+  if (options.file != "-" && std::filesystem::is_regular_file(options.file, error))
+    return workbook::Bytes::of_file(options.file);
+  const auto spool = std::make_shared<workbook::Spool>();
+  while (!piece.empty()) {
+    TRY(spool->append(piece));
+    if (spool->size() > options.unpacked_bytes_max)
+      return workbook::exceeds_unpacked_limit("the workbook", options.unpacked_bytes_max);
+    TRY_ASSIGN(piece, read());
+  }
+  return workbook::Bytes{spool->size(), [spool](std::uint64_t offset, std::size_t bytes) {
+                           return spool->read(offset, bytes);
+                         }};
+}
+
+text::TableForm imported_table_form(const ImportOptions& options) {
+  text::TableForm form = options.table;
+  form.required = {options.key};
+  form.required.insert(form.required.end(), options.json_columns.begin(),
+                       options.json_columns.end());
+  return form;
+}
+
+// "31.01.2024", "1/31/2024", "2024/01/31" or "31 Jan 2024". A date cell is read as 2024-01-31.
+bool is_date_as_text(std::string_view field) {
+  if (field.size() < 8 || field.size() > 11 || !is_digit(field.front())) return false;
+  std::string shape;
+  for (const char c : field) shape += is_digit(c) ? '9' : is_alphanumeric(c) ? 'a' : c;
+  if (shape.starts_with("9999/")) return std::count(shape.begin(), shape.end(), '/') == 2;
+  if (!is_digit(shape[1])) shape.insert(0, "9");
+  if (shape[3] == '9' && !is_digit(shape[4])) shape.insert(3, "9");
+  return shape == "99.99.9999" || shape == "99/99/9999" || shape == "99 aaa 9999" ||
+         shape == "99-aaa-9999";
+}
+
+std::string notice_about(const text::Table& table, const text::TableRow& row) {
+  const auto date = std::find_if(row.fields.begin(), row.fields.end(), is_date_as_text);
+  if (date == row.fields.end()) return {};
+  return at_line(row.line) + "column '" +
+         table.columns()[static_cast<std::size_t>(date - row.fields.begin())] + "' has '" + *date +
+         "' as text and not as a date, so it is imported as typed. To get dates such as "
+         "2024-01-31, convert the column to dates in the spreadsheet";
+}
+
+// The fields of a row whose key is a label such as "Total", with the key first. Otherwise none.
+std::vector<std::string> labelled_fields(const json::Value& row, const std::string& key_name) {
+  if (!text::is_totals_label(text_of(row, key_name))) return {};
+  std::vector<std::string> fields{text_of(row, key_name)};
+  for (const auto& [name, field] : row.members())
+    if (name != key_name) fields.push_back(field.text());
+  return fields;
+}
+
+// A line of export has the value in a member of its own, beside what is known of the record. Any
+// other member called value is one of several.
+const json::Value* exported_value(const json::Value& object, const std::string& key, bool ledger) {
+  const std::string inner = ledger ? "entry" : "value";
+  if (key != (ledger ? "id" : "key")) return nullptr;
+  const std::string third = ledger ? "time" : "version";
+  const bool short_form = object.members().size() == 2;
+  const bool long_form = object.members().size() == 4 && object.find("revision") != nullptr &&
+                         object.find(third) != nullptr;
+  return short_form || long_form ? object.find(inner) : nullptr;
+}
+
+}  // namespace
+
+std::string entry_time_column(const json::Value& collection) {
+  const json::Value* ledger = json::find(collection, "/declaration/ledger");
+  if (ledger == nullptr) return {};
+  for (const json::Value& dimension : items_at(*ledger, "dimensions"))
+    if (dimension.text() == "time") return "@time";
+  return "time";
+}
+
+const json::Value& ImportItem::value() const {
+  return *write.find("put")->find("value");
+}
+
+Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in) {
+  if (options.ledger && options.key == "key") options.key = "id";
+  std::shared_ptr<std::istream> stream{&in, [](std::istream*) {}};
+  if (options.file != "-") {
+    TRY_ASSIGN(stream, open_file(options.file));
+  }
+  constexpr std::size_t piece_bytes = 256 * 1024;
+  const auto read = [stream, name = options.file]() -> Result<std::string> {
+    std::string piece(piece_bytes, '\0');
+    stream->read(piece.data(), static_cast<std::streamsize>(piece.size()));
+    piece.resize(static_cast<std::size_t>(stream->gcount()));
+    if (stream->bad()) return fail(Errc::io_error, "cannot read " + name);
+    return piece;
+  };
+  TRY_ASSIGN(std::string beginning, read());
+  if (is_workbook(options, beginning))
+    return open_workbook(std::move(options), std::move(beginning), read);
+  if (!options.sheet.empty())
+    return fail(Errc::invalid_argument,
+                options.file + " is not an Excel workbook, so --sheet cannot be used");
+  if (is_page(beginning))
+    return fail(
+        Errc::invalid_argument,
+        options.file +
+            " contains HTML or XML. Open it in a spreadsheet program and save it as CSV or .xlsx");
+  const bool has_table = is_table(options, beginning);
+  text::Source source{[read, beginning]() mutable -> Result<std::string> {
+                        return beginning.empty() ? read() : std::exchange(beginning, {});
+                      },
+                      {.declared = {}, .set = options.encoding}};
+  if (has_table)
+    return of_table(options, text::Table::open(std::move(source), imported_table_form(options)));
+  TRY_ASSIGN(auto documents, text::Documents::open(std::move(source), document_bytes_max));
+  return ImportSource{std::move(options), std::move(documents)};
+}
+
+Result<ImportSource> ImportSource::open_workbook(ImportOptions options, std::string beginning,
+                                                 const text::Source::Read& read) {
+  TRY_ASSIGN(workbook::Bytes bytes, workbook_bytes(options, std::move(beginning), read));
+  const auto count = std::make_shared<std::uint64_t>(0);
+  bytes.read_at = [count, read_at = bytes.read_at](std::uint64_t offset, std::size_t size) {
+    *count += size;
+    return read_at(offset, size);
+  };
+  const auto book = workbook::Workbook::open(
+      std::move(bytes), {options.sheet, options.unpacked_bytes_max}, imported_table_form(options));
+  *count = 0;
+  TRY_ASSIGN(ImportSource source,
+             of_table(std::move(options), book ? book->table() : Failure{book.error()}));
+  source.workbook_bytes_ = count;
+  return source;
+}
+
+Result<ImportSource> ImportSource::of_table(ImportOptions options, Result<text::Table> opened) {
+  if (!opened) {
+    const bool no_key = opened.error().message.starts_with("there is no column '" + options.key);
+    return fail(opened.error().code,
+                options.file + ": " + opened.error().message +
+                    (no_key ? ". Use --key to name the column that contains the keys" : ""));
+  }
+  ImportSource result{std::move(options), std::move(*opened)};
+  // Names may be given in another letter case than the file has.
+  const auto& table = std::get<text::Table>(result.reader_);
+  const auto as_written = [&](const std::string& name) {
+    return table.columns()[*table.column(name)];
+  };
+  const std::string key = as_written(result.options_.key);
+  result.has_text_cells_ = key.starts_with('\'') && !result.options_.key.starts_with('\'');
+  result.options_.key = result.text_of(key);
+  for (std::string& name : result.options_.json_columns) name = result.text_of(as_written(name));
+  return result;
+}
+
+std::uint64_t ImportSource::bytes() const {
+  if (workbook_bytes_) return *workbook_bytes_;
+  return std::visit([](const auto& reader) { return reader.source().bytes(); }, reader_);
+}
+
+Result<void> ImportSource::skip_to(const ImportPosition& from) {
+  while (position_.items < from.items) {
+    TRY_ASSIGN(const auto skipped, next_line());
+    if (!skipped) break;
+  }
+  if (position_.items != from.items || position_.last != from.last)
+    return fail(Errc::conflict, options_.file +
+                                    " has changed in the part that was already imported. Use "
+                                    "--restart to import it from the beginning");
+  return {};
+}
+
+std::string ImportSource::text_of(std::string cell) const {
+  return has_text_cells_ ? text::of_text_cell(std::move(cell)) : cell;
+}
+
+// A field whose column holds JSON, or a number as other countries write it.
+Result<json::Value> ImportSource::typed(const std::string& column, const std::string& field) const {
+  const auto wrong = [&](const std::string& why) {
+    return fail(Errc::invalid_argument,
+                "column '" + column + "' has '" + field + "', which " + why);
+  };
+  const std::string small = lower(field);  // spreadsheets write TRUE
+  auto value = json::parse(small == "true" || small == "false" || small == "null" ? small : field);
+  if (value && !value->is(json::Type::number)) return value;
+  // Spaces of any kind and apostrophes stand between thousands and nowhere else.
+  const std::string signs = integration::plain_signs(field);
+  const std::size_t group = signs.find_first_of(" '");
+  const bool has_group = group != std::string::npos;
+  const auto with_point = integration::plain_number(field, {'.', has_group ? signs[group] : ','});
+  const auto with_comma = integration::plain_number(field, {',', has_group ? signs[group] : '.'});
+  // 1.5e+06 is how programs write what they measure; 1.5E+06, with digits lost, a spreadsheet.
+  if (value && !with_point && !text::is_cut_number(field) && options_.decimal != "comma")
+    return value;
+  if (!options_.decimal.empty()) {
+    const auto& number = options_.decimal == "comma" ? with_comma : with_point;
+    if (!number) return wrong("is not a number with a decimal " + options_.decimal);
+    return json::Value::number(*number);
+  }
+  // Where the comma is the decimal mark, spreadsheets separate fields by semicolons: 1.234 may be
+  // a thousand there, as 1,234 may be anywhere.
+  // A text cell of a sheet does not show its writer's convention either.
+  const auto& table = std::get<text::Table>(reader_);
+  const bool foreign = table.separator() == ';' || table.is_sheet() || !value;
+  if (foreign && with_point && with_comma && *with_point != *with_comma)
+    return wrong("may be " + *with_point + " or " + *with_comma +
+                 ". Use --decimal point or --decimal comma");
+  if (value && !with_point) return wrong(with_point.error().message);
+  if (value) return value;
+  const bool has_mark = has_group || field.find(',') != std::string::npos;
+  if (!has_mark || (!with_point && !with_comma))
+    return wrong(
+        "is not a valid number or JSON value. Correct the value, or remove the column from "
+        "--as-json");
+  return json::Value::number(with_point ? *with_point : *with_comma);
+}
+
+Result<json::Value> ImportSource::object_of(text::TableRow row) const {
+  const std::string place = at_line(row.line);
+  const auto& table = std::get<text::Table>(reader_);
+  const std::vector<bool> is_number = std::move(row.is_number);
+  TRY_ASSIGN(json::Value object, table.object_of(std::move(row)));
+  for (auto& [name, field] : object.members()) {
+    name = text_of(std::move(name));
+    field = text(text_of(field.text()));
+  }
+  const std::string key = json::text_of(object, options_.key);
+  if (text::is_cut_number(key))
+    return fail(Errc::invalid_argument, place + "the key '" + key +
+                                            "' is a number that a spreadsheet has shortened. "
+                                            "Format the column as text and save the file again");
+  if (!options_.keep_totals && text::is_totals_row(labelled_fields(object, options_.key), 0))
+    return fail(Errc::invalid_argument, place + "this row contains totals and is not a record");
+  for (const std::string& column : options_.json_columns) {
+    json::Value* field = object.find(column);
+    if (field == nullptr || !field->is(json::Type::string)) continue;  // named twice
+    if (field->text().empty()) {
+      object.erase(column);  // absent
+      continue;
+    }
+    // The number in a cell has no decimal mark that --decimal could be about.
+    const auto at = table.column(column);
+    const bool is_stored_as_number = at && *at < is_number.size() && is_number[*at];
+    auto value = is_stored_as_number ? json::parse(field->text()) : typed(column, field->text());
+    if (!value) return fail(value.error().code, place + value.error().message);
+    *field = std::move(*value);
+  }
+  return object;
+}
+
+// The next one as JSON text, in one form for both formats: its hash marks the place.
+Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
+  if (ahead_) return std::exchange(ahead_, std::nullopt);
+  Line line;
+  if (auto* documents = std::get_if<text::Documents>(&reader_)) {
+    TRY_ASSIGN(auto document, documents->next());
+    if (!document) return std::optional<Line>{};
+    line = {document->line, std::move(document->text), std::move(document->fault)};
+  } else {
+    auto& table = std::get<text::Table>(reader_);
+    TRY_ASSIGN(auto row, table.next());
+    if (!row) return std::optional<Line>{};
+    if (table.is_sheet() && notice_.empty()) notice_ = notice_about(table, *row);
+    if (options_.ledger && notice_.empty() && table.column(options_.time_column))
+      notice_ = "the column '" + options_.time_column +
+                "' is not imported, because an entry gets the time at which it is posted";
+    line.number = row->line;
+    const auto object = object_of(std::move(*row));
+    (object ? line.text : line.fault) = object ? json::to_text(*object) : object.error().message;
+  }
+  return std::optional<Line>{std::move(line)};
+}
+
+Result<std::optional<ImportSource::Line>> ImportSource::next_line() {
+  TRY_ASSIGN(auto line, read_line());
+  if (!line) return line;
+  ++position_.items;
+  position_.lines = line->number;
+  position_.bytes = bytes();
+  position_.last = hex_of(xxh3_128(position_.last + line->text + in_released_wording(line->fault)));
+  return line;
+}
+
+Result<bool> ImportSource::has_more() {
+  TRY_ASSIGN(ahead_, read_line());
+  return ahead_.has_value();
+}
+
+Result<void> ImportSource::fill(ImportItem& item, const std::string& found) const {
+  auto object = json::parse(found);
+  if (!object) return fail(Errc::invalid_argument, object.error().message);
+  const std::string& key_name = options_.key;
+  const json::Value* key = object->is(json::Type::object) ? object->find(key_name) : nullptr;
+  // People's keys are numbers, too.
+  if (key != nullptr && (key->is(json::Type::string) || key->is(json::Type::number)))
+    item.key = key->text();
+  if (item.key.empty())
+    return fail(Errc::invalid_argument, "the key field '" + key_name + "' is missing or empty");
+  // Release 0.5 imported such a row. Checked here, it keeps its hash in a saved position.
+  if (!options_.keep_totals && std::holds_alternative<text::Table>(reader_) &&
+      text::is_full_totals_row(labelled_fields(*object, key_name)))
+    return fail(Errc::invalid_argument,
+                "this row contains totals and is not a record. To import it, use --keep-totals");
+  json::Value content;
+  if (const json::Value* value = exported_value(*object, key_name, options_.ledger)) {
+    content = *value;
+  } else {
+    content = std::move(*object);
+    content.erase(key_name);
+    if (options_.ledger && std::holds_alternative<text::Table>(reader_))
+      content.erase(options_.time_column);
+  }
+  if (json::to_text(content).size() > limits::record_value_bytes_max)
+    return fail(Errc::too_large, "the record's value exceeds the size limit of 1 MiB");
+  json::Value target = json::Value::object({{"collection", text(options_.collection)}});
+  target.set(options_.ledger ? "id" : "key", text(item.key));
+  target.set(options_.ledger ? "entry" : "value", std::move(content));
+  item.write = json::Value::object({{options_.ledger ? "post" : "put", std::move(target)}});
+  const std::string name = std::filesystem::path{options_.file}.filename().string();
+  item.operation = "import-" + hex_of(xxh3_128(options_.collection + '\n' + name + '\n' +
+                                               std::to_string(item.line) + '\n' + found));
+  return {};
+}
+
+Result<std::optional<ImportItem>> ImportSource::next() {
+  TRY_ASSIGN(auto line, next_line());
+  if (!line) return std::optional<ImportItem>{};
+  ImportItem item;
+  item.line = line->number;
+  item.fault = std::move(line->fault);
+  if (item.fault.empty())
+    if (const auto filled = fill(item, line->text); !filled)
+      item.fault = at_line(item.line) + filled.error().message;
+  return std::optional<ImportItem>{std::move(item)};
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,99 @@
+// What import reads: a file of records or ledger entries, one after the other, each with the
+// operation id that makes its writing happen once.
+#pragma once
+
+#include <cstdint>
+#include <istream>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "runtime/base/json.hpp"
+#include "runtime/text/documents.hpp"
+#include "runtime/text/table.hpp"
+#include "runtime/tool/records/import_position.hpp"
+
+namespace mainstay::tool {
+
+struct ImportOptions {
+  std::string collection;
+  std::string file;    // "-": standard input
+  std::string format;  // "ndjson", "csv", "xlsx"; "": by the file's name or its first bytes
+  std::string key = "key";
+  std::string encoding;  // "": as the file says, else UTF-8
+  bool ledger = false;
+  // CSV
+  text::TableForm table;
+  std::vector<std::string> json_columns;  // whose fields are numbers, true, null …, not text
+  std::string decimal;                    // "point", "comma": the mark in numbers; "": point
+  bool keep_totals = false;               // A row such as "Total,6" is a record.
+  // Excel workbooks
+  std::string sheet;  // Its name or position. Empty: the only one that has the key column.
+  std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
+  std::string time_column = {};  // Of a ledger's export. It is not part of the entries.
+};
+
+// The CSV column for the time at which an entry was posted: "time", or "@time" if the ledger has a
+// dimension of that name. Empty for documents. `collection` is as the API describes it.
+std::string entry_time_column(const json::Value& collection);
+
+struct ImportItem {
+  std::uint64_t line = 0;  // its first, from 1
+  std::string key;
+  json::Value write;      // {"put":{…}} or {"post":{…}} of POST /v1/batch
+  std::string operation;  // the same for the same line of the same file, wherever it is imported
+  std::string fault;      // why it cannot be written, with its line; then the rest is empty
+
+  const json::Value& value() const;  // REQUIRES: a record's
+};
+
+class ImportSource {
+ public:
+  // Standard input comes from `in`, which must outlive this. Errors: not_found, io_error;
+  // invalid_argument: the form is not certain, or has no column with keys.
+  static Result<ImportSource> open(ImportOptions options, std::istream& in);
+
+  // Reads what was imported again, so that another file under the same name is noticed. Errors:
+  // conflict.
+  Result<void> skip_to(const ImportPosition& from);
+
+  // nullopt at the end. Errors: the file cannot be read any further.
+  Result<std::optional<ImportItem>> next();
+  Result<bool> has_more();
+  const ImportPosition& position() const { return position_; }  // behind what next() gave
+  std::uint64_t bytes() const;                                  // read so far
+  // About the first date that a sheet contains as text, or "".
+  const std::string& notice() const { return notice_; }
+
+ private:
+  // A line, before anybody asks what it means.
+  struct Line {
+    std::uint64_t number = 0;
+    std::string text;   // JSON; the same for a row of a table
+    std::string fault;  // as in ImportItem
+  };
+  using Reader = std::variant<text::Documents, text::Table>;
+  ImportSource(ImportOptions options, Reader reader)
+      : options_{std::move(options)}, reader_{std::move(reader)} {}
+  static Result<ImportSource> open_workbook(ImportOptions options, std::string beginning,
+                                            const text::Source::Read& read);
+  static Result<ImportSource> of_table(ImportOptions options, Result<text::Table> opened);
+  Result<std::optional<Line>> read_line();
+  Result<std::optional<Line>> next_line();
+  std::string text_of(std::string cell) const;  // of a table
+  Result<json::Value> typed(const std::string& column, const std::string& field) const;
+  Result<json::Value> object_of(text::TableRow row) const;
+  Result<void> fill(ImportItem& item, const std::string& text) const;
+
+  ImportOptions options_;
+  Reader reader_;
+  bool has_text_cells_ = false;  // as export --spreadsheet writes them
+  std::optional<Line> ahead_;    // read by has_more()
+  ImportPosition position_;
+  std::string notice_;
+  std::shared_ptr<std::uint64_t> workbook_bytes_;  // Read so far. Null for other formats.
+};
+
+}  // namespace mainstay::tool

@@ -1,0 +1,155 @@
+#include "runtime/tool/records/import_writer.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr int attempts_max = 8;
+constexpr Millis attempt_pause{100};
+
+// Anything else (no majority, no space, no right to write) is at fault for all lines alike.
+bool is_lines_fault(Errc code) {
+  switch (code) {
+    case Errc::invalid_argument:
+    case Errc::too_large:
+    case Errc::unsupported:
+    case Errc::conflict:
+    case Errc::already_exists:
+    case Errc::precondition_failed:
+    case Errc::operation_reused:
+    case Errc::operation_fenced:
+      return true;
+    default:
+      return false;
+  }
+}
+
+// Some writes of a batch may be busy or unknown while others are done: the whole is sent again,
+// under the same operation ids.
+bool is_decided(const json::Value& outcome) {
+  const std::uint64_t status = number_at(outcome, "status");
+  return status != 429 && status != 503 && status != 504;
+}
+
+std::size_t behind(std::string_view text, std::string_view part) {
+  const std::size_t at = text.find(part);
+  return at == std::string_view::npos ? 0 : at + part.size();
+}
+
+Error error_of(const json::Value& outcome) {
+  const json::Value* problem = outcome.find("problem");
+  if (problem == nullptr)
+    return {Errc::internal, "the node rejected the write without giving a reason"};
+  const std::string type = text_of(*problem, "type");
+  return {errc_of(std::string_view{type}.substr(type.rfind('/') + 1)).value_or(Errc::internal),
+          text_of(*problem, "detail")};
+}
+
+}  // namespace
+
+std::string ImportWriter::operation_of(const ImportItem& item, Round round) const {
+  if (round == Round::first) return item.operation;
+  const std::uint64_t since = round == Round::again ? began_.first : began_.again;
+  return "import-" + hex_of(xxh3_128(item.operation + '\n' + std::to_string(since)));
+}
+
+Result<void> ImportWriter::write(const std::vector<ImportItem>& items) {
+  Items all;
+  for (const ImportItem& item : items) all.push_back(&item);
+  again_.clear();
+  TRY(send(all, Round::first));
+  TRY(send(std::exchange(again_, {}), Round::again));
+  return send(std::exchange(again_, {}), Round::anew);
+}
+
+Result<void> ImportWriter::send(const Items& items, Round round) {
+  if (items.empty()) return {};
+  auto outcomes = deliver(items, round);
+  if (!outcomes && is_lines_fault(outcomes.error().code)) {
+    // A request is refused whole when one of its writes has a wrong form: halves find out which.
+    if (items.size() == 1) {
+      Error why = std::move(outcomes).error();
+      why.message.erase(0, behind(why.message, "/operations/0: "));  // the request's own place
+      return refuse(items[0]->line, items[0]->key, std::move(why));
+    }
+    const auto middle = items.begin() + static_cast<std::ptrdiff_t>(items.size() / 2);
+    TRY(send({items.begin(), middle}, round));
+    return send({middle, items.end()}, round);
+  }
+  if (!outcomes) return Failure{std::move(outcomes).error()};
+  for (std::size_t i = 0; i < items.size(); ++i) TRY(judge(*items[i], (*outcomes)[i], round));
+  return {};
+}
+
+Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
+  json::Array writes;
+  for (const ImportItem* item : items) {
+    writes.push_back(item->write);
+    writes.back().set("operation", text(operation_of(*item, round)));
+  }
+  http::Call call{http::Method::post, "/v1/batch"};
+  call.headers.emplace_back("Content-Type", "application/json");
+  call.body = Bytes{
+      json::to_text(json::Value::object({{"operations", json::Value::array(std::move(writes))}}))};
+  for (int attempt = 1;; ++attempt) {
+    TRY_ASSIGN(const http::Reply reply, run_.ask(call));
+    TRY_ASSIGN(json::Value result, object_of(reply));
+    json::Array outcomes = items_at(result, "outcomes");
+    if (outcomes.size() != items.size())
+      return fail(Errc::internal, "the node returned " + std::to_string(outcomes.size()) +
+                                      " results for a batch of " + std::to_string(items.size()));
+    if (attempt == attempts_max || std::all_of(outcomes.begin(), outcomes.end(), is_decided))
+      return outcomes;
+    run_.world.pause(attempt_pause * attempt);
+  }
+}
+
+Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outcome, Round round) {
+  if (number_at(outcome, "status") >= 400) {
+    Error why = error_of(outcome);
+    if (!is_lines_fault(why.code))
+      return fail(why.code, "line " + std::to_string(item.line) + " (" + item.key + "): " +
+                                why.message + ". Run the command again to resume at this line");
+    // It may be what the node told earlier, before the cause was mended.
+    const bool last =
+        round == Round::anew || (round == Round::again && began_.first == began_.again);
+    if (last) return refuse(item.line, item.key, std::move(why));
+    again_.push_back(&item);
+    return {};
+  }
+  const std::uint64_t revision = number_at(outcome, "revision");
+  if (round == Round::first && !options_.ledger && revision <= began_.first) {
+    TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
+    if (undone)
+      again_.push_back(&item);
+    else
+      ++tally_.unchanged;
+    return {};
+  }
+  if (round != Round::first && !options_.ledger) changes_.add(item.key, revision, item.value());
+  ++(flag_at(outcome, "changed", true) ? tally_.written : tally_.unchanged);
+  return {};
+}
+
+Result<void> ImportWriter::refuse(std::uint64_t line, const std::string& key, Error why) {
+  const std::string place = "line " + std::to_string(line);
+  const bool shown = !key.empty() && std::none_of(key.begin(), key.end(), [](char c) {
+    return static_cast<unsigned char>(c) < ' ';
+  });
+  if (!why.message.starts_with(place))
+    why.message = place + (shown ? " (" + key + ")" : "") + ": " + why.message;
+  if (!keep_going_)
+    return fail(why.code, why.message +
+                              ". All earlier lines were imported. Fix this line and run the "
+                              "command again, or use --keep-going to skip invalid lines");
+  ++tally_.refused;
+  tell_problem(run_, why);
+  return {};
+}
+
+}  // namespace mainstay::tool

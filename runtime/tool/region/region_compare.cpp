@@ -1,0 +1,398 @@
+#include "runtime/tool/region/region_compare.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <optional>
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/decimal.hpp"
+#include "runtime/http/target.hpp"
+#include "runtime/record/pairing.hpp"
+#include "runtime/tool/print.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr int recheck_rounds_max = 8;
+// After one quiet round, an item could still be on its way from creation to deletion.
+constexpr int quiet_rounds_needed = 2;
+// Rechecking takes two requests for each item, so it proceeds in batches and ends with the first
+// batch that completes this many differences.
+constexpr std::size_t recheck_batch_size = 2'000;
+constexpr std::size_t listed_differences_max = 1'000;
+
+// A kind of list in the API. Balances have no field for a key.
+struct ListedKind {
+  std::string_view name, list, key_field, value_field;
+};
+constexpr ListedKind listed_declarations{"declaration", "collections", "name", "declaration"};
+constexpr ListedKind listed_records{"record", "records", "key", "value"};
+constexpr ListedKind listed_entries{"entry", "entries", "id", "entry"};
+constexpr ListedKind listed_balances{"balance", "balances", "", "quantity"};
+
+// An item as one region showed it. Revisions are local, so only `value` is comparable.
+struct Sighting {
+  Hash128 value{};
+  std::uint64_t revision = 0;
+  bool is_ledger = false;  // of a declaration
+
+  bool operator==(const Sighting&) const = default;
+};
+// Here and there. An empty element means that the region lacks the item.
+using Sightings = std::array<std::optional<Sighting>, 2>;
+
+bool sightings_agree(const Sightings& seen) {
+  return seen[0] && seen[1] ? seen[0]->value == seen[1]->value : !seen[0] && !seen[1];
+}
+
+Sighting sighting_of(const ListedKind& kind, const json::Value& item) {
+  const json::Value* value = item.find(kind.value_field);
+  return {xxh3_128(value == nullptr ? std::string{} : json::canonical_text(*value)),
+          number_at(item, "revision"),
+          &kind == &listed_declarations && value != nullptr && text_of(*value, "kind") == "ledger"};
+}
+
+std::string listed_key_of(const ListedKind& kind, const json::Value& item) {
+  if (!kind.key_field.empty()) return text_of(item, kind.key_field);
+  json::Value dimensions = item;
+  dimensions.erase("quantity");
+  dimensions.erase("revision");
+  return json::to_text(dimensions);
+}
+
+// An item that differed when it was listed, perhaps only because of the lag.
+struct Candidate {
+  const ListedKind* kind = nullptr;
+  std::string collection, key;
+  Sightings seen;
+  int quiet_rounds = 0;
+  bool has_unlisted_contents = false;  // of a declaration
+};
+
+std::string listing_target(const ListedKind& kind, const std::string& collection) {
+  return collection_target(collection) + "/" + std::string{kind.list};
+}
+
+// The query parameters that select a balance, or its entries.
+Result<std::string> balance_filter(const Candidate& item) {
+  TRY_ASSIGN(const json::Value dimensions, json::parse(item.key));
+  std::string filter;
+  for (const auto& [field, value] : dimensions.members()) {
+    const std::string name = field.starts_with("dimensions[") ? field : "dimensions[" + field + "]";
+    filter += "&" + http::percent_encode(name) + "=" + http::percent_encode(value.text());
+  }
+  return filter;
+}
+
+// The request for the first page of a list that starts with the item, if the item exists.
+Result<std::string> lookup_target(const Candidate& item) {
+  if (item.kind == &listed_declarations) return collection_target(item.collection);
+  std::string target = listing_target(*item.kind, item.collection) + "?limit=1";
+  if (item.kind != &listed_balances) return target + "&prefix=" + http::percent_encode(item.key);
+  TRY_ASSIGN(const std::string filter, balance_filter(item));
+  return target + filter;
+}
+
+Result<std::optional<Sighting>> look_up_again(const Side& side, const Candidate& item) {
+  TRY_ASSIGN(const std::string target, lookup_target(item));
+  const auto page = side.run->get(target);
+  if (!page && page.error().code == Errc::not_found) return std::optional<Sighting>{};
+  if (!page) return Failure{page.error()};
+  if (item.kind == &listed_declarations) return std::optional{sighting_of(*item.kind, *page)};
+  for (const json::Value& found : items_at(*page, item.kind->list))
+    if (listed_key_of(*item.kind, found) == item.key)
+      return std::optional{sighting_of(*item.kind, found)};
+  return std::optional<Sighting>{};
+}
+
+// Whether a region went on from its own sighting of a record to the value of the other sighting.
+Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t own) {
+  const std::optional<Sighting>& wanted = item.seen.at(1 - own);
+  const std::uint64_t since = item.seen.at(own).value_or(Sighting{}).revision;
+  const std::string history = record_target(item.collection, item.key) + "/history?limit=1000";
+  for (std::string target = history;;) {
+    TRY_ASSIGN(const json::Value page, side.run->get(target));
+    for (const json::Value& version : items_at(page, "versions")) {
+      const Sighting seen = sighting_of(listed_records, version);
+      if (seen.revision <= since) return false;
+      if (wanted ? seen.value == wanted->value : text_of(version, "type") == "delete") return true;
+    }
+    if (number_at(page, "next") == 0) return false;
+    target = fmt::format("{}&before={}", history, number_at(page, "next"));
+  }
+}
+
+// Whether a balance equals the sum of its entries at some revision during its reading.
+Result<bool> matches_its_entries(const Side& side, const Candidate& item) {
+  TRY_ASSIGN(const std::string filter, balance_filter(item));
+  TRY_ASSIGN(const std::uint64_t first, newest_revision(*side.run));
+  TRY_ASSIGN(const auto seen, look_up_again(side, item));
+  TRY_ASSIGN(const std::uint64_t last, newest_revision(*side.run));
+  std::map<std::uint64_t, Decimal> changes{{first, {}}};  // by revision
+  const auto add = [&changes, first](const json::Value& entry) -> Result<void> {
+    Decimal& total = changes[std::max(first, number_at(entry, "revision"))];
+    TRY_ASSIGN(const Decimal change, Decimal::parse(text_of(entry, "change")));
+    TRY_ASSIGN(total, total.plus(change));
+    return {};
+  };
+  Result<void> added;
+  TRY(each_item(*side.run, listing_target(listed_entries, item.collection) + "?limit=1000" + filter,
+                "entries", "", [&](const json::Value& entry) {
+                  added = add(entry);
+                  return added.has_value();
+                }));
+  TRY(added);
+  Decimal sum;
+  for (const auto& [revision, change] : changes) {
+    if (revision > last) break;
+    TRY_ASSIGN(sum, sum.plus(change));
+    const json::Value balance = json::Value::object({{"quantity", text(sum.to_string())}});
+    if (seen ? seen->value == sighting_of(listed_balances, balance).value : sum.is_zero())
+      return true;
+  }
+  return false;
+}
+
+// The replicated collections of one region, by name.
+using DeclaredCollections = std::map<std::string, json::Value>;
+
+Result<DeclaredCollections> replicated_collections(const Side& side,
+                                                   const std::vector<std::string>& wanted) {
+  DeclaredCollections found;
+  TRY(each_item(*side.run, "/v1/collections?limit=1000", "collections", "",
+                [&](const json::Value& item) {
+                  const std::string name = text_of(item, "name");
+                  if (record::is_replicated(name) &&
+                      (wanted.empty() || std::ranges::count(wanted, name) != 0))
+                    found.emplace(name, item);
+                  return true;
+                }));
+  return found;
+}
+
+// The list of collections silently omits those that the token may not read.
+Result<void> check_lists_all_collections(const Side& side) {
+  TRY_ASSIGN(const json::Value identity, side.run->get("/v1/identity"));
+  if (json::find(identity, "collections", json::Type::array) == nullptr) return {};
+  for (const json::Value& grant : items_at(identity, "collections"))
+    if (grant.text() == "*") return {};
+  return fail(Errc::forbidden,
+              fmt::format("the comparison would be partial, because token '{}' may not read all "
+                          "collections in region {}. Use a token that is not limited to some "
+                          "collections, or name them: `mainstay region compare COLLECTION...`",
+                          text_of(identity, "name"), side.name));
+}
+
+bool have_comparable_contents(const Sightings& declared) {
+  return declared[0] && declared[1] && declared[0]->is_ledger == declared[1]->is_ledger;
+}
+
+class RegionComparer {
+ public:
+  explicit RegionComparer(const RegionPair& pair)
+      : pair_{pair}, sides_{&pair.here(), &pair.there()} {}
+
+  Result<RegionComparison> run(const std::vector<std::string>& wanted) {
+    if (wanted.empty())
+      for (const Side* side : sides_) TRY(check_lists_all_collections(*side));
+    TRY(list_all(wanted));
+    while (!candidates_.empty() && result_.differences.size() < listed_differences_max) {
+      const auto end = candidates_.begin() + static_cast<std::ptrdiff_t>(
+                                                 std::min(recheck_batch_size, candidates_.size()));
+      std::vector<Candidate> batch(candidates_.begin(), end);
+      candidates_.erase(candidates_.begin(), end);
+      TRY(recheck(std::move(batch)));  // may add candidates
+    }
+    result_.unchecked = candidates_.size();
+    return std::move(result_);
+  }
+
+ private:
+  Result<void> list_all(const std::vector<std::string>& wanted) {
+    std::array<DeclaredCollections, 2> declared;
+    std::map<std::string, Sightings> declarations;
+    for (std::size_t side = 0; side < 2; ++side) {
+      TRY_ASSIGN(declared.at(side), replicated_collections(*sides_.at(side), wanted));
+      for (const auto& [name, item] : declared.at(side))
+        declarations[name].at(side) = sighting_of(listed_declarations, item);
+    }
+    for (const std::string& name : wanted)
+      if (!declarations.contains(name))
+        return fail(Errc::not_found, "cannot compare '" + name +
+                                         "': neither region has a replicated collection with this "
+                                         "name that your token may read");
+    result_.collections = declarations.size();
+    for (const auto& [name, seen] : declarations) {
+      if (!sightings_agree(seen))
+        candidates_.push_back(
+            {&listed_declarations, name, "", seen, 0, !have_comparable_contents(seen)});
+      TRY(list_contents(name, seen));
+    }
+    return {};
+  }
+
+  Result<void> list_contents(const std::string& collection, const Sightings& declared) {
+    if (!have_comparable_contents(declared)) return {};
+    if (!declared[0].value_or(Sighting{}).is_ledger) return list_both(listed_records, collection);
+    TRY(list_both(listed_entries, collection));
+    return list_both(listed_balances, collection);
+  }
+
+  // Reads the two lists in step, so that only about one page waits for its counterpart.
+  Result<void> list_both(const ListedKind& kind, const std::string& collection) {
+    std::map<std::string, Sightings> unmatched;
+    std::array<std::optional<std::string>, 2> after{std::string{}, std::string{}};
+    std::array<std::uint64_t, 2> counts{};
+    while (after[0] || after[1]) {
+      const std::size_t side = after[0] && (!after[1] || counts[0] <= counts[1]) ? 0 : 1;
+      std::optional<std::string>& place = after.at(side);
+      std::string target = listing_target(kind, collection) + "?limit=1000";
+      if (!place->empty()) target += "&after=" + http::percent_encode(*place);
+      TRY_ASSIGN(const json::Value page, sides_.at(side)->run->get(target));
+      for (const json::Value& item : items_at(page, kind.list)) {
+        const auto [at, is_new] = unmatched.try_emplace(listed_key_of(kind, item));
+        at->second.at(side) = sighting_of(kind, item);
+        if (sightings_agree(at->second)) unmatched.erase(at);
+        result_.items += is_new ? 1 : 0;
+        ++counts.at(side);
+      }
+      place = text_of(page, "next");
+      if (place->empty()) place.reset();
+    }
+    for (const auto& [key, seen] : unmatched) candidates_.push_back({&kind, collection, key, seen});
+    return {};
+  }
+
+  // An item that neither region has touched while both caught up will not converge by itself.
+  Result<void> recheck(std::vector<Candidate> batch) {
+    for (int round = 0; round < recheck_rounds_max && !batch.empty(); ++round) {
+      TRY(pair_.catch_up());
+      std::vector<Candidate> open;
+      for (Candidate& item : batch) {
+        Sightings seen;
+        TRY_ASSIGN(seen[0], look_up_again(*sides_[0], item));
+        TRY_ASSIGN(seen[1], look_up_again(*sides_[1], item));
+        if (sightings_agree(seen)) {
+          if (item.has_unlisted_contents) TRY(list_contents(item.collection, seen));
+          continue;
+        }
+        TRY_ASSIGN(const bool is_in_step, changes_in_step(item, seen, round));
+        if (is_in_step) continue;
+        item.quiet_rounds = seen == item.seen ? item.quiet_rounds + 1 : 0;
+        item.seen = seen;
+        if (item.quiet_rounds == quiet_rounds_needed)
+          result_.differences.push_back(difference_of(item));
+        else
+          open.push_back(std::move(item));
+      }
+      batch = std::move(open);
+    }
+    for (const Candidate& item : batch) result_.changing.push_back(difference_of(item));
+    return {};
+  }
+
+  // A busy item may never be seen with the same value in both regions. Its past proves that they
+  // agree. For a balance, that means reading the whole ledger again, so it is the last resort.
+  Result<bool> changes_in_step(const Candidate& item, const Sightings& now, int round) const {
+    if (item.kind == &listed_balances && round == recheck_rounds_max - 1) {
+      TRY_ASSIGN(const bool matches_here, matches_its_entries(*sides_[0], item));
+      return matches_here ? matches_its_entries(*sides_[1], item) : false;
+    }
+    if (item.kind != &listed_records || now[0] == item.seen[0] || now[1] == item.seen[1])
+      return false;
+    TRY_ASSIGN(const bool has_followed_here, has_followed(*sides_[0], item, 0));
+    return has_followed_here ? true : has_followed(*sides_[1], item, 1);
+  }
+
+  RegionDifference difference_of(const Candidate& item) const {
+    const bool both = item.seen[0] && item.seen[1];
+    return {std::string{item.kind->name}, item.collection, item.key,
+            both ? "" : sides_.at(item.seen[0] ? 0 : 1)->name};
+  }
+
+  const RegionPair& pair_;
+  const std::array<const Side*, 2> sides_;
+  std::vector<Candidate> candidates_;
+  RegionComparison result_;
+};
+
+json::Value region_differences_value(const std::vector<RegionDifference>& differences) {
+  json::Array items;
+  for (const RegionDifference& one : differences)
+    items.push_back(json::Value::object(
+        {{"kind", text(one.kind)},
+         {"collection", text(one.collection)},
+         {"key", text(one.key)},
+         {"only_in", one.only_in.empty() ? json::Value{} : text(one.only_in)}}));
+  return json::Value::array(std::move(items));
+}
+
+std::string region_comparison_text(const RegionPair& pair, const RegionComparison& result) {
+  std::vector<Row> rows{{"COLLECTION", "KIND", "KEY", "DIFFERENCE"}};
+  for (const RegionDifference& one : result.differences)
+    rows.push_back({one.collection, one.kind, one.key,
+                    one.only_in.empty() ? "the values differ" : "only in " + one.only_in});
+  for (const RegionDifference& one : result.changing)
+    rows.push_back({one.collection, one.kind, one.key, "unknown: it changed during every check"});
+  std::string verdict = "hold the same data";
+  if (!result.changing.empty()) verdict = "hold the same data, apart from items that keep changing";
+  if (!result.differences.empty())
+    verdict = fmt::format("differ in {}{}", result.unchecked == 0 ? "" : "at least ",
+                          count_text(result.differences.size(), "item"));
+  return fmt::format("{}regions {} and {} {} (compared {} in {})",
+                     rows.size() > 1 ? table_text(rows) + "\n" : "", pair.here().name,
+                     pair.there().name, verdict, count_text(result.items, "item"),
+                     count_text(result.collections, "collection"));
+}
+
+struct RegionCompareOptions {
+  PeerOptions peer;
+  std::vector<std::string> collections;
+};
+
+Result<int> run_region_compare(Run& run, const RegionCompareOptions& options) {
+  TRY_ASSIGN(const RegionPair pair, RegionPair::open(run, options.peer));
+  TRY_ASSIGN(const RegionComparison result, compare_regions(pair, options.collections));
+  const bool same = result.differences.empty() && result.changing.empty();
+  print(run,
+        json::Value::object({{"same", json::Value::boolean(same)},
+                             {"collections", number(result.collections)},
+                             {"items", number(result.items)},
+                             {"differences", region_differences_value(result.differences)},
+                             {"changing", region_differences_value(result.changing)},
+                             {"unchecked", number(result.unchecked)}}),
+        region_comparison_text(pair, result));
+  if (result.differences.empty()) return same ? 0 : exit_code_of(Errc::busy);
+  tell_notice(run,
+              "to repair a record, write or delete it again in the region that has the right "
+              "version. If many items differ, run `mainstay region remove` and join again");
+  return 1;
+}
+
+}  // namespace
+
+Result<RegionComparison> compare_regions(const RegionPair& pair,
+                                         const std::vector<std::string>& collections) {
+  return RegionComparer{pair}.run(collections);
+}
+
+void add_region_compare_command(CLI::App& region, Run& run) {
+  const auto options = std::make_shared<RegionCompareOptions>();
+  CLI::App* command = region.add_subcommand(
+      "compare",
+      "Check that both regions hold the same data. The command reads all declarations, records and "
+      "balances, and checks each difference again after replication has caught up. The exit code "
+      "is 1 if the regions differ, and 5 if some items changed too often to be compared.");
+  command->add_option("collection", options->collections,
+                      "Names of the collections to compare. Default: all replicated collections, "
+                      "which requires a token that may read all collections.");
+  add_peer_options(command, options->peer);
+  on(run, command, [&run, options] { return run_region_compare(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,52 @@
+// Connections to both regions of a pair, for the commands that need both.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "runtime/tool/region/region_status.hpp"
+
+namespace mainstay::tool {
+
+struct PeerOptions {
+  std::vector<std::string> endpoints;
+  std::string context, ca, token_file;
+  std::string wait_max = "2m";
+};
+void add_peer_options(CLI::App* command, PeerOptions& options);
+
+// One region.
+struct Side {
+  Run* run = nullptr;
+  std::string name;
+
+  Result<RegionStatus> status() const;
+};
+
+class RegionPair {
+ public:
+  // `run` must outlive the result. Errors: conflict if the two clusters are not each other's peers.
+  static Result<RegionPair> open(Run& run, const PeerOptions& options);
+
+  const Side& here() const { return here_; }
+  const Side& there() const { return there_; }
+
+  // Waits until the region's status satisfies `is_reached`. `goal` completes the sentence "region
+  // north did not …". Errors: deadline_exceeded; unavailable after a signal (held_signals.hpp).
+  Result<void> wait_for(const Side& side, const std::string& goal,
+                        const std::function<bool(const RegionStatus&)>& is_reached) const;
+  // Waits until each region has merged everything that the other one has committed by now.
+  Result<void> catch_up() const;
+  // From now on, a held signal does not end a wait.
+  void ignore_signals() { stops_on_signal_ = false; }
+
+ private:
+  std::unique_ptr<Run> peer_run_;
+  Side here_, there_;
+  Millis wait_max_{};
+  bool stops_on_signal_ = true;
+};
+
+}  // namespace mainstay::tool

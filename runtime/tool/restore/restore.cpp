@@ -1,0 +1,462 @@
+// restore: a new cluster from a backup. Needs no cluster.
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <optional>
+
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "runtime/base/time_text.hpp"
+#include "runtime/consensus/restored_formation.hpp"
+#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/region_commands.hpp"
+#include "runtime/store/row_import.hpp"
+#include "runtime/sys/file.hpp"
+#include "runtime/tool/configuration.hpp"
+#include "runtime/tool/doctor/processes.hpp"
+#include "runtime/tool/restore/restore_cluster.hpp"
+#include "runtime/tool/restore/restore_plan.hpp"
+#include "runtime/tool/restore/restore_take_over.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+struct RestoreOptions {
+  RestoreSource source;
+  std::string configuration;
+  std::string plan_file;             // to read, or for `restore plan`, to write
+  std::vector<std::uint64_t> nodes;  // for `restore plan`, instead of a configuration
+};
+
+Result<config::Config> configuration_of(const Run& run, const std::string& file) {
+  TRY_ASSIGN(config::Config config, read_configuration(file, run.world.environment));
+  if (!config.cluster_peers.empty()) return config;
+  tell_notice(run,
+              "the setting 'cluster.peers' is empty, so the new cluster has only this node. To "
+              "restore a cluster of several nodes, list them all in that setting");
+  config.cluster_peers.push_back(
+      {NodeId{config.node_id}, config.peer_address(), config.api_address()});
+  return config;
+}
+
+// Everything that can be refused before anything is written.
+Result<void> check_target(const config::Config& config, const backup::Manifest& manifest) {
+  const fs::path directory = config.data_directory;
+  if (doctor::is_locked(directory / "lock"))
+    return fail(Errc::conflict, "'" + config.data_directory + "' is in use. Stop the node first");
+  TRY(store::RowImport::check_empty(directory));
+  // Pages are not full, and who joins is sent a snapshot, which is a copy.
+  const std::uint64_t wanted = 3 * manifest.row_bytes + config.storage_free_min;
+  TRY_ASSIGN(const std::uint64_t free, free_bytes_at(directory));
+  if (free >= wanted) return {};
+  return fail(Errc::storage_full,
+              "'" + config.data_directory + "' has " + size_text(free) +
+                  " of free disk space, which is not enough for the restore. Including a snapshot "
+                  "and the reserve set by 'storage.free_min', the restore needs up to " +
+                  size_text(wanted));
+}
+
+consensus::Member self_of(const config::Config& config, Incarnation incarnation) {
+  consensus::Member self;
+  self.id = NodeId{config.node_id};
+  self.incarnation = incarnation;
+  self.peer_address = config.peer_address();
+  self.api_address = config.api_address();
+  return self;
+}
+
+std::vector<consensus::Member> listed_in(const config::Config& config) {
+  std::vector<consensus::Member> listed;
+  for (const config::Peer& peer : config.cluster_peers) {
+    consensus::Member& member = listed.emplace_back();
+    member.id = peer.id;
+    member.peer_address = peer.peer_address;
+    member.api_address = peer.api_address;
+  }
+  return listed;
+}
+
+// Whoever restores as root does it for the user whose directory it is.
+Result<void> give_to_owner(const fs::path& directory) {
+  struct ::stat status {};
+  if (::geteuid() != 0 || ::stat(directory.c_str(), &status) != 0) return {};
+  std::error_code error;
+  for (fs::recursive_directory_iterator at{directory, error}, end; !error && at != end;
+       at.increment(error))
+    if (::lchown(at->path().c_str(), status.st_uid, status.st_gid) != 0)
+      return Failure{sys::system_error("change the owner of", at->path(), errno)};
+  if (error) return Failure{sys::system_error("list", directory, error.value())};
+  return {};
+}
+
+// The user that the node runs as, as far as the files tell: whoever owns the directory above, or
+// the configuration. The packages give both to root and run the node as "mainstay".
+std::optional<std::pair<::uid_t, ::gid_t>> user_of_node(const fs::path& above,
+                                                        const fs::path& configuration) {
+  for (const fs::path& path : {above, configuration})
+    if (struct ::stat status{}; ::stat(path.c_str(), &status) == 0 && status.st_uid != 0)
+      return std::pair{status.st_uid, status.st_gid};
+  ::passwd entry{};
+  ::passwd* found = nullptr;
+  std::array<char, 4096> buffer{};
+  ::getpwnam_r("mainstay", &entry, buffer.data(), buffer.size(), &found);
+  if (found == nullptr) return std::nullopt;
+  return std::pair{entry.pw_uid, entry.pw_gid};
+}
+
+// Root creates a missing data directory for the node's user.
+Result<void> make_data_directory(const Run& run, const fs::path& directory,
+                                 const fs::path& configuration) {
+  std::error_code error;
+  std::vector<fs::path> missing;
+  fs::path above = fs::absolute(directory, error);
+  for (; !fs::exists(above, error) && above.has_relative_path(); above = above.parent_path())
+    missing.push_back(above);
+  if (::geteuid() != 0 || missing.empty()) return {};
+  TRY(sys::make_directory(directory));
+  const auto user = user_of_node(above, configuration);
+  if (!user) {
+    tell_notice(run, "created '" + directory.string() +
+                         "' for root. If the node runs as another user, give the directory to that "
+                         "user with `chown -R`");
+    return {};
+  }
+  for (const fs::path& made : missing)
+    if (::chown(made.c_str(), user->first, user->second) != 0)
+      return Failure{sys::system_error("change the owner of", made, errno)};
+  return {};
+}
+
+std::uint64_t user_records_in(const record::StateReader& view) {
+  std::uint64_t count = 0;
+  view.scan_collections([&count](std::string_view name, const record::Collection& collection) {
+    if (!name.starts_with('_') && !name.starts_with(integration::hub_prefix))
+      count += collection.live;
+    return true;
+  });
+  return count;
+}
+
+// "node 2", "nodes 2, 3", "": this one is alone.
+std::string others_in(const config::Config& config) {
+  std::string ids;
+  for (const config::Peer& peer : config.cluster_peers)
+    if (peer.id.value != config.node_id) ids += (ids.empty() ? "" : ", ") + to_string(peer.id);
+  if (ids.empty()) return {};
+  return (config.cluster_peers.size() > 2 ? "nodes " : "node ") + ids;
+}
+
+Result<backup::Rebuilt> read_records(const Run& run, const config::Config& config,
+                                     backup::Rebuild& rebuild) {
+  store::StoreOptions options;
+  options.directory = config.data_directory;
+  options.node = NodeId{config.node_id};
+  options.log_map_bytes = config.storage_log_map_max;
+  options.record_map_bytes = config.storage_record_map_max;
+  return rebuild.run([&] { return store::RowImport::begin(options, run.world.random); });
+}
+
+std::string cluster_loss(const OpenedSource& source, const std::optional<backup::Hole>& hole) {
+  const std::string loss = loss_text(source, hole);
+  return loss.empty() ? source.successor : loss;
+}
+
+// All nodes must pause the same adapters and services, so with a plan, this host's files do not
+// count.
+std::vector<record::Action> pause_actions(const Run& run, const config::Config& config,
+                                          const record::StateReader& view,
+                                          const RestorePlan* plan) {
+  if (plan == nullptr) return rest_everything(view, defined_on_host(config));
+  for (const std::string& name : left_running(view, plan->defined, defined_on_host(config)))
+    tell_notice(run, "'" + name +
+                         "' is not paused, because neither the backup nor the plan knows this "
+                         "adapter or service. Move its definition file away before you start the "
+                         "node, and put it back after `mainstay restore resume`");
+  return rest_everything(view, plan->defined);
+}
+
+Result<RestoredCluster> write_directory(const Run& run, const config::Config& config,
+                                        OpenedSource& source, const RestoreSource* options,
+                                        const RestorePlan* plan) {
+  TRY_ASSIGN(const backup::Rebuilt rebuilt, read_records(run, config, source.rebuild));
+  // A corrupted file shows only when it is read.
+  std::string loss =
+      options != nullptr ? cluster_loss(source, rebuilt.hole) : loss_text(source, rebuilt.hole);
+  if (plan != nullptr) TRY(check_loss_is_planned(*plan, missing_since_plan(*plan, source)));
+  if (plan != nullptr) TRY(check_loss_is_planned(*plan, loss));
+  if (options != nullptr) TRY(check_loss(*options, loss));
+  if (plan != nullptr && loss.empty()) loss = plan->loss;
+  consensus::Formed formed = consensus::form_restored(
+      self_of(config, rebuilt.import->incarnation()), listed_in(config), run.world.random);
+  if (plan != nullptr) formed.cluster = plan->new_cluster;
+  TRY_ASSIGN(const record::StateReader* saved, rebuilt.import->view());
+  record::Pairing pairing = record::read_pairing(*saved);
+  if (!pairing.is_paired()) pairing = {};
+  const bool joins = options != nullptr && !options->as_region.empty();
+  if (joins) TRY(rebuilt.import->join_as(options->as_region, source.rebuild.plan().set.cluster));
+  std::uint64_t user_records = 0;
+  const auto rest = [&run, &config, plan, joins, &user_records](const record::StateReader& view) {
+    user_records = user_records_in(view);
+    return joins ? forget_peer_state(view) : pause_actions(run, config, view, plan);
+  };
+  const auto first_membership = [&config, plan, &formed](const record::Counters& last) {
+    if (plan == nullptr || plan->nodes.size() == 1) return formed.initial;
+    return consensus::restored_placeholders(listed_in(config), last.applied_index, last.hash);
+  };
+  TRY_ASSIGN(const record::Counters restored,
+             rebuilt.import->finish(formed.cluster, rest, first_membership));
+  for (const std::string& notice : {loss, end_text(source)})
+    if (!notice.empty()) tell_notice(run, notice);
+  return RestoredCluster{formed.cluster, rebuilt.counters,  restored.revision, std::move(loss),
+                         user_records,   pairing.self_name, pairing.peer_name, joins};
+}
+
+// Adds to a JSON result whether the restore reaches the requested point.
+json::Value with_reach(json::Value result, const OpenedSource& source, const std::string& loss) {
+  result.set("complete", json::Value::boolean(loss.empty()));
+  if (!loss.empty()) result.set("loss", text(loss));
+  if (!end_text(source).empty())
+    result.set("archived_until", text(mainstay::time_text(source.rebuild.plan().end.at)));
+  return result;
+}
+
+// What the node does when it starts, after "node 1 is ready to start".
+std::string start_text(const config::Config& config, ClusterId cluster, bool is_planned) {
+  const std::string others = others_in(config);
+  if (is_planned && !others.empty())
+    return "as a member of the new cluster " + to_string(cluster) + ", which forms when " + others +
+           " have been restored and started, too";
+  return "as the first of the new cluster " + to_string(cluster) +
+         (others.empty() ? "" : "; " + others + " can join with empty directories");
+}
+
+void preview_restore(const Run& run, const config::Config& config, const OpenedSource& source,
+                     const std::string& loss, const std::string& region, bool is_planned) {
+  const std::string others = others_in(config);
+  std::string plan = "write " + work_text(source) + ", of cluster " +
+                     to_string(source.rebuild.plan().set.cluster) + ", into '" +
+                     config.data_directory + "' as node " + std::to_string(config.node_id) +
+                     (region.empty() ? " of a new cluster" : " of the new region " + region);
+  if (!others.empty()) plan += is_planned ? " with " + others : ", which " + others + " can join";
+  if (!loss.empty()) plan += ". Data would be lost: " + loss;
+  if (const std::string end = end_text(source); !end.empty() && loss.empty()) plan += "; " + end;
+  print(run, with_reach(json::Value::object({{"plan", text(plan)}}), source, loss),
+        "would " + plan);
+}
+
+// What the operator must do next.
+void tell_next_steps(const Run& run, const RestoredCluster& restored) {
+  if (restored.has_joined)
+    return tell_notice(run,
+                       "this cluster is region " + restored.source_peer +
+                           ". Replication starts when the nodes of both regions have a "
+                           "service of the kind `region` that names the other region. Check it "
+                           "with `mainstay region status`");
+  if (!restored.source_region.empty())
+    tell_notice(run, "the backup is of region " + restored.source_region +
+                         ", but the new cluster is not paired with region " + restored.source_peer +
+                         ". If that region still runs, do not resume this cluster. Instead, pair "
+                         "that region again and restore its backup with --as-region. To take both "
+                         "regions back in time, stop that region, and let it join this cluster");
+  tell_notice(run,
+              "adapters and services are paused. Make sure that the old site is shut down, then "
+              "run `mainstay restore resume`");
+}
+
+json::Value with_region(json::Value result, const RestoredCluster& restored) {
+  if (!restored.source_region.empty()) result.set("source_region", text(restored.source_region));
+  if (restored.has_joined) result.set("region", text(restored.source_peer));
+  return result;
+}
+
+Result<int> report_restored(const Run& run, const config::Config& config,
+                            const OpenedSource& source, const RestoredCluster& restored,
+                            bool is_planned) {
+  const std::string old_cluster = to_string(source.rebuild.plan().set.cluster);
+  tell_notice(run, "your own collections contain " + count_text(restored.user_records, "record") +
+                       ". The other records belong to Mainstay itself");
+  tell_next_steps(run, restored);
+  const record::Counters& moment = restored.moment;
+  const std::string last_write = mainstay::time_text(backup::last_write_of(moment));
+  const json::Value result = json::Value::object({{"cluster", text(to_string(restored.cluster))},
+                                                  {"node", number(config.node_id)},
+                                                  {"directory", text(config.data_directory)},
+                                                  {"set", text(source.rebuild.plan().set.text())},
+                                                  {"entry", number(moment.applied_index)},
+                                                  {"last_write", text(last_write)},
+                                                  {"records", number(moment.live_records)},
+                                                  {"state_hash", text(hex_of(moment.hash))},
+                                                  {"revision", number(restored.revision)},
+                                                  {"user_records", number(restored.user_records)}});
+  return print(run, with_reach(with_region(result, restored), source, restored.loss),
+               "restored " + std::to_string(moment.live_records) + " records of cluster " +
+                   old_cluster + " as they were after log entry " +
+                   std::to_string(moment.applied_index) + "; the last write was at " + last_write +
+                   "\nnode " + std::to_string(config.node_id) + " is ready to start " +
+                   start_text(config, restored.cluster, is_planned));
+}
+
+// The loss of a restore with a plan, including the changes to the repository since the plan.
+Result<std::string> planned_loss(const Run& run, const RestorePlan& plan,
+                                 const RestoreSource& options, const OpenedSource& source) {
+  TRY_ASSIGN(const std::string added, added_since_plan(run, plan, options));
+  for (const std::string& loss :
+       {added, missing_since_plan(plan, source), cluster_loss(source, source.rebuild.plan().hole)})
+    if (!loss.empty()) return loss;
+  return plan.loss;
+}
+
+Result<int> run_restore(const Run& run, RestoreOptions options) {
+  TRY_ASSIGN(const config::Config config, configuration_of(run, options.configuration));
+  std::optional<RestorePlan> plan;
+  if (!options.plan_file.empty()) {
+    TRY_ASSIGN(plan, read_restore_plan(options.plan_file, config));
+    options.source = as_planned(options.source, *plan);
+  }
+  TRY_ASSIGN(OpenedSource source, open_source(run, options.source));
+  if (plan) TRY(check_plan_is_unused(*source.repository, *plan));
+  std::string loss = cluster_loss(source, source.rebuild.plan().hole);
+  if (plan) {
+    TRY_ASSIGN(loss, planned_loss(run, *plan, options.source, source));
+  }
+  TRY(check_target(config, source.rebuild.manifest()));
+  if (plan) TRY(check_founder_is_new(options.plan_file, *plan, config.node_id));
+  if (run.plan)
+    preview_restore(run, config, source, loss, options.source.as_region, plan.has_value());
+  if (plan) TRY(check_loss_is_planned(*plan, loss));
+  TRY(check_loss(options.source, loss));
+  if (run.plan) return 0;
+  TRY(make_data_directory(run, config.data_directory, options.configuration));
+  TRY_ASSIGN(const RestoredCluster restored,
+             restore_cluster(run, config, source, &options.source, plan ? &*plan : nullptr));
+  if (plan) mark_founder_restored(run, options.plan_file, *plan, config.node_id);
+  return report_restored(run, config, source, restored, plan.has_value());
+}
+
+// A plan needs only the node IDs, so it can be written on a machine that is not a node.
+Result<config::Config> configuration_for_plan(const Run& run, const RestoreOptions& options) {
+  if (options.nodes.empty()) return configuration_of(run, options.configuration);
+  config::Config config;
+  config.adapters_directory.clear();
+  config.services_directory.clear();
+  for (const std::uint64_t node : options.nodes)
+    config.cluster_peers.emplace_back().id.value = node;
+  return config;
+}
+
+Result<int> write_restore_plan(const Run& run, const RestoreOptions& options) {
+  TRY_ASSIGN(const config::Config config, configuration_for_plan(run, options));
+  TRY_ASSIGN(const OpenedSource source, open_source(run, options.source));
+  const std::string loss = cluster_loss(source, source.rebuild.plan().hole);
+  TRY(check_loss(options.source, loss));
+  for (const std::string& notice : {loss, end_text(source)})
+    if (!notice.empty()) tell_notice(run, notice);
+  const RestorePlan plan = plan_restore(run, config, options.source, source, loss);
+  const json::Value document = to_json(plan);
+  const std::string content = json::to_text(document);
+  if (options.plan_file == "-") return print(run, document, content);
+  TRY(sys::write_file_durably(fs::absolute(options.plan_file), content + "\n"));
+  return print(run, with_reach(document, source, loss),
+               "wrote " + options.plan_file + ": each node of the new cluster " +
+                   to_string(plan.new_cluster) + " will restore " + work_text(source));
+}
+
+// The options that `restore cluster` and `restore plan` share.
+void add_restore_options(CLI::App* command, RestoreOptions& options, const char* config_help) {
+  add_repository(command, "--from", options.source.place);
+  add_identity(command, options.source.place);
+  command->add_option("--config", options.configuration, config_help);
+  add_moment(command, options.source);
+  add_set(command, options.source.place,
+          "Name of the backup to restore, as shown by `backup list`. To also restore later writes, "
+          "add --at, --entry or --before. By default, the command uses the latest backup before "
+          "the restore point.");
+  add_cluster(command, options.source);
+  add_accept_loss(command, options.source);
+  command
+      ->add_option("--as-region", options.source.as_region,
+                   "Create the second region of a pair instead of an independent cluster. Give the "
+                   "new region's name, as in `region add`. The restored data must be from after "
+                   "you ran `region add`. The restore pauses no adapters or services, and later "
+                   "writes are replicated from the first region.")
+      ->check([](const std::string& name) {
+        const auto valid = record::check_region_name(name);
+        return valid ? std::string{} : valid.error().message;
+      });
+}
+
+void add_restore_plan_command(CLI::App& restore, Run& run) {
+  const auto options = std::make_shared<RestoreOptions>();
+  CLI::App* command = restore.add_subcommand(
+      "plan",
+      "Write a plan file for restoring all nodes at the same time. The file specifies the backup, "
+      "the restore point and the ID of the new cluster. Give the file to `restore cluster "
+      "--plan-file` on every node.");
+  add_restore_options(command, *options,
+                      "Configuration file of any node of the new cluster. In a container, omit "
+                      "this option to use the node's `MAINSTAY_*` environment variables.");
+  command
+      ->add_option("--nodes", options->nodes,
+                   "IDs of all nodes of the new cluster, as in `1,2,3`. Use this option instead of "
+                   "--config on a machine that is not a node.")
+      ->delimiter(',')
+      ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{65535}))
+      ->excludes("--config");
+  command->add_option("--out", options->plan_file, "File to write, or `-` for standard output.")
+      ->required();
+  on(run, command, [&run, options] { return write_restore_plan(run, *options); });
+}
+
+}  // namespace
+
+Result<RestoredCluster> restore_cluster(const Run& run, const config::Config& config,
+                                        OpenedSource& source, const RestoreSource* options,
+                                        const RestorePlan* plan) {
+  TRY(check_target(config, source.rebuild.manifest()));
+  tell_notice(run, "restoring " + work_text(source));
+  auto restored = write_directory(run, config, source, options, plan);
+  // Even a failed restore leaves a lock file, which the node must be able to open.
+  const auto given = give_to_owner(config.data_directory);
+  if (restored) TRY(given);
+  return restored;
+}
+
+void add_restore_commands(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<RestoreOptions>();
+  CLI::App* restore = app.add_subcommand("restore", "Restore a cluster, a collection or a record.");
+  restore->require_subcommand(1);
+  restore->fallthrough();
+  CLI::App* cluster = restore->add_subcommand(
+      "cluster",
+      "Restore a backup as a new cluster. The command creates the data directory of the first "
+      "node. The other nodes then join with empty data directories. For a faster restore, run the "
+      "command on every node with --plan-file. By default, the command restores the most recent "
+      "data in the repository.");
+  add_restore_options(cluster, *options,
+                      "Configuration file of the node to restore. In a container, omit this option "
+                      "to use the node's `MAINSTAY_*` environment variables.");
+  CLI::Option* plan_file =
+      cluster
+          ->add_option("--plan-file", options->plan_file,
+                       "File written by `restore plan`. The new cluster forms only after you have "
+                       "restored every node with this file and started all of them.")
+          ->check([](const std::string& value) {
+            return std::string{value.empty() ? "the value must not be empty" : ""};
+          });
+  for (const char* planned : {"--at", "--entry", "--before", "--set", "--cluster", "--history",
+                              "--accept-loss", "--as-region"})
+    plan_file->excludes(planned);
+  add_plan(run, cluster);
+  on(run, cluster, [&run, options] { return run_restore(run, *options); });
+  add_restore_plan_command(*restore, run);
+  add_restore_record_commands(*restore, run);
+  add_restore_open_command(*restore, run);
+  add_take_over_command(*restore, run);
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,209 @@
+#include "runtime/tool/restore/restore_history.hpp"
+
+#include <algorithm>
+
+#include "runtime/backup/log_time.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/http/target.hpp"
+#include "runtime/record/restored.hpp"
+#include "runtime/tool/cluster/cluster_time.hpp"
+#include "runtime/tool/planned_action.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+Failure not_held() {
+  return fail(Errc::compacted,
+              "the cluster's change history does not cover the requested restore point");
+}
+
+// A write that seems to come from the future may really have been made before `at`.
+Result<void> check_is_later(const Run& run, WallTime written, WallTime at) {
+  if (written <= run.world.clock.wall() + host_clock_error_max) return {};
+  return backup::time_is_uncertain(at);
+}
+
+// The cluster holds the changes behind this revision.
+Result<std::uint64_t> held_from(Run& run) {
+  TRY_ASSIGN(client::Session * session, run.session());
+  TRY_ASSIGN(const client::Answer answer,
+             session->seek({http::Method::get, "/v1/changes?wait=0&limit=1&after=0"},
+                           {.deadline = run.deadline}));
+  if (answer.reply.status < 400) return std::uint64_t{0};
+  const Error problem = client::problem_of(answer.reply);
+  if (problem.code != Errc::compacted) return Failure{problem};
+  TRY_ASSIGN(const json::Value told, json::parse(answer.reply.body));
+  return number_at(told, "floor");
+}
+
+// When the first commit behind a revision was; nothing: there is none. Errors: compacted.
+Result<std::optional<WallTime>> next_commit(Run& run, std::uint64_t revision) {
+  while (true) {
+    TRY_ASSIGN(const json::Value page,
+               run.get("/v1/changes?wait=0&limit=1&after=" + std::to_string(revision)));
+    const json::Array& changes = items_at(page, "changes");
+    if (!changes.empty()) return mainstay::time_of(text_of(changes.front(), "time"));
+    const std::uint64_t next = number_at(page, "next");
+    if (next <= revision) return std::optional<WallTime>{};
+    revision = next;  // a page may be empty and go on
+  }
+}
+
+// By halves: a commit later than the next one is later, too.
+Result<std::uint64_t> revision_by(Run& run, WallTime at) {
+  TRY_ASSIGN(const std::uint64_t held, held_from(run));
+  TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
+  std::uint64_t to = newest;
+  WallTime first_later = at;
+  for (std::uint64_t from = held; from < to;) {
+    const std::uint64_t middle = from + (to - from) / 2;
+    auto next = next_commit(run, middle);
+    // It may lie between the last commit that a restored cluster began with and its own first one.
+    const std::uint64_t behind = record::last_restore(middle) + record::restored_revisions;
+    if (!next && next.error().code == Errc::compacted && behind <= newest)
+      next = next_commit(run, behind);
+    if (!next) return Failure{next.error()};
+    if (!*next || **next > at) {
+      to = middle;
+      first_later = next->value_or(at);
+    } else {
+      from = middle + 1;
+    }
+  }
+  TRY(check_is_later(run, first_later, at));
+  if (to == held && held != 0) return not_held();
+  return to;
+}
+
+// What became of an operation; nothing: it is not known.
+Result<std::optional<json::Value>> outcome_of(Run& run, const std::string& operation) {
+  auto known = run.get("/v1/operations/" + http::percent_encode(operation));
+  if (known) return std::optional{*std::move(known)};
+  if (known.error().code == Errc::not_found) return std::optional<json::Value>{};
+  return Failure{known.error()};
+}
+
+// The outcomes of the operation, or of the writes of a batch: KEY/0, KEY/1 …
+Result<json::Array> outcomes_of(Run& run, const std::string& operation) {
+  TRY_ASSIGN(auto outcome, outcome_of(run, operation));
+  if (outcome) return json::Array{*std::move(outcome)};
+  json::Array outcomes;
+  for (std::size_t i = 0; i < limits::batch_operations_max; ++i) {
+    TRY_ASSIGN(outcome, outcome_of(run, operation + "/" + std::to_string(i)));
+    if (!outcome) break;
+    outcomes.push_back(*std::move(outcome));
+  }
+  return outcomes;
+}
+
+Result<std::uint64_t> revision_before(Run& run, const std::string& operation) {
+  TRY_ASSIGN(const json::Array outcomes, outcomes_of(run, operation));
+  if (outcomes.empty())
+    return fail(Errc::compacted,
+                "operation " + operation + " is unknown or older than the retention window");
+  std::uint64_t first = UINT64_MAX;  // of what it changed
+  for (const json::Value& one : outcomes)
+    if (const std::uint64_t revision = number_at(one, "revision"); revision != 0)
+      first = std::min(first, revision);
+  if (first != UINT64_MAX) return first - 1;
+  return fail(Errc::conflict, "operation " + operation +
+                                  " did not change any record. Its state is " +
+                                  text_of(outcomes.front(), "state"));
+}
+
+// Of the versions that are held, which may go further back than the changes; the newest by then.
+Result<std::optional<json::Value>> version_at(Run& run, const std::string& collection,
+                                              const std::string& key, WallTime at) {
+  std::string before;
+  WallTime first_later = at;
+  while (true) {
+    const auto page = run.get(record_target(collection, key) + "/history?limit=100" + before);
+    if (!page && page.error().code == Errc::not_found) return std::optional<json::Value>{};
+    if (!page) return Failure{page.error()};
+    for (const json::Value& version : items_at(*page, "versions")) {
+      const auto written = mainstay::time_of(text_of(version, "time"));
+      if (written && *written <= at) {
+        TRY(check_is_later(run, first_later, at));
+        return std::optional{version};
+      }
+      first_later = written.value_or(at);
+    }
+    if (number_at(*page, "next") == 0) return std::optional<json::Value>{};
+    before = "&before=" + std::to_string(number_at(*page, "next"));
+  }
+}
+
+// Errors: unsupported: the node is of release 0.5, or its clock is too far ahead of this machine's
+// for it to notice writes that are dated in the future.
+Result<std::optional<json::Value>> record_by_node(Run& run, const std::string& collection,
+                                                  const std::string& key, WallTime at) {
+  TRY_ASSIGN(const ClusterTime time, read_cluster_time(run));
+  if (!time.now || *time.now > run.world.clock.wall() + host_clock_error_max)
+    return fail(Errc::unsupported, "the node's clock cannot be relied on");
+  const auto reply = run.ask(http::Call{
+      http::Method::get,
+      record_target(collection, key) + "?at=" + http::percent_encode(mainstay::time_text(at))});
+  if (reply) {
+    TRY_ASSIGN(json::Value value, json::parse(reply->body));
+    return std::optional{std::move(value)};
+  }
+  if (reply.error().code == Errc::not_found) return std::optional<json::Value>{};
+  if (reply.error().code == Errc::compacted) return not_held();
+  if (rejects_parameter(reply.error(), "at")) return fail(Errc::unsupported, reply.error().message);
+  return Failure{reply.error()};
+}
+
+}  // namespace
+
+Result<std::uint64_t> revision_at(Run& run, const backup::Moment& moment) {
+  if (moment.at) {
+    TRY(check_time_is_certain(run, *moment.at));
+    return revision_by(run, *moment.at);
+  }
+  if (!moment.before.empty()) return revision_before(run, moment.before);
+  return not_held();  // entries of the log are no revisions
+}
+
+Result<std::optional<json::Value>> record_at(Run& run, const std::string& collection,
+                                             const std::string& key, std::uint64_t revision) {
+  if (revision == 0) return std::optional<json::Value>{};
+  const auto reply = run.ask(http::Call{
+      http::Method::get, record_target(collection, key) + "?revision=" + std::to_string(revision)});
+  if (!reply && reply.error().code == Errc::not_found) return std::optional<json::Value>{};
+  if (!reply) return Failure{reply.error()};
+  TRY_ASSIGN(json::Value value, json::parse(reply->body));
+  return std::optional{std::move(value)};
+}
+
+Result<std::optional<json::Value>> record_at(Run& run, const std::string& collection,
+                                             const std::string& key, const backup::Moment& moment) {
+  if (moment.at) {
+    TRY(check_time_is_certain(run, *moment.at));
+    auto found = record_by_node(run, collection, key, *moment.at);
+    if (found || found.error().code != Errc::unsupported) return found;
+    TRY_ASSIGN(const auto version, version_at(run, collection, key, *moment.at));
+    const json::Value* value = version ? version->find("value") : nullptr;
+    if (version) return value == nullptr ? std::nullopt : std::optional{*value};
+  }
+  TRY_ASSIGN(const std::uint64_t revision, revision_at(run, moment));
+  return record_at(run, collection, key, revision);
+}
+
+Result<std::map<std::string, bool>> keys_changed(Run& run, const std::string& collection,
+                                                 std::uint64_t revision) {
+  const std::string target =
+      "/v1/changes?wait=0&limit=1000&collection=" + http::percent_encode(collection) + "&after=";
+  std::map<std::string, bool> keys;
+  while (true) {
+    TRY_ASSIGN(const json::Value page, run.get(target + std::to_string(revision)));
+    for (const json::Value& change : items_at(page, "changes"))
+      keys[text_of(change, "key")] = change.find("value") != nullptr;
+    const std::uint64_t next = number_at(page, "next");
+    if (next <= revision) return keys;
+    revision = next;
+  }
+}
+
+}  // namespace mainstay::tool

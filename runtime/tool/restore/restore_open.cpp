@@ -1,0 +1,198 @@
+// restore open: a look at the cluster as it was. A node of its own, on this machine alone, answers
+// reads from a backup until somebody ends it, so that people look with the tools that they know.
+#include <map>
+#include <mutex>
+#include <ostream>
+
+#include "runtime/api/api.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/http/server.hpp"
+#include "runtime/tool/held_signals.hpp"
+#include "runtime/tool/restore/restore_scratch.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+using record::Revision;
+
+constexpr Millis look_for_end_every{200};
+
+struct OpenOptions {
+  RestoreSource source;
+  std::string listen = "127.0.0.1:0", scratch;
+};
+
+// One moment behind the API: a cluster of one, in which nothing happens.
+class PastNode final : public api::Backend {
+ public:
+  // `refusal`: of everything that would change it.
+  PastNode(store::NodeStore& node, Error refusal) : node_{node}, refusal_{std::move(refusal)} {}
+
+  void submit(record::Command /*command*/, MonotonicTime /*deadline*/,
+              std::function<void(Result<record::Outcome>)> done) override {
+    done(Failure{refusal_});
+  }
+  void administer(api::AdminCommand /*command*/, MonotonicTime /*deadline*/,
+                  std::function<void(Result<std::string>)> done) override {
+    done(Failure{refusal_});
+  }
+
+  void read_barrier(cluster::ReadNeed /*need*/, MonotonicTime /*deadline*/,
+                    std::function<void(Result<void>)> done) override {
+    done({});
+  }
+  void wait_revision(Revision after, MonotonicTime deadline,
+                     std::function<void(Result<Revision>)> done) override {
+    if (revision() > after) return done(revision());
+    const std::lock_guard lock{mutex_};
+    waiting_.emplace(deadline, std::move(done));
+  }
+  // What waited for something new in vain.
+  void end_waits(MonotonicTime now) {
+    std::multimap<MonotonicTime, std::function<void(Result<Revision>)>> ended;
+    {
+      const std::lock_guard lock{mutex_};
+      while (!waiting_.empty() && waiting_.begin()->first <= now)
+        ended.insert(waiting_.extract(waiting_.begin()));
+    }
+    for (const auto& [deadline, done] : ended) done(revision());
+  }
+
+  Result<std::shared_ptr<const record::StateReader>> view() override {
+    TRY_ASSIGN(std::shared_ptr<const store::ReadView> view, node_.records().read());
+    return std::shared_ptr<const record::StateReader>{view, &view->state()};
+  }
+  Result<record::Lookup> look_up(const std::string& collection, const std::string& key) override {
+    return node_.records().look_up(collection, key);
+  }
+  Revision revision() override { return counters_.revision; }
+
+  cluster::Standing standing() override {
+    const NodeId self = node_.identity().node;
+    return {true, false, self, self, true, {self}};
+  }
+  api::ClusterView cluster() override {
+    api::ClusterView view;
+    view.formed = true;
+    view.cluster = node_.identity().cluster;
+    view.self = view.leader = node_.identity().node;
+    view.incarnation = node_.identity().incarnation;
+    view.role = "leader";
+    view.term = counters_.applied_term;
+    view.commit = view.applied = counters_.applied_index;
+    view.revision = counters_.revision;
+    view.disk_free_bytes = free_bytes_;
+    api::MemberView& self = view.members.emplace_back();
+    self.id = view.self;
+    self.incarnation = view.incarnation;
+    return view;
+  }
+  std::vector<api::Check> liveness() override { return {{"backup", true, refusal_.message}}; }
+  std::vector<api::Check> readiness() override { return liveness(); }
+  void metrics(MonotonicTime /*deadline*/, std::function<void(Result<std::string>)> done) override {
+    done(std::string{});
+  }
+  std::string make_operation_id() override { return "none"; }
+
+ private:
+  store::NodeStore& node_;
+  const Error refusal_;
+  const record::Counters counters_ = node_.records().read().value()->state().counters();
+  const std::uint64_t free_bytes_ = node_.space().free_bytes;
+  std::mutex mutex_;
+  std::multimap<MonotonicTime, std::function<void(Result<Revision>)>> waiting_;
+};
+
+// Whoever reaches it reads everything, without a token.
+Result<config::Endpoint> address_of(const std::string& text) {
+  TRY_ASSIGN(const config::Endpoint address, config::parse_endpoint(text));
+  if (address.host == "127.0.0.1" || address.host == "::1") return address;
+  return fail(Errc::invalid_argument,
+              "'" + text +
+                  "' is not a loopback address. The backup is served without authentication, so "
+                  "--listen must be 127.0.0.1:PORT or [::1]:PORT");
+}
+
+Result<std::unique_ptr<http::Server>> listen_at(const config::Endpoint& address,
+                                                const sys::Clock& clock,
+                                                http::Server::Handler handler) {
+  http::ServerOptions options;
+  options.listen = address;
+  return http::Server::start(options, clock, std::move(handler));
+}
+
+Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::Endpoint& listen) {
+  const record::Counters moment = node.records().read().value()->state().counters();
+  const std::string last_write = mainstay::time_text(backup::last_write_of(moment));
+  PastNode past{
+      node,
+      {Errc::forbidden, "this endpoint serves a backup as of " + last_write + " and is read-only"}};
+  api::ApiOptions options;
+  options.auth_enabled = options.metrics = false;
+  http::Router router;
+  api::add_routes(router, past, run.world.clock, options);
+  TRY_ASSIGN(const auto server, listen_at(listen, run.world.clock, std::ref(router)));
+  const std::string address = to_string(server->endpoint());
+  print(run,
+        json::Value::object({{"endpoint", text(address)},
+                             {"last_write", text(last_write)},
+                             {"records", number(moment.live_records)}}),
+        "the cluster as of " + last_write + ", " + std::to_string(moment.live_records) +
+            " records, can be read until Ctrl-C: mainstay --endpoint " + address);
+  run.world.out << std::flush;
+  while (!is_ended()) {
+    run.world.pause(look_for_end_every);
+    past.end_waits(run.world.clock.monotonic());
+  }
+  server->stop(Millis{0});
+  past.end_waits(MonotonicTime::max());
+  return {};
+}
+
+Result<int> restore_open(const Run& run, const OpenOptions& options) {
+  TRY_ASSIGN(const config::Endpoint listen, address_of(options.listen));
+  // A port that is taken is told before all records are read.
+  http::Router nothing;
+  if (const auto tried = listen_at(listen, run.world.clock, std::ref(nothing)); !tried)
+    return Failure{tried.error()};
+  if (run.plan) {
+    TRY_ASSIGN(const OpenedSource source, open_source(run, options.source));
+    TRY(check_loss(options.source, loss_text(source, source.rebuild.plan().hole)));
+    return tell_plan(run, "show " + work_text(source));
+  }
+  TRY(open_backup(run, options.source, options.scratch,
+                  [&](store::NodeStore& node) { return answer_reads(run, node, listen); }));
+  return 0;
+}
+
+}  // namespace
+
+void add_restore_open_command(CLI::App& restore, Run& run) {
+  const auto options = std::make_shared<OpenOptions>();
+  CLI::App* open =
+      restore.add_subcommand("open",
+                             "Serve a backup as a read-only API until you press Ctrl-C. Use it to "
+                             "inspect the data of an earlier point in time.");
+  add_repository(open, "--from", options->source.place);
+  add_identity(open, options->source.place);
+  add_moment(open, options->source);
+  add_set(open, options->source.place,
+          "Name of the backup to open, as shown by `backup list`. To also see later writes, add "
+          "--at, --entry or --before. By default, the command uses the latest backup before the "
+          "restore point.");
+  add_cluster(open, options->source);
+  add_accept_loss(open, options->source);
+  open->add_option("--listen", options->listen,
+                   "Loopback address (`host:port`) on which to serve the backup. Clients need no "
+                   "token. Port 0 selects a free port.")
+      ->capture_default_str();
+  open->add_option(
+      "--scratch", options->scratch,
+      "Directory in which to store the restored data temporarily. The directory needs space for "
+      "all records in the backup. Default: the system's temporary directory.");
+  add_plan(run, open);
+  on(run, open, [&run, options] { return restore_open(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,432 @@
+// restore record, restore collection: records as they were, written back as anybody writes. They
+// come from the named backup, or else from the cluster's own history.
+#include <map>
+#include <ostream>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/config/values.hpp"
+#include "runtime/tool/backup/kit_page.hpp"
+#include "runtime/tool/print.hpp"
+#include "runtime/tool/restore/restore_history.hpp"
+#include "runtime/tool/restore/restore_scratch.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+// Of one transaction, which has room for 256 conditions and for 2 MiB.
+constexpr std::size_t returning_max = 250;
+constexpr std::size_t returning_bytes_max = 1 << 20;
+constexpr std::size_t shown_bytes_max = 60;  // of a value
+
+struct RecordsOptions {
+  RestoreSource source;
+  std::string collection, key, scratch, operation;
+  std::uint64_t revision = 0;
+};
+
+// A record that was otherwise.
+struct Returning {
+  std::string key;
+  std::uint64_t version = 0;  // that it has; 0: there is none
+  std::string now, then;      // JSON text
+};
+
+// What the records of a collection were, without those that are the same now.
+struct Past {
+  std::map<std::string, json::Value> others;
+  std::uint64_t created = 0;  // records that were not there; they stay
+};
+
+std::string shown(const std::string& value) {
+  if (value.size() <= shown_bytes_max) return on_one_line(value);
+  return on_one_line(beginning_of(value, shown_bytes_max)) + "…";
+}
+
+// Nothing: it is as it was.
+Result<std::optional<Returning>> compare(Run& run, const std::string& collection,
+                                         const std::string& key, const json::Value& then) {
+  Returning record{key, 0, {}, json::to_text(then)};
+  const auto reply = run.ask(http::Call{http::Method::get, record_target(collection, key)});
+  if (!reply && reply.error().code != Errc::not_found) return Failure{reply.error()};
+  if (!reply) return std::optional{std::move(record)};
+  TRY_ASSIGN(const json::Value now, json::parse(reply->body));
+  if (json::canonical_text(now) == json::canonical_text(then)) return std::optional<Returning>{};
+  std::string version = header_of(*reply, "ETag");
+  std::erase(version, '"');
+  TRY_ASSIGN(record.version, config::parse_integer(version));
+  record.now = json::to_text(now);
+  return std::optional{std::move(record)};
+}
+
+Failure history_failure(const Error& why) {
+  if (why.code != Errc::compacted) return Failure{why};
+  return fail(Errc::compacted, why.message +
+                                   ". To restore from a backup, give the repository with --from "
+                                   "and the recovery key with --identity");
+}
+
+bool names_backup(const RecordsOptions& options) {
+  return !options.source.place.repository.url.empty();
+}
+
+// Limits the backups to those of the running cluster and of the clusters that it was restored from.
+Result<RecordsOptions> with_related(Run& run, RecordsOptions options) {
+  if (!names_backup(options)) return options;
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+  std::vector<ClusterId>& related = options.source.related;
+  related.push_back(view.cluster);
+  const auto read = each_item(run, collection_target(cluster::backups::states) + "/records",
+                              "records", "", [&](const json::Value& row) {
+                                if (const json::Value* value = row.find("value"))
+                                  cluster::backups::add_ancestors(*value, view.cluster, related);
+                                return true;
+                              });
+  if (!read && read.error().code != Errc::not_found && read.error().code != Errc::forbidden)
+    return Failure{read.error()};
+  return options;
+}
+
+// The running cluster may have written something that its backup does not have yet.
+Result<bool> is_after_own_backup(const Run& run, const RecordsOptions& options) {
+  if (options.source.at.empty() || !options.source.place.set.empty()) return false;
+  TRY_ASSIGN(const OpenedSource source, open_source(run, options.source));
+  return source.rebuild.plan().set.cluster == options.source.related.front() &&
+         !end_text(source).empty();
+}
+
+// What `from_backup` gives if a backup is named, and otherwise what `from_history` gives.
+template <class T>
+Result<T> read_past(const Run& run, const RecordsOptions& options,
+                    const std::function<Result<T>()>& from_history,
+                    const std::function<Result<T>()>& from_backup) {
+  if (!names_backup(options)) {
+    Result<T> past = from_history();
+    if (!past) return history_failure(past.error());
+    return past;
+  }
+  TRY_ASSIGN(const bool is_later, is_after_own_backup(run, options));
+  if (!is_later) return from_backup();
+  Result<T> past = from_history();
+  if (!past && past.error().code == Errc::compacted) return from_backup();
+  tell_notice(run,
+              "the restore point is after the last archived write, so the cluster's own history is "
+              "used instead of the backup");
+  return past;
+}
+
+Result<backup::Moment> wanted_moment(const Run& run, const RecordsOptions& options) {
+  TRY_ASSIGN(backup::Moment moment, moment_of(run, options.source));
+  if (!moment_text(moment).empty()) return moment;
+  return fail(Errc::invalid_argument, "a restore point is required. Use --at, --before or --entry");
+}
+
+// --- one record ---
+
+Result<std::optional<json::Value>> value_in_backup(const Run& run, const RecordsOptions& options) {
+  std::optional<std::string> value;
+  TRY(look_at_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
+    const auto record = view.find_record(options.collection, options.key);
+    if (record && !record->tombstone) value = std::string{record->value.view()};
+  }));
+  if (!value) return std::optional<json::Value>{};
+  TRY_ASSIGN(json::Value then, json::parse(*value));
+  return std::optional{std::move(then)};
+}
+
+Result<std::optional<json::Value>> value_at(Run& run, const RecordsOptions& options,
+                                            const backup::Moment& moment) {
+  return read_past<std::optional<json::Value>>(
+      run, options, [&] { return record_at(run, options.collection, options.key, moment); },
+      [&] { return value_in_backup(run, options); });
+}
+
+// Its version then. Errors: precondition_failed: somebody wrote it meanwhile.
+Result<std::uint64_t> write_back(Run& run, const RecordsOptions& options,
+                                 const Returning& returning) {
+  Write write{http::Method::put, record_target(options.collection, options.key), returning.then,
+              "application/json", options.operation};
+  if (returning.version == 0)
+    write.headers.emplace_back("If-None-Match", "*");
+  else
+    write.headers.emplace_back("If-Match", "\"" + std::to_string(returning.version) + "\"");
+  TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
+  TRY_ASSIGN(const json::Value written, object_of(reply));
+  return number_at(written, "version");
+}
+
+Result<int> restore_record(Run& run, const RecordsOptions& options) {
+  const std::string name = options.collection + "/" + options.key;
+  std::string when = "revision " + std::to_string(options.revision);
+  std::optional<json::Value> then;
+  if (options.revision != 0) {
+    TRY_ASSIGN(then, record_at(run, options.collection, options.key, options.revision));
+  } else {
+    TRY_ASSIGN(const backup::Moment moment, wanted_moment(run, options));
+    when = moment_text(moment);
+    TRY_ASSIGN(then, value_at(run, options, moment));
+  }
+  if (!then)
+    return fail(Errc::not_found,
+                "record " + name + " did not exist at " + when + ". Nothing was changed");
+  TRY_ASSIGN(const auto returning, compare(run, options.collection, options.key, *then));
+  json::Value result = json::Value::object({{"key", text(options.key)}, {"then", *then}});
+  if (!returning) {
+    result.set("changed", json::Value::boolean(false));
+    return print(run, result, name + " is as it was at " + when + ": nothing is changed");
+  }
+  if (run.plan)
+    return tell_plan(run, (returning->version == 0 ? "create " + name + " as "
+                                                   : "replace " + name + ", which is at version " +
+                                                         std::to_string(returning->version) + ", " +
+                                                         shown(returning->now) + ", by ") +
+                              shown(returning->then) + " as of " + when);
+  TRY_ASSIGN(const std::uint64_t version, write_back(run, options, *returning));
+  result.set("changed", json::Value::boolean(true));
+  result.set("version", number(version));
+  return print(run, result,
+               "restored " + name + " as of " + when + ": version " + std::to_string(version) +
+                   ", " + shown(returning->then));
+}
+
+// --- a collection ---
+
+Result<Past> past_by_history(Run& run, const RecordsOptions& options,
+                             const backup::Moment& moment) {
+  TRY_ASSIGN(const std::uint64_t revision, revision_at(run, moment));
+  TRY_ASSIGN(const auto keys, keys_changed(run, options.collection, revision));
+  Past past;
+  for (const auto& [key, is_there] : keys) {
+    TRY_ASSIGN(auto then, record_at(run, options.collection, key, revision));
+    if (then)
+      past.others.emplace(key, *std::move(then));
+    else if (is_there)
+      ++past.created;
+  }
+  return past;
+}
+
+Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
+  std::map<std::string, Hash128, std::less<>> now;
+  TRY(each_item(run, collection_target(options.collection) + "/records?limit=1000", "records", "",
+                [&now](const json::Value& record) {
+                  const json::Value* value = record.find("value");
+                  if (value != nullptr)
+                    now[text_of(record, "key")] = xxh3_128(json::canonical_text(*value));
+                  return true;
+                }));
+  Past past;
+  past.created = now.size();
+  Result<void> read;
+  const auto visit = [&](std::string_view key, const record::Record& record) {
+    if (record.tombstone) return true;
+    auto value = json::parse(record.value.view());
+    if (!value) read = Failure{value.error()};
+    if (!value) return false;
+    const auto found = now.find(key);
+    past.created -= found == now.end() ? 0 : 1;
+    if (found == now.end() || found->second != xxh3_128(json::canonical_text(*value)))
+      past.others.emplace(key, *std::move(value));
+    return true;
+  };
+  TRY(look_at_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
+    view.scan_records(options.collection, "", "", visit);
+  }));
+  TRY(read);
+  return past;
+}
+
+Result<Past> past_of(Run& run, const RecordsOptions& options, const backup::Moment& moment) {
+  return read_past<Past>(
+      run, options, [&] { return past_by_history(run, options, moment); },
+      [&] { return past_by_backup(run, options); });
+}
+
+// The collection itself was deleted: offers the declaration that it had.
+Failure missing_collection(Run& run, RecordsOptions options, const backup::Moment& moment,
+                           const Error& why) {
+  options.key = std::exchange(options.collection, record::system_collection::collections);
+  const auto then = value_at(run, options, moment);
+  if (!then || !*then) return Failure{why};
+  return fail(why.code, "the collection " + options.key +
+                            " was deleted. Declare it again as it was, and repeat the restore: "
+                            "mainstay collection declare " +
+                            options.key + " " + shell_word(json::to_text(**then)));
+}
+
+std::string transaction_of(const std::string& collection, const std::vector<Returning>& records) {
+  json::Array conditions, operations;
+  for (const Returning& one : records) {
+    conditions.push_back(
+        json::Value::object({{"collection", text(collection)}, {"key", text(one.key)}}));
+    if (one.version == 0)
+      conditions.back().set("absent", json::Value::boolean(true));
+    else
+      conditions.back().set("version", number(one.version));
+    const json::Value then = json::parse(one.then).value_or(json::Value{});
+    operations.push_back(json::Value::object(
+        {{"put",
+          json::Value::object(
+              {{"collection", text(collection)}, {"key", text(one.key)}, {"value", then}})}}));
+  }
+  return json::to_text(
+      json::Value::object({{"conditions", json::Value::array(std::move(conditions))},
+                           {"operations", json::Value::array(std::move(operations))}}));
+}
+
+// Transaction by transaction; nothing that somebody wrote meanwhile is overwritten.
+class WriteBack {
+ public:
+  WriteBack(Run& run, const std::string& collection) : run_{run}, collection_{collection} {}
+
+  Result<void> add(Returning record) {
+    const std::size_t bytes = record.now.size() + record.then.size() + record.key.size();
+    if (!records_.empty() &&
+        (records_.size() == returning_max || bytes_ + bytes > returning_bytes_max))
+      TRY(send());
+    bytes_ += bytes;
+    records_.push_back(std::move(record));
+    return {};
+  }
+  Result<void> send() {
+    if (records_.empty()) return {};
+    const auto reply =
+        send_write(run_, {http::Method::post, "/v1/transactions",
+                          transaction_of(collection_, records_), "application/json"});
+    if (!reply)
+      return fail(reply.error().code, reply.error().message + ". The command restored " +
+                                          count_text(written_, "record") +
+                                          " before this error. Run it again to restore the rest");
+    written_ += records_.size();
+    records_.clear();
+    bytes_ = 0;
+    return {};
+  }
+
+ private:
+  Run& run_;
+  const std::string& collection_;
+  std::vector<Returning> records_;
+  std::size_t bytes_ = 0;
+  std::uint64_t written_ = 0;
+};
+
+Result<int> restore_collection(Run& run, const RecordsOptions& options) {
+  TRY_ASSIGN(const backup::Moment moment, wanted_moment(run, options));
+  const auto collection = run.get(collection_target(options.collection));
+  if (!collection && collection.error().code == Errc::not_found)
+    return missing_collection(run, options, moment, collection.error());
+  if (!collection) return Failure{collection.error()};
+  const json::Value* declaration = collection->find("declaration");
+  if (declaration != nullptr && text_of(*declaration, "kind") == "ledger")
+    return fail(Errc::invalid_argument,
+                options.collection +
+                    " is a ledger and cannot be restored, because its entries are never changed or "
+                    "deleted. Post a correcting entry instead");
+  TRY_ASSIGN(const Past past, past_of(run, options, moment));
+  WriteBack back{run, options.collection};
+  json::Array rows;
+  std::uint64_t count = 0;
+  for (const auto& [key, then] : past.others) {
+    TRY_ASSIGN(auto record, compare(run, options.collection, key, then));
+    if (!record) continue;
+    ++count;
+    if (run.plan)
+      rows.push_back(
+          json::Value::object({{"key", text(key)},
+                               {"now", text(run.json ? record->now : shown(record->now))},
+                               {"then", text(run.json ? record->then : shown(record->then))}}));
+    else
+      TRY(back.add(*std::move(record)));
+  }
+  const std::string tally = std::to_string(count) + " records of " + options.collection +
+                            " as of " + moment_text(moment) + "; " + std::to_string(past.created) +
+                            " that were created since then stay";
+  if (run.plan) {
+    if (!rows.empty()) print_rows(run, rows, {{"KEY", "key"}, {"NOW", "now"}, {"THEN", "then"}});
+    return tell_plan(run, "restore " + tally);
+  }
+  TRY(back.send());
+  return print(
+      run, json::Value::object({{"restored", number(count)}, {"created", number(past.created)}}),
+      "restored " + tally);
+}
+
+void add_records_source(CLI::App* command, RecordsOptions& options) {
+  add_moment(command, options.source);
+  add_repository(command, "--from", options.source.place);
+  add_identity(command, options.source.place);
+  for (const char* option : {"--from", "--identity"}) command->get_option(option)->required(false);
+  add_set(command, options.source.place,
+          "Name of the backup to restore from, as shown by `backup list`. By default, the command "
+          "uses the latest backup before the restore point.");
+  add_cluster(command, options.source);
+  add_accept_loss(command, options.source);
+  command->get_option("--from")->needs("--identity");
+  for (const char* option : {"--identity", "--backup", "--cluster", "--history"})
+    command->get_option(option)->needs("--from");
+  command->add_option(
+      "--scratch", options.scratch,
+      "Directory in which to store the restored data temporarily. The directory needs space for "
+      "all records in the backup. Default: the system's temporary directory.");
+}
+
+}  // namespace
+
+Result<void> bring_back(Run& run, const std::string& collection, const std::string& key,
+                        const std::string& before) {
+  RecordsOptions options;
+  options.collection = collection;
+  options.key = key;
+  options.source.before = before;
+  TRY_ASSIGN(const backup::Moment moment, wanted_moment(run, options));
+  TRY_ASSIGN(const auto then, value_at(run, options, moment));
+  if (!then)
+    return fail(Errc::not_found,
+                "record " + collection + "/" + key + " did not exist at the restore point");
+  TRY_ASSIGN(const auto returning, compare(run, collection, key, *then));
+  if (!returning)
+    return fail(Errc::conflict,
+                collection + "/" + key + " has not changed since the restore point");
+  TRY(write_back(run, options, *returning));
+  return {};
+}
+
+void add_restore_record_commands(CLI::App& restore, Run& run) {
+  const auto options = std::make_shared<RecordsOptions>();
+  CLI::App* record = restore.add_subcommand(
+      "record",
+      "Restore one record to an earlier point in time. The command uses the earlier versions that "
+      "the cluster keeps. If the cluster no longer has the version for that time, add --from and "
+      "--identity to read a backup.");
+  record->add_option("collection", options->collection, "Name of the collection.")->required();
+  record->add_option("key", options->key, "Key of the record.")->required();
+  add_records_source(record, *options);
+  record
+      ->add_option("--revision", options->revision,
+                   "Restore the value that the record had at this revision, as shown by `history`.")
+      ->check(CLI::PositiveNumber)
+      ->excludes("--at", "--entry", "--before", "--from");
+  add_operation(run, record, options->operation);
+  on(run, record, [&run, options]() -> Result<int> {
+    TRY_ASSIGN(const RecordsOptions all, with_related(run, *options));
+    return restore_record(run, all);
+  });
+
+  CLI::App* collection = restore.add_subcommand(
+      "collection",
+      "Restore the records of a collection to an earlier point in time. Records that were created "
+      "later are kept. If the cluster no longer keeps the record versions for that time, add "
+      "--from and --identity to read a backup.");
+  collection->add_option("collection", options->collection, "Name of the collection.")->required();
+  add_records_source(collection, *options);
+  add_plan(run, collection);
+  on(run, collection, [&run, options]() -> Result<int> {
+    TRY_ASSIGN(const RecordsOptions all, with_related(run, *options));
+    return restore_collection(run, all);
+  });
+}
+
+}  // namespace mainstay::tool

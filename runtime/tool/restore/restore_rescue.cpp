@@ -1,0 +1,129 @@
+#include "runtime/tool/restore/restore_rescue.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "runtime/backup/catalogue.hpp"
+#include "runtime/backup/rescue.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/record/time_state.hpp"
+#include "runtime/store/damage.hpp"
+#include "runtime/sys/file.hpp"
+#include "runtime/tool/backup/backup_sets.hpp"
+#include "runtime/tool/held_signals.hpp"
+#include "runtime/tool/scratch.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+// A backup service reports progress only in a repository whose log matches its own.
+consensus::Index last_entry_archived_in(const std::vector<std::string>& repository_ids,
+                                        const store::RowExport& rows) {
+  consensus::Index archived = 0;
+  record::scan_rows(rows.stopped_state(), cluster::backups::states, "",
+                    [&](std::string_view, const json::Value& row) {
+                      const json::Value* catalogue = row.find("catalogue");
+                      if (catalogue != nullptr &&
+                          text_of(row, "cluster") == to_string(rows.identity().cluster) &&
+                          std::ranges::count(repository_ids, text_of(*catalogue, "id")) != 0)
+                        archived = std::max(archived, json::number_at(row, "archived_entry"));
+                      return true;
+                    });
+  return archived;
+}
+
+Result<backup::Continuity> compare_with_repository(backup::Place& repository,
+                                                   const std::string& data,
+                                                   const store::RowExport& rows) {
+  TRY_ASSIGN(const backup::Archive history,
+             backup::read_committed_history(repository, rows.identity().cluster));
+  TRY_ASSIGN(const auto root, repository.list(""));
+  backup::RescuedDisk disk;
+  disk.counters = rows.counters();
+  disk.archived = last_entry_archived_in(backup::repository_ids(root), rows);
+  disk.find_entry = [&data, &rows](consensus::Index entry) {
+    return store::find_in_stopped_log(data, rows.identity(), entry);
+  };
+  disk.has_commit_at = [&state = rows.stopped_state()](WallTime time) {
+    const auto millis =
+        static_cast<std::uint64_t>(std::chrono::floor<Millis>(time).time_since_epoch().count());
+    return record::last_commit_by(state, record::read_time_state(state), millis) == millis;
+  };
+  return backup::check_continuity(history, disk);
+}
+
+// `rows` is the export of `opened`, which is `data` or a copy of it.
+Result<void> check_opened_disk(backup::Place& repository, const std::string& data,
+                               const std::string& opened, const store::RowExport& rows) {
+  constexpr const char* way_out =
+      "Nothing was saved. To save the node's data separately, give an empty directory with --to. "
+      "You can then inspect both repositories with `mainstay restore open`";
+  const auto found =
+      store::or_damage([&] { return compare_with_repository(repository, opened, rows); });
+  if (!found)
+    return fail(found.error().code,
+                fmt::format("cannot compare '{}' with the backups in '{}': {}. {}", data,
+                            repository.text(), found.error().message, way_out));
+  if (found->kind == backup::Continuity::Kind::proven) return {};
+  if (found->kind == backup::Continuity::Kind::diverged)
+    return fail(Errc::conflict,
+                fmt::format("'{}' lacks writes that the repository has, up to {}. Its log differs "
+                            "from the archived log at or before entry {}, probably because the "
+                            "node was started from an older disk. Restore without this rescue. {}",
+                            data, time_text(found->end.at), found->compared.entry, way_out));
+  return fail(Errc::conflict,
+              fmt::format("cannot prove that '{}' has the writes that the repository has, up to "
+                          "{}. The node has no trace of the archived log entry {}. If it was "
+                          "started from an older disk, a restore from this rescue would lose those "
+                          "writes. {}",
+                          data, time_text(found->end.at), found->compared.entry, way_out));
+}
+
+// Copies what RowExport reads.
+Result<void> copy_node_data(const std::filesystem::path& from, const std::filesystem::path& to) {
+  namespace fs = std::filesystem;
+  TRY_ASSIGN(const std::uint64_t room, free_bytes_at(to));
+  std::error_code error;
+  std::vector<std::string> names;
+  std::uint64_t bytes = 0;
+  for (const char* name : {"identity.json", "identity-copy.json", "log", "records", "records.next"})
+    if (fs::exists(from / name, error)) names.emplace_back(name);
+  for (const std::string& name : names)
+    for (fs::recursive_directory_iterator at{from / name, error}, end; !error && at != end;
+         at.increment(error))
+      if (at->is_regular_file(error)) bytes += at->file_size(error);
+  if (bytes >= room) return fail(Errc::storage_full, "there is no room for a temporary copy");
+  for (const std::string& name : names) {
+    fs::copy(from / name, to / name, fs::copy_options::recursive, error);
+    if (error) return Failure{sys::system_error("copy", from / name, error.value())};
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> check_rescue(backup::Place& repository, const std::string& data,
+                          const store::RowExport& rows) {
+  return check_opened_disk(repository, data, data, rows);
+}
+
+Result<void> check_rescue_on_copy(backup::Place& repository, const std::string& data) {
+  // The rescue creates a missing repository, and an empty one has nothing to compare.
+  const auto root = repository.list("");
+  if (root ? root->empty() : root.error().code == Errc::not_found) return {};
+  if (!root) return Failure{root.error()};
+  const HeldSignals signals;
+  TRY_ASSIGN(std::filesystem::path path, make_own_directory(""));
+  const Scratch copy{std::move(path)};
+  TRY(copy_node_data(data, copy.path()));
+  TRY_ASSIGN(const auto rows, store::RowExport::open(copy.path()));
+  return check_opened_disk(repository, data, copy.path().string(), *rows);
+}
+
+}  // namespace mainstay::tool

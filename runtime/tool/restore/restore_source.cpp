@@ -1,0 +1,301 @@
+#include "runtime/tool/restore/restore_source.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+#include <fmt/format.h>
+
+#include "runtime/backup/survey.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/tool/restore/restore_time.hpp"
+
+namespace mainstay::tool {
+
+using backup::SetName;
+
+namespace {
+
+// On a slow machine of two cores.
+constexpr std::uint64_t rows_a_second = 100'000;
+constexpr std::uint64_t entries_a_second = 20'000;
+
+// One bar after the other.
+class Bars {
+ public:
+  explicit Bars(const Run& run) : run_{run} {}
+  ~Bars() { end(); }
+  Bars(const Bars&) = delete;
+  Bars& operator=(const Bars&) = delete;
+
+  void show(const std::string& what, std::uint64_t done, std::uint64_t goal) {
+    if (what_ != what || done < done_) {
+      end();
+      bar_ = std::make_unique<Progress>(run_.world.err, run_.world.err_terminal, what, goal);
+      what_ = what;
+    }
+    done_ = done;
+    bar_->show(done, done, run_.world.clock.monotonic());
+  }
+  void end() {
+    if (bar_) bar_->finish(done_);
+    bar_.reset();
+    what_.clear();
+  }
+
+ private:
+  const Run& run_;
+  std::unique_ptr<Progress> bar_;
+  std::string what_;
+  std::uint64_t done_ = 0;
+};
+
+using backup::ClusterSeen;
+
+std::string cluster_text(const ClusterSeen& seen) {
+  return to_string(seen.cluster) + " (last backup " + time_text(seen.last_activity) + ")";
+}
+
+std::string clusters_text(const std::vector<ClusterSeen>& clusters) {
+  std::string all;
+  for (const ClusterSeen& seen : clusters) all += (all.empty() ? "" : ", ") + cluster_text(seen);
+  return all;
+}
+
+Result<void> note_lost_successor(backup::Place& repository, const ClusterSeen& own,
+                                 ChosenCluster& chosen) {
+  TRY_ASSIGN(const auto lost, backup::find_successor_without_backup(repository, own));
+  if (!lost) return {};
+  chosen.is_replaced = true;
+  chosen.notice = "cluster " + to_string(*lost) + " was restored from cluster " +
+                  to_string(own.cluster) +
+                  " and has later writes, but the repository has no complete backup of it" +
+                  hint_of(repository);
+  return {};
+}
+
+// A recovery kit that was printed before a restore names the cluster that the restore replaced.
+Result<void> note_later_clusters(backup::Place& repository, ChosenCluster& chosen) {
+  std::vector<ClusterId> closed;
+  TRY_ASSIGN(const auto all, backup::list_sets(repository, &closed));
+  TRY_ASSIGN(const auto clusters, backup::survey_clusters(repository, all));
+  const auto own = std::find_if(clusters.begin(), clusters.end(), [&chosen](const auto& seen) {
+    return seen.cluster == chosen.sets.front().cluster;
+  });
+  if (own == clusters.end()) return {};
+  std::vector<ClusterSeen> successors, later;
+  for (const ClusterSeen& seen : clusters) {
+    if (seen.replaces(*own)) successors.push_back(seen);
+    if (seen.first_backup > own->last_activity) later.push_back(seen);
+  }
+  chosen.is_replaced = !successors.empty();
+  if (chosen.is_replaced)
+    chosen.notice = "cluster " + to_string(own->cluster) +
+                    " was restored before, and all later writes are in the backups of cluster " +
+                    clusters_text(successors) + ". To restore them, give that ID with --cluster";
+  else if (!later.empty())
+    chosen.notice = "the repository also contains later backups of cluster " + clusters_text(later);
+  if (chosen.is_replaced) return {};
+  return note_lost_successor(repository, *own, chosen);
+}
+
+Result<void> keep_related(const backup::Place& repository, const RestoreSource& source,
+                          std::vector<SetName>& sets) {
+  const std::vector<ClusterId>& related = source.related;
+  if (related.empty()) return {};
+  const std::string other = to_string(sets.front().cluster);
+  std::erase_if(sets, [&related](const SetName& set) {
+    return std::find(related.begin(), related.end(), set.cluster) == related.end();
+  });
+  if (!sets.empty()) return {};
+  return fail(Errc::invalid_argument,
+              "'" + repository.text() + "' contains the backups of another cluster, " + other +
+                  ". The running cluster was not restored from it. To use its data anyway, add "
+                  "--cluster " +
+                  other);
+}
+
+}  // namespace
+
+backup::Watcher watcher_of(const Run& run, const std::function<void()>& look) {
+  const auto bars = std::make_shared<Bars>(run);
+  return {[bars, look](const char* what, std::uint64_t done, std::uint64_t goal) {
+            if (look) look();
+            bars->show(what, done, goal);
+          },
+          [&run, bars](const Error& error) {
+            bars->end();
+            tell_notice(run, "skipped a backup file that cannot be used: " + error.message);
+          }};
+}
+
+void add_moment(CLI::App* command, RestoreSource& source) {
+  // What a script left empty must not mean the newest moment.
+  const auto is_given = [](const std::string& value) {
+    return std::string{value.empty() ? "the value must not be empty" : ""};
+  };
+  CLI::Option* at =
+      command->add_option("--at", source.at,
+                          "Point in time to restore. Write `\"2036-05-04 14:05\"` for local time, "
+                          "or include a UTC offset, as in `2036-05-04T14:05:00+01:00`.");
+  CLI::Option* entry =
+      command
+          ->add_option("--entry", source.entry,
+                       "Number of the last log entry to restore. Later writes are not restored.")
+          ->check(CLI::Range(std::uint64_t{1}, std::uint64_t(-1)));
+  CLI::Option* before =
+      command->add_option("--before", source.before,
+                          "Idempotency key of a write or batch. The command restores the data as "
+                          "it was just before that write or batch.");
+  at->excludes(entry)->excludes(before)->check(is_given);
+  before->excludes(entry)->check(is_given);
+}
+
+void add_cluster(CLI::App* command, RestoreSource& source) {
+  add_cluster(command, source.place);
+  command
+      ->add_option("--history", source.history,
+                   "Choose which log to use if two copies of a cluster wrote different logs to the "
+                   "repository. In that case, run the command without this option: the error "
+                   "message gives the number for each log.")
+      ->check(CLI::Range(std::uint64_t{1}, std::uint64_t(-1)));
+}
+
+void add_accept_loss(CLI::App* command, RestoreSource& source) {
+  command->add_flag("--accept-loss", source.accept_loss,
+                    "Continue even if the latest writes cannot be restored, for example because "
+                    "the archived log has a gap.");
+}
+
+Result<backup::Moment> moment_of(const Run& run, const RestoreSource& source) {
+  backup::Moment moment;
+  moment.before = source.before;
+  if (source.entry != 0) moment.entry = source.entry;
+  if (source.at.empty()) return moment;
+  TRY_ASSIGN(moment.at, parse_time(source.at));
+  moment.now = run.world.clock.wall();
+  if (*moment.at <= run.world.clock.wall()) return moment;
+  return fail(Errc::invalid_argument, "'" + source.at + "' is in the future. The current time is " +
+                                          time_text(run.world.clock.wall()));
+}
+
+std::string moment_text(const backup::Moment& moment) {
+  if (moment.at) return mainstay::time_text(*moment.at);
+  if (moment.entry) return "entry " + std::to_string(*moment.entry);
+  return moment.before.empty() ? "" : "the moment before " + moment.before;
+}
+
+Result<ChosenCluster> choose_cluster(backup::Place& repository, const RestoreSource& source) {
+  ChosenCluster chosen;
+  std::vector<ClusterId> closed;
+  TRY_ASSIGN(chosen.sets, find_sets(repository, source.place, &closed));
+  if (!source.place.cluster.empty()) {
+    // The other clusters are only a hint, so their problems do not stop a restore.
+    if (const auto noted = note_later_clusters(repository, chosen); !noted)
+      chosen.notice = "cannot check the repository for later clusters: " + noted.error().message;
+    return chosen;
+  }
+  TRY(keep_related(repository, source, chosen.sets));
+  TRY_ASSIGN(const auto clusters, backup::survey_clusters(repository, chosen.sets));
+  const auto latest = std::find_if(clusters.begin(), clusters.end(), [&](const ClusterSeen& one) {
+    return std::all_of(clusters.begin(), clusters.end(), [&one](const ClusterSeen& other) {
+      return other.cluster == one.cluster || one.replaces(other);
+    });
+  });
+  if (latest == clusters.end() || (!closed.empty() && source.related.empty())) {
+    std::string choices = clusters_text(clusters);
+    for (const ClusterId cluster : closed) choices += ", " + to_string(cluster) + " (not readable)";
+    return fail(
+        Errc::invalid_argument,
+        "'" + repository.text() +
+            "' contains backups of several clusters. Choose one with --cluster: " + choices);
+  }
+  std::erase_if(chosen.sets, [&](const SetName& set) { return set.cluster != latest->cluster; });
+  if (clusters.size() > 1)
+    chosen.notice = "using the latest cluster, " + to_string(latest->cluster) +
+                    ". To restore a time before this cluster was created, choose an earlier "
+                    "cluster with --cluster: " +
+                    clusters_text(clusters);
+  TRY(note_lost_successor(repository, *latest, chosen));
+  return chosen;
+}
+
+Result<std::vector<SetName>> sets_of(backup::Place& repository, const RestoreSource& source) {
+  TRY_ASSIGN(ChosenCluster chosen, choose_cluster(repository, source));
+  return std::move(chosen.sets);
+}
+
+Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
+                                 const std::function<void()>& look) {
+  TRY_ASSIGN(const backup::Moment asked, moment_of(run, source));
+  TRY_ASSIGN(std::vector<backup::SecretKey> keys, backup::read_key_file(source.place.identity));
+  TRY_ASSIGN(auto repository, backup::open_place(source.place.repository));
+  TRY_ASSIGN(ChosenCluster chosen, choose_cluster(*repository, source));
+  if (!chosen.notice.empty()) tell_notice(run, chosen.notice);
+  std::vector<SetName>& sets = chosen.sets;
+  if (!source.max_age.empty()) {
+    TRY_ASSIGN(const auto archive, backup::read_archive(*repository, sets.front().cluster, sets));
+    TRY_ASSIGN(const WallTime until, backup::current_until(*repository, archive, keys));
+    TRY(check_age(run, sets.front().cluster, until, source.max_age));
+  }
+  backup::Moment moment = asked;
+  if (source.history != 0) moment.history = source.history;
+  const bool is_set_alone = moment_text(asked).empty();
+  const bool misses_successor = chosen.is_replaced && is_set_alone && source.place.set.empty();
+  if (!source.place.set.empty() && is_set_alone) moment.entry = sets.front().entry;
+  const auto damage = std::make_shared<std::string>();
+  backup::Watcher watcher = watcher_of(run, look);
+  watcher.damaged = [damage, tell = std::move(watcher.damaged)](const Error& error) {
+    if (damage->empty()) *damage = error.message;
+    tell(error);
+  };
+  TRY_ASSIGN(backup::Rebuild rebuild,
+             backup::Rebuild::prepare(*repository, std::move(keys), std::move(sets),
+                                      std::move(moment), std::move(watcher)));
+  return OpenedSource{std::move(repository), asked, std::move(rebuild), damage,
+                      misses_successor ? chosen.notice : ""};
+}
+
+std::string work_text(const OpenedSource& source) {
+  const backup::Rebuild& rebuild = source.rebuild;
+  const backup::Manifest& manifest = rebuild.manifest();
+  const std::uint64_t entries = rebuild.plan().end.entry - rebuild.plan().set.entry;
+  const auto rows = std::accumulate(manifest.rows.begin(), manifest.rows.end(), std::uint64_t{0});
+  std::string text =
+      fmt::format("{} records as of entry {}, saved at {}", manifest.counters.live_records,
+                  manifest.counters.applied_index, time_text(manifest.taken_at));
+  if (entries != 0)
+    text += fmt::format(", and the next {} log {}", entries, entries == 1 ? "entry" : "entries");
+  if (const std::string moment = moment_text(source.moment); !moment.empty())
+    text = "everything as of " + moment + ": " + text;
+  const std::uint64_t seconds = rows / rows_a_second + entries / entries_a_second;
+  return seconds < 2 ? text : text + fmt::format(" (about {} s)", seconds);
+}
+
+std::string loss_text(const OpenedSource& source, const std::optional<backup::Hole>& hole) {
+  // Even an idle cluster archives something every hour, so a longer silence is no proof of
+  // idleness.
+  constexpr std::chrono::hours silence_max{2};
+  if (!hole && source.moment.at && *source.moment.at - source.rebuild.plan().end.at > silence_max)
+    return end_text(source) +
+           ", which is more than two hours before the requested time. The cluster or its backup "
+           "service was stopped then";
+  if (!hole) return {};
+  const std::string loss =
+      hole->text() + ". Later writes cannot be restored" + hint_of(*source.repository);
+  return source.damage->empty() ? loss : loss + ". A file was skipped: " + *source.damage;
+}
+
+Result<void> check_loss(const RestoreSource& source, const std::string& loss) {
+  if (loss.empty() || source.accept_loss) return {};
+  return fail(Errc::precondition_failed,
+              "the restore would lose data: " + loss +
+                  ". Nothing was restored. To restore without the lost writes, add --accept-loss");
+}
+
+std::string end_text(const OpenedSource& source) {
+  const WallTime end = source.rebuild.plan().end.at;
+  if (!source.moment.at || *source.moment.at <= end) return {};
+  return "the backups contain no writes after " + time_text(end);
+}
+
+}  // namespace mainstay::tool
