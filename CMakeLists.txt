@@ -12,7 +12,7 @@ option(MAINSTAY_MUTANTS "Compile the planted bugs of tests/sim/mutants.def in (n
 option(MAINSTAY_NEXT "Build the test release 0.8.0 instead, which knows a later cluster version (tests/next)" OFF)
 set(MAINSTAY_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address,undefined' or 'thread'")
 
-set(MAINSTAY_KNOWN_FORMS known_forms.cpp)
+set(MAINSTAY_KNOWN_FORMS versions/known_forms.cpp)
 if(MAINSTAY_NEXT)
   include(tests/next/CMakeLists.txt)
 endif()

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "runtime/cluster/sparing.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/retention.hpp"
-#include "runtime/record/schema_cost.hpp"
+#include "runtime/record/schema/schema_cost.hpp"
 #include "runtime/replica/participation.hpp"
 #include "runtime/replica/version_change.hpp"
 #include "runtime/requests/command_bytes.hpp"

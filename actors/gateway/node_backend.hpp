@@ -18,7 +18,7 @@
 #include "actors/storage/storage_api.hpp"
 #include "runtime/api/backend.hpp"
 #include "runtime/metrics/node_metrics.hpp"
-#include "runtime/record/cost_guard.hpp"
+#include "runtime/record/schema/cost_guard.hpp"
 #include "runtime/store/node_store.hpp"
 #include "runtime/sys/clock.hpp"
 

@@ -5,7 +5,7 @@
 
 #include "runtime/api/times.hpp"
 #include "runtime/base/ascii.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/tls/digest.hpp"
 
 namespace mainstay::api {

@@ -5,7 +5,7 @@
 #include "runtime/api/feed.hpp"
 #include "runtime/api/foreign_session.hpp"
 #include "runtime/api/render.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/restored.hpp"
 
 namespace mainstay::api {

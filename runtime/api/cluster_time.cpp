@@ -10,7 +10,7 @@
 #include "runtime/api/times.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/time_state.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::api {
 

@@ -1,6 +1,6 @@
 #include "runtime/api/foreign_session.hpp"
 
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/restored.hpp"
 
 namespace mainstay::api {

@@ -3,7 +3,7 @@
 
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/stored_outcome.hpp"
 #include "runtime/record/time_state.hpp"

@@ -6,7 +6,7 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/times.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/version_ranges.hpp"
 

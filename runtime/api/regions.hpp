@@ -5,7 +5,7 @@
 #include <string>
 
 #include "runtime/api/context.hpp"
-#include "runtime/record/page.hpp"
+#include "runtime/record/regions/page.hpp"
 #include "runtime/region/actions.hpp"
 
 namespace mainstay::api {

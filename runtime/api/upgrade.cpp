@@ -7,7 +7,7 @@
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/times.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/upgrade/older_release.hpp"

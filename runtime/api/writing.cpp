@@ -4,7 +4,7 @@
 #include "runtime/api/request_parts.hpp"
 #include "runtime/http/problem.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/stored_outcome.hpp"
 

@@ -9,7 +9,7 @@
 #include "runtime/backup/log_time.hpp"
 #include "runtime/backup/survey.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/wire/codec.hpp"
 
 namespace mainstay::backup {

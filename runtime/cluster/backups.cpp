@@ -4,7 +4,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/service_levels.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::cluster::backups {

@@ -7,7 +7,7 @@
 #include "runtime/doctor/findings.hpp"
 #include "runtime/doctor/wording.hpp"
 #include "runtime/record/time_state.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::doctor {
 

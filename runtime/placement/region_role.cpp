@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::placement {
 

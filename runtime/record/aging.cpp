@@ -5,7 +5,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/history_period.hpp"
-#include "runtime/record/region_apply.hpp"
+#include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/state_hash.hpp"
 #include "runtime/record/time_state.hpp"

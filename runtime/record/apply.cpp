@@ -5,7 +5,7 @@
 #include "runtime/record/actions.hpp"
 #include "runtime/record/aging.hpp"
 #include "runtime/record/indexing.hpp"
-#include "runtime/record/region_apply.hpp"
+#include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/state_hash.hpp"
 #include "runtime/record/state_machine.hpp"

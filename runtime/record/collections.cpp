@@ -2,7 +2,7 @@
 
 #include "runtime/base/assert.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/record/region_state.hpp"
+#include "runtime/record/regions/region_state.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/time_state.hpp"
 #include "runtime/record/version_ranges.hpp"

@@ -7,7 +7,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::record {
 

@@ -12,7 +12,7 @@
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
-#include "runtime/record/schema.hpp"
+#include "runtime/record/schema/schema.hpp"
 #include "runtime/record/types.hpp"
 
 namespace mainstay::record {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "runtime/record/declaration.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::record {
 

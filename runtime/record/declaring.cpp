@@ -3,7 +3,7 @@
 #include "runtime/record/actions.hpp"
 #include "runtime/record/declaration_change.hpp"
 #include "runtime/record/indexing.hpp"
-#include "runtime/record/region_apply.hpp"
+#include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {

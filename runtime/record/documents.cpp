@@ -1,7 +1,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
-#include "runtime/record/region_apply.hpp"
+#include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {

@@ -8,7 +8,7 @@
 #include "runtime/record/history_period.hpp"
 #include "runtime/record/indexing.hpp"
 #include "runtime/record/ledger.hpp"
-#include "runtime/record/region_state.hpp"
+#include "runtime/record/regions/region_state.hpp"
 #include "runtime/record/state_hash.hpp"
 #include "runtime/record/version_ranges.hpp"
 

@@ -1,7 +1,7 @@
 #include "runtime/record/dry_run.hpp"
 
 #include "runtime/record/actions.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::record {

@@ -1,7 +1,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/ledger.hpp"
-#include "runtime/record/region_apply.hpp"
+#include "runtime/record/regions/region_apply.hpp"
 
 namespace mainstay::record {
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "runtime/record/state.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::record {
 

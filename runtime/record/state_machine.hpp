@@ -17,7 +17,7 @@
 #include "runtime/record/declaration.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::record {
 

@@ -6,7 +6,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/record/declaration_change.hpp"
-#include "runtime/record/page.hpp"
+#include "runtime/record/regions/page.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::record {

@@ -2,7 +2,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/record/draft.hpp"
-#include "runtime/record/region_state.hpp"
+#include "runtime/record/regions/region_state.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::record {
 

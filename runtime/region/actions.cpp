@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "runtime/placement/rows.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/region/receiver.hpp"
 #include "runtime/region/status.hpp"

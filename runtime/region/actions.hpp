@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "runtime/cluster/coded_text.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::region {
 

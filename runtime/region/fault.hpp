@@ -8,7 +8,7 @@
 
 #include "runtime/base/result.hpp"
 #include "runtime/cluster/coded_text.hpp"
-#include "runtime/record/page.hpp"
+#include "runtime/record/regions/page.hpp"
 
 namespace mainstay::region {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::region {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "runtime/base/limits.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/region/rows.hpp"
 
 namespace mainstay::region {

@@ -7,7 +7,7 @@
 #include <deque>
 #include <optional>
 
-#include "runtime/record/page.hpp"
+#include "runtime/record/regions/page.hpp"
 #include "runtime/region/fault.hpp"
 
 namespace mainstay::region {

@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/region/fault.hpp"
 
 namespace mainstay::region {

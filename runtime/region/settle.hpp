@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "runtime/record/conflicts.hpp"
+#include "runtime/record/regions/conflicts.hpp"
 #include "runtime/region/actions.hpp"
 
 namespace mainstay::region {

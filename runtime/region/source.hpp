@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "runtime/record/page.hpp"
+#include "runtime/record/regions/page.hpp"
 
 namespace mainstay::region {
 

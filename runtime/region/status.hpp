@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "runtime/record/conflicts.hpp"
+#include "runtime/record/regions/conflicts.hpp"
 #include "runtime/region/rows.hpp"
 
 namespace mainstay::region {

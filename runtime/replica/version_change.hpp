@@ -1,4 +1,4 @@
-// Whether the cluster can go on to another version (runtime/record/version.hpp). Pure.
+// Whether the cluster can go on to another version (runtime/record/versions/version.hpp). Pure.
 #pragma once
 
 #include <string>

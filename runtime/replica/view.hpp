@@ -7,7 +7,7 @@
 
 #include "runtime/base/time.hpp"
 #include "runtime/consensus/core.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::replica {
 

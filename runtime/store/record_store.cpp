@@ -26,7 +26,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/store/late_rows.hpp"
 #include "runtime/store/record_store_impl.hpp"
 #include "runtime/store/table_keys.hpp"

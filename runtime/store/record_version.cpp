@@ -4,7 +4,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/record/forms_differ.hpp"
+#include "runtime/record/versions/forms_differ.hpp"
 #include "runtime/store/byte_order.hpp"
 #include "runtime/store/table_keys.hpp"
 #include "runtime/wire/codec.hpp"

@@ -9,7 +9,7 @@
 
 #include <string>
 
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 #include "runtime/store/record_tables.hpp"
 #include "runtime/store/sealed_meta.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/torture/crash_image.hpp"
 #include "runtime/torture/nemesis.hpp"

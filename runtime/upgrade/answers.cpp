@@ -6,7 +6,7 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/percent.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::upgrade {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "runtime/cluster/coded_text.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::upgrade {
 

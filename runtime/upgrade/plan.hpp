@@ -19,7 +19,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/cluster/cluster_view.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 #include "runtime/upgrade/judge.hpp"
 
 namespace mainstay::upgrade {

@@ -5,7 +5,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/record/version_releases.hpp"
+#include "runtime/record/versions/version_releases.hpp"
 
 namespace mainstay::upgrade {
 

@@ -9,7 +9,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::upgrade {

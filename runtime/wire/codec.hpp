@@ -9,7 +9,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/consensus/types.hpp"
 #include "runtime/record/types.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::wire {
 

@@ -13,7 +13,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/consensus/message.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::wire {
 

@@ -23,7 +23,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "tests/unit/record/commands.hpp"

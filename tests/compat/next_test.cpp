@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/record/forms_differ.hpp"
+#include "runtime/record/versions/forms_differ.hpp"
 #include "runtime/upgrade/releases.hpp"
 #include "tests/next/versions.hpp"
 

@@ -7,7 +7,7 @@
 
 #include <array>
 
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::next {
 

@@ -1,4 +1,4 @@
-#include "runtime/record/version_releases.hpp"
+#include "runtime/record/versions/version_releases.hpp"
 #include "tests/next/versions.hpp"
 
 namespace mainstay::record {

@@ -9,7 +9,7 @@
 #include <array>
 #include <string_view>
 
-#include "runtime/record/own_versions.hpp"
+#include "runtime/record/versions/own_versions.hpp"
 #include "tests/next/form.hpp"
 
 namespace mainstay::next {

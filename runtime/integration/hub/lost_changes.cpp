@@ -10,7 +10,7 @@
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/placement/region_role.hpp"
-#include "runtime/record/conflicts.hpp"
+#include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {

@@ -9,7 +9,7 @@
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/placement/region_role.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::integration {
 

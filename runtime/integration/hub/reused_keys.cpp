@@ -8,7 +8,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/regions.hpp"
-#include "runtime/record/conflicts.hpp"
+#include "runtime/record/regions/conflicts.hpp"
 
 namespace mainstay::integration {
 

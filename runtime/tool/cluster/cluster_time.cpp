@@ -7,7 +7,7 @@
 
 #include "runtime/backup/log_time.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/record/version.hpp"
+#include "runtime/record/versions/version.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/upgrade/plan.hpp"

@@ -6,7 +6,7 @@
 
 #include "runtime/cluster/node_report.hpp"
 #include "runtime/cluster/zones.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/tool/cluster/look.hpp"
 #include "runtime/tool/cluster/sparing.hpp"
 #include "runtime/tool/commands.hpp"

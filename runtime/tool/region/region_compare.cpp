@@ -11,7 +11,7 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/decimal.hpp"
 #include "runtime/http/target.hpp"
-#include "runtime/record/pairing.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {

@@ -11,7 +11,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/consensus/restored_formation.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/store/row_import.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/configuration.hpp"

@@ -8,7 +8,7 @@
 #include "actors/service_host/temporary_error.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/dead_letters.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service {

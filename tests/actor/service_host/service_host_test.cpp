@@ -9,7 +9,7 @@
 
 #include "actors/service_host/hosted.hpp"
 #include "runtime/placement/quarantine.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"

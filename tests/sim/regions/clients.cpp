@@ -1,7 +1,7 @@
 #include "tests/sim/regions/clients.hpp"
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/record/conflicts.hpp"
+#include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/harness/violation.hpp"
 

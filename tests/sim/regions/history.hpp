@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "runtime/record/conflicts.hpp"
+#include "runtime/record/regions/conflicts.hpp"
 #include "tests/sim/regions/site.hpp"
 
 namespace mainstay::sim::regions {

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/region/actions.hpp"
 #include "tests/harness/violation.hpp"

@@ -1,6 +1,6 @@
 #include "tests/sim/regions/site.hpp"
 
-#include "runtime/record/region_rules.hpp"
+#include "runtime/record/regions/region_rules.hpp"
 #include "runtime/record/restored.hpp"
 #include "tests/harness/violation.hpp"
 

@@ -8,7 +8,7 @@
 
 #include "runtime/cluster/port.hpp"
 #include "runtime/record/memory_state.hpp"
-#include "runtime/record/page.hpp"
+#include "runtime/record/regions/page.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/replica/majority_clock.hpp"
 #include "tests/sim/regions/stage.hpp"

@@ -10,6 +10,6 @@ def _defined(path, pattern):
 
 
 [THIS_RELEASE] = _defined("CMakeLists.txt", r"project\(mainstay VERSION (\S+)")
-THIS_VERSION = 1 + len(_defined("runtime/record/own_versions.hpp", r'"\d+\.\d+\.\d+"'))
+THIS_VERSION = 1 + len(_defined("runtime/record/versions/own_versions.hpp", r'"\d+\.\d+\.\d+"'))
 [NEXT_RELEASE] = _defined("tests/next/versions.hpp", r' release = "(.+)";')
 [NEXT_VERSION] = map(int, _defined("tests/next/versions.hpp", r" version = (\d+);"))

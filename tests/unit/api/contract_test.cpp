@@ -10,7 +10,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/http/target.hpp"
-#include "runtime/record/schema.hpp"
+#include "runtime/record/schema/schema.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 #include "tests/unit/api/region_pair.hpp"

@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "tests/unit/api/region_pair.hpp"
 #include "tests/unit/api/upgrade_rows.hpp"
 

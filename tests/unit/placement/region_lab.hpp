@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/record/memory_state.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/state_machine.hpp"
 

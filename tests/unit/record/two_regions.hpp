@@ -3,8 +3,8 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/record/conflicts.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/conflicts.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/state_hash.hpp"
 #include "tests/unit/record/commands.hpp"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/wire/codec.hpp"
 #include "tests/unit/store/random_commands.hpp"

@@ -1,5 +1,5 @@
 #include "runtime/integration/hub/source.hpp"
-#include "runtime/record/conflicts.hpp"
+#include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
 

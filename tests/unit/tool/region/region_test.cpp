@@ -1,8 +1,8 @@
 // The commands for regions, against two real state machines. Pages cross when the tool waits.
 #include "runtime/base/time_text.hpp"
 #include "runtime/placement/rows.hpp"
-#include "runtime/record/conflicts.hpp"
-#include "runtime/record/region_commands.hpp"
+#include "runtime/record/regions/conflicts.hpp"
+#include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/tool/document.hpp"

@@ -1,0 +1,215 @@
+#include "runtime/record/regions/conflicts.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/assert.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/record/regions/conflict_rows.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+using json::Value;
+
+// In key order.
+constexpr std::string_view expiring_prefix = "auto-";
+constexpr std::string_view open_prefix = "open-";
+constexpr std::string_view losing_value_prefix = "value/";
+
+constexpr std::size_t conflicts_dropped_max = 64;
+
+std::string losing_value_key(std::string_view id) {
+  return std::string{losing_value_prefix}.append(id);
+}
+
+// The time in 12 hexadecimal digits, and 16 digits of a hash of the losing version's identity.
+std::string conflict_id(const Conflict& conflict) {
+  std::string identity = conflict.collection;
+  for (const std::string& part :
+       {conflict.key, std::to_string(conflict.loser.stamp.millis),
+        std::to_string(conflict.loser.stamp.counter), std::to_string(conflict.loser.region),
+        std::string{to_string(conflict.reason)}, conflict.detail})
+    identity.append(1, '\0').append(part);
+  std::string id{conflict.needs_decision() ? open_prefix : expiring_prefix};
+  return id.append(hex_of({conflict.found_millis, xxh3_128(identity)[0]}), 4);
+}
+
+Value conflict_version_row(const ConflictVersion& version) {
+  return Value::object({{"millis", Value::number(version.stamp.millis)},
+                        {"counter", Value::number(version.stamp.counter)},
+                        {"region", Value::number(version.region)},
+                        {"deleted", Value::boolean(version.deleted)}});
+}
+
+ConflictVersion conflict_version_at(const Value& row, const char* name) {
+  const Value* version = json::find(row, name, json::Type::object);
+  if (version == nullptr) return {};
+  return {{json::number_at(*version, "millis"),
+           static_cast<std::uint32_t>(json::number_at(*version, "counter"))},
+          static_cast<RegionNumber>(json::number_at(*version, "region")),
+          json::flag_at(*version, "deleted")};
+}
+
+Conflict conflict_of_row(std::string_view id, const Value& row) {
+  Conflict conflict;
+  conflict.id = id;
+  for (const auto reason :
+       {ConflictReason::bound_broken, ConflictReason::reversed_twice, ConflictReason::fenced_write})
+    if (json::text_of(row, "reason") == to_string(reason)) conflict.reason = reason;
+  for (const auto rule : {ConflictRule::home_region, ConflictRule::keep_both})
+    if (json::text_of(row, "rule") == to_string(rule)) conflict.rule = rule;
+  conflict.collection = json::text_of(row, "collection");
+  conflict.key = json::text_of(row, "key");
+  conflict.loser = conflict_version_at(row, "loser");
+  conflict.winner = conflict_version_at(row, "winner");
+  conflict.found_millis = json::number_at(row, "found_millis");
+  conflict.found_by = static_cast<RegionNumber>(json::number_at(row, "found_by"));
+  conflict.detail = json::text_of(row, "detail");
+  return conflict;
+}
+
+std::uint64_t count_conflicts_with(const StateReader& view, std::string_view prefix,
+                                   std::uint64_t most) {
+  std::uint64_t count = 0;
+  view.scan_records(system_collection::conflicts, prefix, "",
+                    [&](std::string_view, const Record& record) {
+                      if (!record.tombstone && count < most) ++count;
+                      return count < most;
+                    });
+  return count;
+}
+
+Command dropping(const Conflict& conflict) {
+  Command command = single(remove_action(system_collection::conflicts, conflict.id));
+  if (!conflict.loser.deleted)
+    command.actions.push_back(
+        remove_action(system_collection::conflicts, losing_value_key(conflict.id)));
+  return command;
+}
+
+Result<Conflict> existing_conflict(const StateReader& view, std::string_view id) {
+  if (auto conflict = find_conflict(view, id)) return *std::move(conflict);
+  return fail(Errc::not_found,
+              "there is no such conflict. It may have been settled in the other region. Run "
+              "`mainstay conflict list`");
+}
+
+Result<void> check_can_be_taken(const StateReader& view, const Conflict& conflict) {
+  if (conflict.collection == system_collection::collections)
+    return fail(Errc::conflict,
+                "the losing version is a declaration. Declare the collection again if you want "
+                "it, and then drop the conflict");
+  if (conflict.collection.starts_with('_') || conflict.collection.starts_with("hub-"))
+    return fail(Errc::conflict,
+                "only Mainstay writes to '" + conflict.collection + "'. Drop the conflict instead");
+  const auto declared = find_value(view, system_collection::collections, conflict.collection);
+  if (declared && json::text_of(*declared, "kind") == to_string(Kind::ledger))
+    return fail(Errc::conflict,
+                "ledger entries are never changed. Post a correcting entry under a new id, and "
+                "then drop the conflict");
+  return {};
+}
+
+}  // namespace
+
+std::string_view to_string(ConflictReason reason) {
+  switch (reason) {
+    case ConflictReason::concurrent_write:
+      return "concurrent_write";
+    case ConflictReason::bound_broken:
+      return "bound_broken";
+    case ConflictReason::reversed_twice:
+      return "reversed_twice";
+    case ConflictReason::fenced_write:
+      return "fenced_write";
+  }
+  UNREACHABLE();
+}
+
+std::vector<Action> conflict_actions(const Conflict& conflict, const Bytes& value) {
+  Value row = Value::object({{"reason", Value::string(std::string{to_string(conflict.reason)})},
+                             {"collection", Value::string(conflict.collection)},
+                             {"key", Value::string(conflict.key)},
+                             {"rule", Value::string(std::string{to_string(conflict.rule)})},
+                             {"loser", conflict_version_row(conflict.loser)},
+                             {"found_millis", Value::number(conflict.found_millis)},
+                             {"found_by", Value::number(conflict.found_by)}});
+  if (conflict.reason == ConflictReason::concurrent_write)
+    row.set("winner", conflict_version_row(conflict.winner));
+  set_if_any(row, "detail", conflict.detail);
+  const std::string id = conflict_id(conflict);
+  std::vector<Action> actions{put_action(system_collection::conflicts, id, row)};
+  if (!value.empty())
+    actions.push_back({ActionKind::put, system_collection::conflicts, losing_value_key(id), value});
+  return actions;
+}
+
+std::optional<Conflict> find_conflict(const StateReader& view, std::string_view id) {
+  if (!check_record_key(losing_value_key(id)) ||
+      !(id.starts_with(open_prefix) || id.starts_with(expiring_prefix)))
+    return std::nullopt;
+  const auto row = find_value(view, system_collection::conflicts, id);
+  if (!row) return std::nullopt;
+  return conflict_of_row(id, *row);
+}
+
+Bytes losing_value(const StateReader& view, std::string_view id) {
+  const std::string key = losing_value_key(id);
+  if (!check_record_key(key)) return {};
+  return view.find_record(system_collection::conflicts, key).value_or(Record{}).value;
+}
+
+void scan_conflicts(const StateReader& view, std::string_view after,
+                    const std::function<bool(const Conflict&)>& visit) {
+  view.scan_records(system_collection::conflicts, "", after.substr(0, limits::record_key_bytes_max),
+                    [&visit](std::string_view key, const Record& record) {
+                      if (key >= losing_value_prefix) return false;
+                      if (record.tombstone) return true;
+                      const auto row = json::parse(record.value.view());
+                      return !row || visit(conflict_of_row(key, *row));
+                    });
+}
+
+ConflictCounts count_conflicts(const StateReader& view, std::uint64_t most) {
+  return {count_conflicts_with(view, open_prefix, most),
+          count_conflicts_with(view, expiring_prefix, most)};
+}
+
+Result<Command> drop_conflict(const StateReader& view, std::string_view id) {
+  TRY_ASSIGN(const Conflict conflict, existing_conflict(view, id));
+  return dropping(conflict);
+}
+
+Result<Command> take_conflict(const StateReader& view, std::string_view id) {
+  TRY_ASSIGN(const Conflict conflict, existing_conflict(view, id));
+  TRY(check_can_be_taken(view, conflict));
+  TRY(check_collection_name(conflict.collection));
+  TRY(check_record_key(conflict.key));
+  Command command = guarded_remove(view, conflict.collection, conflict.key);
+  if (!conflict.loser.deleted)
+    command.actions = {
+        {ActionKind::put, conflict.collection, conflict.key, losing_value(view, id)}};
+  append(command, dropping(conflict));
+  return command;
+}
+
+std::optional<Command> drop_expired_conflicts(const StateReader& view, std::uint64_t now_millis) {
+  Command command;
+  std::size_t count = 0;
+  std::size_t bytes = 0;
+  scan_conflicts(view, "", [&](const Conflict& conflict) {
+    if (conflict.needs_decision() || conflict.found_millis + conflict_kept_ms > now_millis)
+      return false;
+    append(command, dropping(conflict));
+    bytes += losing_value(view, conflict.id).size();
+    return ++count < conflicts_dropped_max && bytes < limits::command_read_bytes_max / 2;
+  });
+  if (count == 0) return std::nullopt;
+  return command;
+}
+
+}  // namespace mainstay::record

@@ -1,0 +1,303 @@
+// Applies the commits of the other region. Each record keeps its greatest version, and a version
+// that loses is stored as a conflict. No schema, limit or bound stops a commit.
+#include <algorithm>
+#include <deque>
+#include <tuple>
+
+#include "runtime/base/mutant.hpp"
+#include "runtime/record/actions.hpp"
+#include "runtime/record/aging.hpp"
+#include "runtime/record/ledger.hpp"
+#include "runtime/record/regions/conflict_rows.hpp"
+#include "runtime/record/regions/region_apply.hpp"
+#include "runtime/record/state_hash.hpp"
+#include "runtime/record/version_ranges.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+// Empty for bookkeeping, whose losing versions mean nothing to a person.
+std::optional<ConflictRule> rule_for_losers(std::string_view name, const Declaration& declaration) {
+  if (name == system_collection::collections) return ConflictRule::home_region;
+  if (name == system_collection::tokens || name == "hub-effects" || name == "hub-letters")
+    return ConflictRule::last_writer_wins;
+  if (name.starts_with('_') || name.starts_with("hub-")) return std::nullopt;
+  if (follows_home(name, declaration)) return ConflictRule::home_region;
+  // A losing entry leaves the balances, so a person must always see it.
+  return declaration.ledger ? ConflictRule::keep_both : declaration.conflict;
+}
+
+Failure contradiction(std::string_view collection, const std::string& what) {
+  return fail(Errc::conflict, "cannot merge the other region's change to '" +
+                                  std::string{collection} + "': " + what);
+}
+
+// Merges one commit. Nothing is written before all of it is staged.
+class CommitMerger {
+ public:
+  CommitMerger(Draft& draft, const PageCommit& commit, RegionNumber sender)
+      : draft_{draft},
+        context_{draft.context()},
+        commit_{commit},
+        sender_{sender},
+        results_{commit.results} {
+    draft_.clear();
+  }
+
+  Result<void> stage() {
+    for (const PageChange& change : commit_.changes) TRY(stage(change));
+    note_broken_bounds();
+    return {};
+  }
+
+  void write() {
+    const Revision revision = draft_.is_empty() ? 0 : draft_.commit(commit_.operation);
+    remember(revision);
+    for (const auto& [conflict, value] : conflicts_)
+      draft_.commit_system_rows(conflict_actions(conflict, value),
+                                "conflict-" + std::to_string(context_.counters.revision + 1));
+  }
+
+  // The changes that won, in order.
+  const std::vector<const PageChange*>& winners() const { return winners_; }
+
+ private:
+  using Before = std::optional<Record>;
+
+  Result<void> stage(const PageChange& change) {
+    if (!is_replicated(change.collection, change.key))
+      return contradiction(change.collection, "that collection is not replicated");
+    Place& place = context_.collections.find(change.collection);
+    if (place.declaration() == nullptr)
+      return contradiction(change.collection, "there is no such collection here");
+    const Action& action =
+        actions_.emplace_back(Action{ActionKind::put, change.collection, change.key, change.value});
+    const Before& before = draft_.found(action.collection, action.key);
+    // The peer's version numbers mean nothing here.
+    set_version(change, 0);
+    if (change.collection == system_collection::collections)
+      TRY(stage_declaration_of(change, before));
+    else if (place.declaration()->ledger)
+      return stage_entry(place, action, change, before);
+    if (!wins(change, before))
+      note_loser(place, change, *before);
+    else if (!is_dropped_by_mutant(place, change))
+      keep(place, action, change, before);
+    return {};
+  }
+
+  bool wins(const PageChange& change, const Before& before) const {
+    if (!before) return true;
+    if (MUTANT(region_tie_keeps_own)) return change.stamp > before->stamp;
+    return std::tie(change.stamp, sender_) > std::tie(before->stamp, before->origin_region);
+  }
+
+  static bool is_dropped_by_mutant(const Place& place, const PageChange& change) {
+    if (!MUTANT(region_merge_checks_schema)) return false;
+    const auto value = json::parse(change.value.view());
+    return value && !check_schema(*place.declaration(), *value, "");
+  }
+
+  void keep(Place& place, const Action& action, const PageChange& change, const Before& before) {
+    set_version(change, draft_.stage_merged(place, action, before, {change.stamp, sender_}));
+    winners_.push_back(&change);
+  }
+
+  void set_version(const PageChange& change, Version version) {
+    if (change.result < results_.size()) results_[change.result].version = version;
+  }
+
+  Result<void> stage_declaration_of(const PageChange& change, const Before& before) {
+    auto declaration = parse_declaration(change.value.view());
+    if (!declaration || !check_collection_name(change.key) || change.key.starts_with('_'))
+      return contradiction(system_collection::collections, "the declaration is not valid");
+    Place& place = context_.collections.find(change.key);
+    if (place.has_row && !check_change(*place.declaration(), *declaration))
+      return contradiction(change.key,
+                           "the regions declared it with different kinds, dimensions or scales. "
+                           "One region must be removed and join again");
+    if (!wins(change, before)) return {};
+    const auto staged = stage_declaration(draft_, place, *std::move(declaration));
+    if (!staged) return contradiction(change.key, staged.error().message);
+    return {};
+  }
+
+  // The same entry in both regions is one entry, and appears in the change feed once.
+  Result<void> stage_entry(Place& place, const Action& action, const PageChange& change,
+                           const Before& before) {
+    const LedgerDeclaration& ledger = *place.declaration()->ledger;
+    const auto entry = parse_entry(ledger, change.key, change.value.view());
+    if (!entry) return contradiction(place.name, "it is not an entry of this ledger");
+    if (is_live(before) && before->value == change.value) {
+      set_version(change, before->version);
+      return {};
+    }
+    if (!wins(change, before)) {
+      note_loser(place, change, *before);
+      return {};
+    }
+    const auto moved = replace_entry(place, action, change, before, *entry);
+    if (!moved) return contradiction(place.name, moved.error().message);
+    keep(place, action, change, before);
+    return {};
+  }
+
+  Result<void> replace_entry(Place& place, const Action& action, const PageChange& change,
+                             const Before& before, const LedgerEntry& entry) {
+    const std::size_t position = actions_.size() - 1;
+    std::optional<std::string> reversed_before;
+    if (is_live(before)) {
+      TRY_ASSIGN(LedgerEntry old,
+                 parse_entry(*place.declaration()->ledger, change.key, before->value.view()));
+      std::swap(old.from, old.to);
+      if (!MUTANT(region_replaced_entry_counts)) TRY(move_quantity(draft_, place, old, position));
+      reversed_before = old.reverses;
+    }
+    if (reversed_before && reversed_before != entry.reverses)
+      draft_.stage_withdrawn_reversal(place, *reversed_before, action.key);
+    if (entry.reverses && entry.reverses != reversed_before) {
+      if (draft_.is_reversed(place, *entry.reverses))
+        note(ConflictReason::reversed_twice, change, ConflictRule::home_region).detail =
+            "entry '" + *entry.reverses + "' was reversed in both regions";
+      draft_.stage_reversal(place, *entry.reverses, action.key);
+    }
+    return move_quantity(draft_, place, entry, position);
+  }
+
+  Conflict& note(ConflictReason reason, const PageChange& change, ConflictRule rule) {
+    Conflict& conflict = conflicts_.emplace_back(Conflict{}, change.value).first;
+    conflict.reason = reason;
+    conflict.collection = change.collection;
+    conflict.key = change.key;
+    conflict.rule = rule;
+    conflict.loser = {change.stamp, sender_, change.value.empty()};
+    conflict.found_millis = context_.counters.stamp.millis;
+    conflict.found_by = context_.regions->pairing.self;
+    return conflict;
+  }
+
+  // Only the receiver of the lesser version records it, so each conflict is recorded once.
+  void note_loser(const Place& place, const PageChange& change, const Record& winner) {
+    const auto rule = rule_for_losers(place.name, *place.declaration());
+    if (!rule || change.value == winner.value || MUTANT(region_loser_not_recorded)) return;
+    note(ConflictReason::concurrent_write, change, *rule).winner = {
+        winner.stamp, winner.origin_region, winner.tombstone};
+  }
+
+  void note_broken_bounds() {
+    for (const Draft::StagedBalance& balance : draft_.balances()) {
+      if (!breaks_bound(balance)) continue;
+      const LedgerDeclaration& ledger = *balance.place->declaration()->ledger;
+      note(ConflictReason::bound_broken, commit_.changes[balance.lowered_by],
+           ConflictRule::home_region)
+          .detail = "the balance of " + text_of(dimensions_of(ledger, balance.position)) +
+                    " became " + balance.now.to_string() + ", which is below " +
+                    ledger.never_below->to_string();
+    }
+  }
+
+  // Whether this region has told a client that the write would never be applied. Mainstay's own
+  // writers derive their keys from their work, and do not replace a rejected write.
+  bool was_ruled_out(const Operation& known) const {
+    if (context_.options.version < distinct_histories_version) return false;
+    if (known.outcome.refused == Errc::operation_fenced) return true;
+    return known.outcome.refused && known.request_hash == commit_.request_hash &&
+           std::ranges::none_of(commit_.changes, [](const PageChange& change) {
+             return change.collection.starts_with('_') || change.collection.starts_with("hub-");
+           });
+  }
+
+  // The client may have sent a replacement. The peer has built on the write, so it must stay.
+  void note_fenced_writes() {
+    for (const PageChange* change : winners_)
+      note(ConflictReason::fenced_write, *change, ConflictRule::home_region).detail =
+          "operation '" + commit_.operation + "' was fenced or rejected in region '" +
+          context_.regions->pairing.self_name + "', but the other region has applied it";
+  }
+
+  // A client that was sent to the other region may have used the same operation id there.
+  void remember(Revision revision) {
+    if (results_.empty()) return;
+    if (const auto known = context_.state.find_operation(commit_.operation)) {
+      if (answered_form(known->outcome).refused != Errc::wrong_region) {
+        if (!was_ruled_out(*known)) return;
+        note_fenced_writes();
+      }
+      context_.subtract_hash(hash_of(commit_.operation, *known));
+      context_.counters.operations -= 1;
+    }
+    Command command;
+    command.operation = commit_.operation;
+    command.request_hash = commit_.request_hash;
+    Outcome outcome;
+    outcome.results = std::move(results_);
+    outcome.revision = revision;
+    remember_operation(context_, command, outcome);
+  }
+
+  Draft& draft_;
+  ApplyContext& context_;
+  const PageCommit& commit_;
+  RegionNumber sender_;
+  std::vector<ActionResult> results_;
+  std::deque<Action> actions_;  // the draft points into them
+  std::vector<const PageChange*> winners_;
+  std::vector<std::pair<Conflict, Bytes>> conflicts_;
+};
+
+// The homes after these changes. Errors: conflict.
+Result<void> follow_homes(Homes& homes, const std::vector<const PageChange*>& winners,
+                          Merged& merged) {
+  std::optional<Homes> next;
+  bool has_default = false;
+  for (const PageChange* change : winners) {
+    if (change->collection != system_collection::homes) continue;
+    if (!next) next = homes;
+    const auto row = json::parse(change->value.view());
+    if (!row) return contradiction(change->collection, "the home is not valid");
+    (*next)[change->key] = home_of_row(*row);
+    has_default = has_default || change->key == default_home;
+  }
+  if (!next) return {};
+  if (next->size() > merged_homes_max)
+    return contradiction(system_collection::homes, "there are too many homes");
+  homes = *std::move(next);
+  merged.has_default_home = merged.has_default_home || has_default;
+  return {};
+}
+
+// Returns how many stored bytes it has read.
+Result<std::size_t> merge_commit(Draft& draft, const Page& page, const PageCommit& commit,
+                                 Homes& homes, Merged& merged) {
+  CommitMerger merger{draft, commit, page.sender};
+  TRY(merger.stage());
+  TRY(follow_homes(homes, merger.winners(), merged));
+  const std::size_t bytes_read = draft.bytes_read();
+  merger.write();
+  merged.position = commit.revision;
+  // A version from a time when the peer's clock was wrong must not misdate all later ones.
+  for (const PageChange& change : commit.changes)
+    if (change.stamp.millis <= std::max(page.clock_millis, page.floor_millis))
+      merged.newest_stamp = std::max(merged.newest_stamp, change.stamp);
+  return bytes_read;
+}
+
+}  // namespace
+
+Result<Merged> merge_commits(Draft& draft, const Page& page, Homes& homes) {
+  Merged merged;
+  std::size_t bytes_read = 0;
+  for (const PageCommit& commit : page.commits) {
+    if (bytes_read > limits::command_read_bytes_max) return merged;
+    const auto read = merge_commit(draft, page, commit, homes, merged);
+    if (!read && merged.position == 0) return Failure{read.error()};
+    if (!read) return merged;
+    bytes_read += *read;
+    draft.context().bytes_read += *read;
+  }
+  merged.position = page.end;
+  return merged;
+}
+
+}  // namespace mainstay::record

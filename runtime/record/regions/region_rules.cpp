@@ -1,0 +1,394 @@
+#include "runtime/record/regions/region_rules.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/record/regions/region_commands.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+constexpr std::size_t arbiter_bytes_max = 128;
+constexpr std::uint64_t lease_ms_min = 100;
+constexpr std::uint64_t pairing_time_ms_max = 366ULL * 24 * 3'600'000;
+// A version clock that is further ahead was raised by a wrong clock, and is given up.
+constexpr std::uint64_t version_clock_ahead_ms_max = 2 * peer_clock_ahead_ms_max;
+
+Failure region_conflict(std::string message) {
+  return fail(Errc::conflict, std::move(message));
+}
+
+std::uint64_t lease_time(const Pairing& pairing, const RegionMoment& now) {
+  if (MUTANT(region_lease_in_replicated_time))
+    return std::max({now.millis, now.stamp.millis, pairing.stamp_floor.millis});
+  return now.millis;
+}
+
+// Every command begins with this. An expired lease stays expired, whatever the clock does later.
+void advance_clocks(Pairing& pairing, const RegionMoment& now) {
+  pairing.stamp_floor = version_stamp(pairing, now.revision, now.stamp);
+  if (pairing.stamp_floor.millis > now.stamp.millis + version_clock_ahead_ms_max)
+    pairing.stamp_floor = now.stamp;
+  pairing.floor_revision = now.revision;
+  if (!now.is_confirmed) return;
+  const std::uint64_t millis = lease_time(pairing, now);
+  if (!pairing.has_lease(millis)) pairing.lease_until_millis = 0;
+  if (millis + lease_step_back_ms_max < pairing.beat_millis) {
+    // has_lease() ignores the clock until the peer is first heard, so end the lease here too.
+    if (!MUTANT(region_lease_survives_step_back)) pairing.lease_until_millis = 0;
+    pairing.stepped_back_at = now.revision;
+    pairing.paused_until_millis = 0;
+    if (pairing.has_heard_peer()) {
+      pairing.peer_clock_millis +=
+          pairing.beat_millis - std::min(pairing.beat_millis, pairing.heard_millis);
+      pairing.heard_millis = std::max<std::uint64_t>(millis, 1);
+    }
+    pairing.beat_millis = millis;
+  }
+  pairing.beat_millis = std::max(pairing.beat_millis, millis);
+}
+
+void extend_lease(Pairing& pairing, std::uint64_t since, const RegionMoment& now) {
+  const std::uint64_t until = since + pairing.times.lease_ms;
+  if (now.is_confirmed && until > lease_time(pairing, now))
+    pairing.lease_until_millis = std::max(pairing.lease_until_millis, until);
+}
+
+// The peer or the arbiter has seen this region alive at `revision`, so nobody takes over before the
+// silence since then has passed.
+void extend_lease_from(const StateReader& view, Pairing& pairing, Revision revision,
+                       const RegionMoment& now) {
+  if (revision < std::max(pairing.started_at, pairing.stepped_back_at)) return;
+  const auto then = pairing_at(view, revision);
+  if (then) extend_lease(pairing, then->beat_millis, now);
+}
+
+void become_primary(Pairing& pairing, const RegionMoment& now) {
+  pairing.primary_since = now.revision;
+  pairing.primary_since_millis = now.millis;
+}
+
+// Versions written from now on win against those that the peer has not sent.
+TakeOver begin_take_over(Pairing& pairing, const RegionMoment& now) {
+  if (pairing.has_heard_peer() && !MUTANT(region_take_over_keeps_time)) {
+    const std::uint64_t since = now.millis - std::min(now.millis, pairing.heard_millis);
+    const std::uint64_t passed = std::max(
+        {pairing.peer_clock_millis + since, pairing.peer_floor_millis, pairing.stamp_floor.millis});
+    pairing.stamp_floor = {passed + 1, 0};
+  }
+  pairing.taken_at = now.revision;
+  pairing.returned_at = 0;
+  become_primary(pairing, now);
+  return {pairing.self, pairing.stamp_floor, now.millis};
+}
+
+Result<void> check_times(const PairingTimes& times) {
+  if (times.hold_ms == 0 ||
+      std::max({times.hold_ms, times.lease_ms, times.silence_ms}) > pairing_time_ms_max)
+    return fail(Errc::invalid_argument,
+                "the hold, the lease and the silence must be longer than 0 and at most 366 days");
+  if (times.lease_ms < lease_ms_min || times.silence_ms < 2 * times.lease_ms)
+    return fail(Errc::invalid_argument,
+                "the lease must last at least 100 ms, and the silence before a take-over at least "
+                "twice as long");
+  return {};
+}
+
+// Carries out one command on `state`, which is thrown away after an error.
+class RegionRules {
+ public:
+  RegionRules(const StateReader& view, RegionState& state, const json::Value& given,
+              const RegionMoment& now)
+      : view_{view}, state_{state}, pairing_{state.pairing}, given_{given}, now_{now} {}
+
+  Result<void> run(std::string_view verb, const std::string& operation) {
+    if (verb == region_verb::pair) return pair(operation);
+    if (verb == region_verb::join) return join();
+    if (!pairing_.is_paired())
+      return region_conflict(
+          "this cluster is not paired with a region. Run `mainstay region add` to pair it");
+    if (verb == region_verb::remove) return remove(true);
+    if (verb == region_verb::unpair_copy) return remove(false);
+    if (verb == region_verb::heartbeat) return heartbeat();
+    if (verb == region_verb::resume) return resume();
+    if (verb == region_verb::move_home) return move_home();
+    if (verb == region_verb::hand_over) return hand_over();
+    if (verb == region_verb::take_over) return take_over();
+    if (verb == region_verb::pause) return pause();
+    return fail(Errc::unsupported, "this release does not know the region command");
+  }
+
+ private:
+  std::string text(const char* name) const { return json::text_of(given_, name); }
+  std::uint64_t number(const char* name) const { return json::number_at(given_, name); }
+  std::string peer() const { return "region '" + pairing_.peer_name + "'"; }
+
+  // What outlives a pairing.
+  Pairing lineage() const {
+    Pairing next;
+    next.self = pairing_.self;
+    next.last_number = pairing_.last_number;
+    next.source = pairing_.source;
+    next.shared_until = pairing_.shared_until;
+    next.stamp_floor = pairing_.stamp_floor;
+    next.floor_revision = next.started_at = next.acknowledged = now_.revision;
+    return next;
+  }
+
+  Result<void> pair(const std::string& operation) {
+    if (pairing_.is_paired())
+      return region_conflict("this cluster is already paired with " + peer() +
+                             ", and there can be only two regions. To replace that region, run "
+                             "`mainstay region remove` first");
+    Pairing next = lineage();
+    next.self_name = text("self");
+    next.peer_name = text("peer");
+    next.times = {number("hold_ms"), number("lease_ms"), number("silence_ms")};
+    TRY(check_region_name(next.self_name));
+    TRY(check_region_name(next.peer_name));
+    if (next.self_name == next.peer_name)
+      return fail(Errc::invalid_argument, "the two regions must have different names");
+    TRY(check_times(next.times));
+    next.id = hex_of(xxh3_128(operation + " " + std::to_string(now_.millis), now_.revision));
+    if (next.self == 0) next.self = ++next.last_number;
+    next.peer = ++next.last_number;
+    next.paired_at = now_.revision;
+    next.beat_millis = pairing_.beat_millis;
+    next.primary_since = pairing_.primary_since;
+    next.primary_since_millis = pairing_.primary_since_millis;
+    state_.homes = {{default_home, {next.self, next.self, pairing_.taken_before_removal}}};
+    pairing_ = std::move(next);
+    return {};
+  }
+
+  Result<void> check_join(const std::string& name, Revision copied_until) const {
+    if (!pairing_.is_paired())
+      return region_conflict("the backup is not from a paired cluster. Run `mainstay region add " +
+                             name + "` in the first region, and then use a newer backup");
+    if (name != pairing_.peer_name)
+      return region_conflict("the backup is from region '" + pairing_.self_name +
+                             "', which was paired with '" + pairing_.peer_name + "', not with '" +
+                             name + "'. Check `--as-region` and `--from`");
+    if (pairing_.has_joined() || pairing_.has_heard_peer())
+      return region_conflict(peer() + " exists already. To replace it, run `mainstay region " +
+                             "remove` and `mainstay region add` in '" + pairing_.self_name +
+                             "', and then use a newer backup");
+    if (copied_until < pairing_.paired_at || copied_until >= now_.revision)
+      return fail(Errc::invalid_argument, "the copy does not end at the given revision");
+    return {};
+  }
+
+  Result<void> join() {
+    TRY(check_join(text("name"), number("copied_until")));
+    Pairing next = lineage();
+    next.id = pairing_.id;
+    next.self = pairing_.peer;
+    next.peer = next.source = pairing_.self;
+    next.self_name = pairing_.peer_name;
+    next.peer_name = pairing_.self_name;
+    next.peer_cluster = text("peer_cluster");
+    next.times = pairing_.times;
+    next.paired_at = pairing_.paired_at;
+    next.position = next.shared_until = number("copied_until");
+    next.position_millis = now_.stamp.millis;
+    pairing_ = std::move(next);
+    return {};
+  }
+
+  Result<void> remove(bool may_promote) {
+    if (!may_promote && MUTANT(region_restore_stays_paired)) return {};
+    const Home home = home_of(state_.homes, default_home);
+    // A primary without a lease may have been replaced by the peer without knowing it.
+    const bool is_acting =
+        home.holder == pairing_.self &&
+        (pairing_.has_lease(lease_time(pairing_, now_)) || MUTANT(region_removal_ignores_lease));
+    const bool promotes = may_promote && !is_acting;
+    pairing_.taken_before_removal =
+        promotes ? begin_take_over(pairing_, now_) : last_take_over(view_);
+    pairing_.peer = 0;
+    state_.homes.clear();
+    return {};
+  }
+
+  Result<void> heartbeat() {
+    pairing_.arbiter = text("arbiter");
+    if (pairing_.arbiter.size() > arbiter_bytes_max)
+      return fail(Errc::invalid_argument, "the name of the arbiter is longer than 128 bytes");
+    const bool is_valid = pairing_.lease_until_millis != 0 || MUTANT(region_lease_renewed_alone);
+    if (pairing_.arbiter.empty() && is_valid)
+      extend_lease(pairing_, lease_time(pairing_, now_), now_);
+    if (const Revision asked_at = number("asked_at"); asked_at != 0)
+      extend_lease_from(view_, pairing_, asked_at, now_);
+    return {};
+  }
+
+  Result<void> check_time() const {
+    if (now_.is_confirmed) return {};
+    return region_conflict(
+        "the clocks of this region's nodes do not agree, so it cannot hold a lease. Run `mainstay "
+        "doctor`, and correct the clocks");
+  }
+
+  Result<void> resume() {
+    TRY(check_time());
+    extend_lease(pairing_, lease_time(pairing_, now_), now_);
+    return {};
+  }
+
+  // A home that is given to an unreachable peer would have no writer.
+  Result<void> check_peer_can_receive() const {
+    if (pairing_.peer_has_merged && !pairing_.is_peer_silent(now_.millis)) return {};
+    return region_conflict("cannot give a home to " + peer() +
+                           " while the link is down. Run `mainstay region status` to see why");
+  }
+
+  Result<void> check_may_have_home(const std::string& collection) const {
+    if (collection == default_home) return {};
+    if (collection.starts_with('_') || collection.starts_with("hub-"))
+      return fail(Errc::invalid_argument,
+                  "Mainstay's own collections cannot have a home of their own. To move them, run "
+                  "`mainstay region hand-over`");
+    TRY(check_collection_name(collection));
+    if (!find_value(view_, system_collection::collections, collection))
+      return fail(Errc::not_found, "there is no collection '" + collection + "'");
+    if (state_.homes.contains(collection) || state_.homes.size() <= own_homes_max) return {};
+    return region_conflict("at most " + std::to_string(own_homes_max) +
+                           " collections can have a home of their own");
+  }
+
+  Result<void> move_home() {
+    const std::string collection = text("collection");
+    const RegionNumber region = pairing_.number_of(text("region"));
+    if (region == 0)
+      return fail(Errc::not_found, "there is no such region. The regions are '" +
+                                       pairing_.self_name + "' and '" + pairing_.peer_name + "'");
+    TRY(check_may_have_home(collection));
+    TRY(check_holder(state_, collection, now_, "move the home of '" + collection + "'"));
+    if (region != pairing_.self) TRY(check_peer_can_receive());
+    Home& home = state_.homes[collection];
+    home.belongs = home.holder = region;
+    if (collection == default_home) home.taken = last_take_over(view_);
+    return {};
+  }
+
+  Result<void> hand_over() {
+    const bool back = json::flag_at(given_, "back");
+    bool gave = false;
+    for (auto& [name, home] : state_.homes) {
+      if (home.holder != pairing_.self || (back && home.belongs != pairing_.peer)) continue;
+      TRY(check_holder(state_, name, now_, "hand over"));
+      home.holder = pairing_.peer;
+      if (name == default_home) home.taken = last_take_over(view_);
+      gave = true;
+    }
+    if (gave) return check_peer_can_receive();
+    return region_conflict("there is nothing to hand over: region '" + pairing_.self_name +
+                           "' holds no home" + (back ? " that belongs to " + peer() : ""));
+  }
+
+  Result<void> check_take_over() const {
+    TRY(check_time());
+    if (!pairing_.has_heard_peer() || !pairing_.peer_has_merged)
+      return region_conflict("cannot take over, because the link to " + peer() +
+                             " has never worked in both directions. To go on without that "
+                             "region, run `mainstay region remove`");
+    if (now_.millis < pairing_.paused_until_millis)
+      return region_conflict("cannot take over while the link is paused, because " + peer() +
+                             " may be running. End the pause first");
+    if (pairing_.is_peer_silent(now_.millis)) return {};
+    const std::uint64_t left = pairing_.heard_millis + pairing_.times.silence_ms - now_.millis;
+    return region_conflict("cannot take over, because " + peer() +
+                           " answered recently. If it has stopped, try again in " +
+                           std::to_string(left / 1000 + 1) +
+                           " s. If it is running, run `mainstay region hand-over` there");
+  }
+
+  Result<void> take_over() {
+    TRY(check_take_over());
+    // The peer cannot overwrite the copy in the pairing row.
+    pairing_.taken_before_removal = begin_take_over(pairing_, now_);
+    state_.homes[default_home].taken = pairing_.taken_before_removal;
+    for (auto& [name, home] : state_.homes) home.holder = pairing_.self;
+    extend_lease(pairing_, lease_time(pairing_, now_), now_);
+    return {};
+  }
+
+  Result<void> pause() {
+    const std::uint64_t duration = number("duration_ms");
+    if (duration >= pairing_.times.hold_ms)
+      return fail(Errc::invalid_argument, "a pause of the link must be shorter than the hold");
+    pairing_.paused_until_millis = duration == 0 ? 0 : now_.millis + duration;
+    return {};
+  }
+
+  const StateReader& view_;
+  RegionState& state_;
+  Pairing& pairing_;
+  const json::Value& given_;
+  const RegionMoment& now_;
+};
+
+}  // namespace
+
+Result<RegionState> after_command(const StateReader& view, RegionState state,
+                                  const Command& command, const RegionMoment& now) {
+  if (command.actions.empty()) return fail(Errc::invalid_argument, "the region command is empty");
+  TRY_ASSIGN(const json::Value given, json::parse(command.actions[0].value.view()));
+  advance_clocks(state.pairing, now);
+  TRY(RegionRules(view, state, given, now).run(command.actions[0].key, command.operation));
+  return state;
+}
+
+RegionState after_page(const StateReader& view, RegionState state, const Page& page,
+                       const Merged& merged, const RegionMoment& now) {
+  Pairing& pairing = state.pairing;
+  advance_clocks(pairing, now);
+  if (!MUTANT(region_merge_keeps_time))
+    pairing.stamp_floor = std::max(pairing.stamp_floor, merged.newest_stamp);
+  // The first region needed no lease so far, and its peer cannot have taken over.
+  if ((!pairing.has_joined() && !pairing.has_heard_peer()) || MUTANT(region_lease_from_any_page))
+    extend_lease(pairing, lease_time(pairing, now), now);
+  // The acknowledgement counts only with everything that the peer did before it.
+  if (merged.position == page.end) {
+    pairing.acknowledged = std::max(pairing.acknowledged, page.acknowledged);
+    pairing.position_millis = std::max(pairing.position_millis, page.end_millis);
+    pairing.peer_has_merged = pairing.peer_has_merged || page.acknowledged != 0;
+    extend_lease_from(view, pairing, page.acknowledged, now);
+  }
+  pairing.position = merged.position;
+  pairing.peer_cluster = page.cluster;
+  pairing.peer_version = page.version;
+  pairing.peer_newest_version = page.newest_version;
+  pairing.peer_arbiter = page.arbiter;
+  pairing.heard_millis = std::max<std::uint64_t>(now.millis, 1);
+  pairing.peer_clock_millis = page.clock_millis;
+  pairing.peer_floor_millis = page.floor_millis;
+  if (pairing.taken_at != 0 && pairing.returned_at == 0) pairing.returned_at = now.revision;
+  if (merged.has_default_home && home_of(state.homes, default_home).holder == pairing.self)
+    become_primary(pairing, now);
+  return state;
+}
+
+Result<void> check_holder(const RegionState& state, std::string_view collection,
+                          const RegionMoment& now, std::string_view deed) {
+  const Pairing& pairing = state.pairing;
+  const RegionNumber holder = home_of(state.homes, collection).holder;
+  const bool is_unopposed = !pairing.has_joined() && !pairing.has_heard_peer();
+  const bool has_lease =
+      (now.is_confirmed || is_unopposed) && pairing.has_lease(lease_time(pairing, now));
+  if (holder == pairing.self && has_lease) return {};
+  const std::string cannot = "region '" + pairing.self_name + "' cannot " + std::string{deed};
+  if (holder != pairing.self)
+    return fail(Errc::wrong_region, cannot + ", because region '" + pairing.name_of(holder) +
+                                        "' holds the home. Send the request there");
+  return fail(Errc::wrong_region,
+              cannot + (now.is_confirmed
+                            ? ", because its lease has expired. Run `mainstay region status`"
+                            : ", because its nodes' clocks do not agree. Run `mainstay doctor`"));
+}
+
+}  // namespace mainstay::record

@@ -1,0 +1,150 @@
+#include "runtime/record/schema/cost_guard.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/limits.hpp"
+#include "runtime/record/declaration_change.hpp"
+#include "runtime/record/schema/schema_cost.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+constexpr std::size_t dear_steps = 100'000;  // a millisecond
+
+bool stands(const std::optional<Record>& record) {
+  return record && !record->tombstone;
+}
+
+// What the schema will be held against; nothing: the apply step finds that out, too.
+std::optional<json::Value> checked_value(const Action& action,
+                                         const std::optional<Record>& before) {
+  auto given = json::parse(action.value.view());
+  if (!given) return std::nullopt;
+  if (action.kind == ActionKind::put) return *std::move(given);
+  if (action.kind == ActionKind::post) {
+    const json::Value* data = given->is(json::Type::object) ? given->find("data") : nullptr;
+    return data == nullptr ? json::Value{} : *data;
+  }
+  if (!stands(before)) return std::nullopt;
+  auto value = json::parse(before->value.view());
+  if (!value) return std::nullopt;
+  json::merge(*value, *given);
+  return *std::move(value);
+}
+
+bool has_value(const Action& action) {
+  return action.kind == ActionKind::put || action.kind == ActionKind::patch ||
+         action.kind == ActionKind::post;
+}
+
+Outcome refused_at(std::size_t position, Error error) {
+  Outcome outcome;
+  outcome.refused = error.code;
+  outcome.detail = std::move(error.message);
+  outcome.part = Part::action;
+  outcome.position = static_cast<std::uint32_t>(position);
+  return outcome;
+}
+
+}  // namespace
+
+CostGuard::InForcePtr CostGuard::remembered(const std::string& collection, Revision revision) {
+  const std::lock_guard guard{mutex_};
+  const auto at = in_force_.find(collection);
+  return at != in_force_.end() && at->second->revision == revision ? at->second : nullptr;
+}
+
+Result<CostGuard::InForcePtr> CostGuard::in_force(const std::string& collection,
+                                                  const Applied& applied) {
+  if (system_declaration(collection) != nullptr) return InForcePtr{};
+  TRY_ASSIGN(const Lookup found, applied.look_up(system_collection::collections, collection));
+  if (!stands(found.record)) return InForcePtr{};
+  const Revision revision = found.record->revision;
+  if (InForcePtr known = remembered(collection, revision)) return known;
+  TRY_ASSIGN(Declaration declaration, parse_declaration(found.record->value.view()));
+  const auto read = std::make_shared<InForce>();
+  read->revision = revision;
+  read->declaration = std::move(declaration);
+  const std::lock_guard guard{mutex_};
+  // With those that are there no more.
+  if (in_force_.size() >= 2 * limits::collections_max) in_force_.clear();
+  in_force_[collection] = read;
+  return read;
+}
+
+Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, const Action& action,
+                                              std::size_t most, const Applied& applied) {
+  TRY_ASSIGN(const InForcePtr rules, in_force(action.collection, applied));
+  if (rules == nullptr || rules->declaration.schema == nullptr) return 0;
+  // So that a batch that is sent again gets further than the first time.
+  if (rules->is_dear && applied.is_known(operation)) return 0;
+  Lookup before;
+  if (action.kind == ActionKind::patch) {
+    TRY_ASSIGN(before, applied.look_up(action.collection, action.key));
+  }
+  const auto value = checked_value(action, before.record);
+  if (!value) return 0;
+  auto steps = steps_of(*rules->declaration.schema, *value, most);
+  if (!steps || *steps > dear_steps) rules->is_dear = true;
+  // In the words of the apply step, which would give up, too, after as much work.
+  if (!steps && steps.error().code == Errc::invalid_argument)
+    return fail(
+        Errc::invalid_argument,
+        (action.kind == ActionKind::post ? "at '/data': " : "at '': ") + steps.error().message);
+  return steps;
+}
+
+// A schema that is in force already may stay: a program that declares its collections each time it
+// starts goes on, and the other members of the declaration can change.
+Result<std::size_t> CostGuard::steps_of_declaration(const Action& action, const Applied& applied) {
+  Lookup stored;
+  if (is_declaration_patch(action.value.view())) {
+    TRY_ASSIGN(stored, applied.look_up(action.collection, action.key));
+    if (!stands(stored.record)) return 0;
+  }
+  TRY_ASSIGN(const Declaration declaration,
+             changed_declaration(stored.record, action.value.view()));
+  if (declaration.schema == nullptr) return 0;
+  const auto checked = check_patterns(*declaration.schema);
+  if (checked) return 0;
+  TRY_ASSIGN(const InForcePtr before, in_force(action.key, applied));
+  if (before != nullptr && before->declaration.schema != nullptr &&
+      before->declaration.schema->source() == declaration.schema->source())
+    return 0;
+  return fail(checked.error().code, "schema: " + checked.error().message);
+}
+
+bool CostGuard::is_free(const Command& command, const Applied& applied) {
+  return std::all_of(command.actions.begin(), command.actions.end(), [&](const Action& action) {
+    if (!has_value(action)) return action.kind != ActionKind::declare;
+    const auto found = applied.look_up(system_collection::collections, action.collection);
+    if (!found || !found->record) return false;
+    const InForcePtr rules = remembered(action.collection, found->record->revision);
+    return rules != nullptr && rules->declaration.schema == nullptr;
+  });
+}
+
+Result<Forecast> CostGuard::forecast(const Command& command, const Applied& applied) {
+  Forecast forecast;
+  for (std::size_t i = 0; i < command.actions.size(); ++i) {
+    const Action& action = command.actions[i];
+    Result<std::size_t> steps = 0;
+    if (action.kind == ActionKind::declare)
+      steps = steps_of_declaration(action, applied);
+    else if (has_value(action))
+      steps = steps_of_value(command.operation, action, schema_steps_max - forecast.steps, applied);
+    if (steps) {
+      forecast.steps += *steps;
+      continue;
+    }
+    const Errc code = steps.error().code;
+    if (code != Errc::too_large && code != Errc::invalid_argument) return Failure{steps.error()};
+    if (applied.is_known(command.operation)) return Forecast{};
+    forecast.refused = refused_at(i, std::move(steps).error());
+    return forecast;
+  }
+  return forecast;
+}
+
+}  // namespace mainstay::record

@@ -1,0 +1,50 @@
+#include "runtime/record/schema/pattern.hpp"
+
+#include <algorithm>
+
+#include "runtime/record/schema/pattern_dialect.hpp"
+#include "runtime/record/schema/pattern_size.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+constexpr std::int64_t memory_bytes = 512 * 1024;
+
+// Measured with RE2 of 2022 on random texts. Up to this width all that RE2 may have to keep in mind
+// has room in its memory, and a byte takes one look; beyond it follows each character by itself.
+constexpr std::size_t width_remembered = 10;
+constexpr std::size_t steps_per_character = 2;
+// Classes of many characters, such as \p{L}, are searched through.
+constexpr std::size_t instructions_per_step = 100;
+
+constexpr std::size_t character_bytes_max = 4;
+
+}  // namespace
+
+Pattern::Pattern(std::string text, std::unique_ptr<RE2> expression)
+    : text_{std::move(text)}, expression_{std::move(expression)} {
+  const PatternSize size = size_of(text_);
+  steps_per_byte_ = static_cast<std::size_t>(expression_->ProgramSize()) / instructions_per_step;
+  if (size.width > width_remembered) steps_per_byte_ += size.width * steps_per_character;
+  const bool ends = size.reach < SIZE_MAX / character_bytes_max;
+  reach_ = ends ? (size.reach + 1) * character_bytes_max : SIZE_MAX;
+}
+
+Result<Pattern> Pattern::compile(const std::string& text) {
+  const Result<std::string> source = has_newer_re2() ? translate_for_newer_re2(text) : text;
+  if (!source) return fail(source.error().code, source.error().message);
+  RE2::Options options;
+  options.set_log_errors(false);
+  options.set_never_capture(true);
+  options.set_max_mem(memory_bytes);
+  auto expression = std::make_unique<RE2>(*source, options);
+  if (!expression->ok()) return fail(Errc::invalid_argument, expression->error());
+  return Pattern{text, std::move(expression)};
+}
+
+std::size_t Pattern::steps(std::size_t bytes) const {
+  return steps_per_byte_ * std::min(bytes, reach_);
+}
+
+}  // namespace mainstay::record

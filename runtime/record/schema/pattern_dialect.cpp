@@ -1,0 +1,246 @@
+#include "runtime/record/schema/pattern_dialect.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <vector>
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include "runtime/base/utf8.hpp"
+#include "runtime/record/schema/pattern_alternatives.hpp"
+#include "runtime/record/schema/pattern_tokens.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+// The characters that Unicode 15.1 added. No older character changed its classes.
+constexpr auto new_characters =
+    std::to_array<CodeRange>({{0x2ffc, 0x2fff}, {0x31ef, 0x31ef}, {0x2ebf0, 0x2ee5d}});
+
+// Unicode 15.1 made these pairs equal if case is ignored. The two have the same classes.
+constexpr auto new_case_pairs = std::to_array<std::array<std::uint32_t, 2>>(
+    {{0x390, 0x1fd3}, {0x3b0, 0x1fe3}, {0xfb05, 0xfb06}});
+
+// --- syntax errors ---
+
+struct SyntaxError {
+  RE2::ErrorCode code = RE2::NoError;
+  std::string message;
+};
+
+std::optional<SyntaxError> syntax_error_of(const std::string& pattern) {
+  constexpr std::int64_t too_little_to_compile = 3;
+  RE2::Options options{RE2::Quiet};
+  options.set_never_capture(true);
+  options.set_max_mem(too_little_to_compile);
+  const RE2 parsed{pattern, options};
+  if (parsed.ok() || parsed.error_code() == RE2::ErrorPatternTooLarge) return std::nullopt;
+  return SyntaxError{parsed.error_code(), parsed.error()};
+}
+
+bool has_new_character(std::string_view text) {
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::uint32_t code = code_point_at(text, at).value;
+    for (const CodeRange& range : new_characters)
+      if (range.first <= code && code <= range.last) return true;
+  }
+  return false;
+}
+
+// The old RE2's error for a group that a newer one accepts, or refuses in other words.
+std::optional<std::string> old_refusal_of(const PatternToken& token) {
+  if (token.kind != PatternToken::Kind::open) return std::nullopt;
+  if (token.text == "(?<") return "invalid perl operator: (?<";
+  if (token.text.starts_with("(?P<") && has_new_character(token.text))
+    return "invalid named capture group: " + std::string{token.text};
+  return std::nullopt;
+}
+
+std::optional<std::string> old_syntax_error(const std::string& pattern,
+                                            const std::vector<PatternToken>& tokens) {
+  for (const PatternToken& token : tokens) {
+    auto refusal = old_refusal_of(token);
+    if (!refusal) continue;
+    // The parser reports its first error. Open groups are no error before the end.
+    const auto earlier = syntax_error_of({pattern.data(), token.text.data()});
+    if (!earlier || earlier->code == RE2::ErrorMissingParen) return refusal;
+    break;
+  }
+  const auto error = syntax_error_of(pattern);
+  return error ? std::optional{error->message} : std::nullopt;
+}
+
+// --- character classes ---
+
+struct UnicodeClass {
+  std::string_view name;
+  bool is_negated = false;
+};
+
+// Of \pL, \p{Han}, \P{Han} and \p{^Han}.
+std::optional<UnicodeClass> unicode_class(std::string_view text) {
+  if (!text.starts_with("\\p") && !text.starts_with("\\P")) return std::nullopt;
+  UnicodeClass found{text.substr(2), text[1] == 'P'};
+  if (found.name.starts_with('{') && found.name.ends_with('}'))
+    found.name = found.name.substr(1, found.name.size() - 2);
+  if (found.name.starts_with('^')) found = {found.name.substr(1), !found.is_negated};
+  return found;
+}
+
+std::string spelled(std::span<const CodeRange> ranges) {
+  std::string text;
+  for (const CodeRange& range : ranges)
+    text += fmt::format("\\x{{{:x}}}-\\x{{{:x}}}", range.first, range.last);
+  return text;
+}
+
+std::string case_sensitive(std::uint32_t code) {
+  return fmt::format("(?-i:\\x{{{:x}}})", code);
+}
+
+// No text has a surrogate. It only keeps RE2 from factoring the letter out of its neighbors.
+std::string small_letter_only(char letter) {
+  return fmt::format("(?-i:[{}\\x{{d800}}])", letter);
+}
+
+// Both lists are sorted.
+std::vector<CodeRange> ranges_without(std::span<const CodeRange> ranges,
+                                      std::span<const CodeRange> removed) {
+  std::vector<CodeRange> left;
+  for (CodeRange range : ranges) {
+    for (const CodeRange& gap : removed) {
+      if (gap.last < range.first || gap.first > range.last) continue;
+      if (gap.first > range.first) left.push_back({range.first, gap.first - 1});
+      range.first = gap.last + 1;
+    }
+    if (range.first <= range.last) left.push_back(range);
+  }
+  return left;
+}
+
+// Writes a token as alternatives, which RE2 merges into one class again. Its program then has the
+// same size as in the old RE2, so the same patterns are too large.
+class ClassTranslator {
+ public:
+  std::string translate(const PatternToken& token) {
+    const bool has_unicode_class =
+        std::any_of(token.classes.begin(), token.classes.end(),
+                    [](std::string_view text) { return unicode_class(text).has_value(); });
+    if (!has_unicode_class && case_pair_halves(token, true).empty()) return std::string{token.text};
+    std::string text;
+    for (const std::string& part : token.is_negated ? negated_parts(token) : parts(token))
+      text += (text.empty() ? "(?:" : "|") + part;
+    return text + ")";
+  }
+
+  bool matches(const PatternToken& token, std::uint32_t code) {
+    bool found = token.has_in_ranges(code) || is_in_classes(token, code);
+    if (!found && token.ignores_case && !token.ranges.empty())
+      found = class_matches(spelled(token.ranges), true, code);
+    return found != token.is_negated;
+  }
+
+ private:
+  std::vector<std::string> parts(const PatternToken& token) {
+    std::vector<std::string> result;
+    const bool has_new = classes_have_new_characters(token);
+    if (has_new) result.push_back("[" + new_characters_ + "]");
+    for (const std::string_view text : std::set(token.classes.begin(), token.classes.end())) {
+      const auto unicode = has_new ? std::nullopt : unicode_class(text);
+      result.push_back(unicode ? fmt::format("[^\\{}{{{}}}{}]", unicode->is_negated ? 'p' : 'P',
+                                             unicode->name, new_characters_)
+                               : fmt::format("[{}]", text));
+    }
+    const std::vector<CodeRange> halves = case_pair_halves(token, true);
+    for (const CodeRange& half : halves) result.push_back(case_sensitive(half.first));
+    const std::vector<CodeRange> rest = ranges_without(token.ranges, halves);
+    if (rest.empty()) return result;
+    // RE2 would take a class of just [Kk] for a letter in any case, and add the Kelvin sign.
+    const std::size_t apart = !token.ignores_case && rest.size() == 2 ? 1 : 0;
+    if (apart == 1) result.push_back("[" + spelled(std::span{rest}.first(1)) + "]");
+    result.push_back("[" + spelled(std::span{rest}.subspan(apart)) + "]");
+    return result;
+  }
+
+  std::vector<std::string> negated_parts(const PatternToken& token) {
+    std::string excluded = spelled(token.ranges) + new_characters_;
+    for (const std::string_view text : token.classes) excluded += text;
+    std::vector<std::string> result{"[^" + excluded + "]"};
+    const std::vector<CodeRange> included = ranges_without(new_characters, token.ranges);
+    if (!included.empty() && !classes_have_new_characters(token))
+      result.push_back("[" + spelled(included) + "]");
+    for (const CodeRange& half : case_pair_halves(token, false))
+      if (!is_in_classes(token, half.first)) result.push_back(case_sensitive(half.first));
+    return result;
+  }
+
+  // Of the new case pairs that the token lists only half of: the listed or the other halves.
+  static std::vector<CodeRange> case_pair_halves(const PatternToken& token, bool listed) {
+    std::vector<CodeRange> halves;
+    if (!token.ignores_case) return halves;
+    for (const auto& [a, b] : new_case_pairs) {
+      if (token.has_in_ranges(a) == token.has_in_ranges(b)) continue;
+      const std::uint32_t half = token.has_in_ranges(a) == listed ? a : b;
+      halves.push_back({half, half});
+    }
+    std::sort(halves.begin(), halves.end());
+    return halves;
+  }
+
+  // The old RE2 treats them like any code point that is still unassigned.
+  bool classes_have_new_characters(const PatternToken& token) {
+    constexpr std::uint32_t never_assigned = 0x10ffff;
+    return is_in_classes(token, never_assigned);
+  }
+
+  bool is_in_classes(const PatternToken& token, std::uint32_t code) {
+    return std::any_of(token.classes.begin(), token.classes.end(), [&](std::string_view text) {
+      return class_matches(std::string{text}, token.ignores_case, code);
+    });
+  }
+
+  bool class_matches(const std::string& members, bool ignores_case, std::uint32_t code) {
+    const std::string source = (ignores_case ? "(?i)[" : "[") + members + "]";
+    std::string encoded;
+    append_utf8(encoded, code);
+    return RE2::FullMatch(encoded, compiled_.try_emplace(source, source, RE2::Quiet).first->second);
+  }
+
+  std::string new_characters_ = spelled(new_characters);
+  std::map<std::string, RE2> compiled_;
+};
+
+}  // namespace
+
+bool has_newer_re2() {
+  static const bool is_newer =
+      !syntax_error_of("(?<name>a)") || RE2::FullMatch("\U0002ebf0", "\\p{Han}");
+  return is_newer;
+}
+
+Result<std::string> translate_for_newer_re2(const std::string& pattern) {
+  const std::vector<PatternToken> tokens = tokenize_pattern(pattern);
+  if (const auto error = old_syntax_error(pattern, tokens))
+    return fail(Errc::invalid_argument, *error);
+  ClassTranslator classes;
+  const auto lost = lost_capitals(tokens, [&](const PatternToken& token, std::uint32_t code) {
+    return classes.matches(token, code);
+  });
+  std::string result;
+  for (std::size_t at = 0; at < tokens.size(); ++at) {
+    const PatternToken& token = tokens[at];
+    const auto letter = lost.find(at);
+    const std::string text =
+        letter == lost.end() ? classes.translate(token) : small_letter_only(letter->second);
+    result += token.is_quoted && text != token.text ? "\\E" + text + "\\Q" : text;
+  }
+  return result;
+}
+
+}  // namespace mainstay::record

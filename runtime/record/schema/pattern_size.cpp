@@ -1,0 +1,240 @@
+#include "runtime/record/schema/pattern_size.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "runtime/base/utf8.hpp"
+
+namespace mainstay::record {
+
+namespace {
+
+constexpr std::size_t without_end = SIZE_MAX;
+
+std::size_t sum(std::size_t a, std::size_t b) {
+  return a > without_end - b ? without_end : a + b;
+}
+std::size_t product(std::size_t a, std::size_t b) {
+  return b != 0 && a > without_end / b ? without_end : a * b;
+}
+
+// A part of a pattern. All counts are of characters.
+struct PatternPart {
+  std::size_t all = 0;       // that it consists of
+  std::size_t at_once = 0;   // of them, in mind at one moment when it is entered at one moment
+  std::size_t shortest = 0;  // text that it matches
+  std::size_t longest = 0;
+  bool from_start = false;  // matches at the beginning of the text only
+
+  // Moments at which what follows it is entered.
+  std::size_t spread() const {
+    return longest == without_end ? without_end : longest - shortest + 1;
+  }
+};
+
+constexpr PatternPart character{1, 1, 1, 1, false};
+constexpr PatternPart start{0, 0, 0, 0, true};
+
+PatternPart sequence(const PatternPart& a, const PatternPart& b) {
+  const std::size_t behind = std::min(b.all, product(b.at_once, a.spread()));
+  return {sum(a.all, b.all), a.spread() == 1 ? std::max(a.at_once, behind) : sum(a.at_once, behind),
+          sum(a.shortest, b.shortest), sum(a.longest, b.longest),
+          a.from_start || (a.longest == 0 && b.from_start)};
+}
+
+PatternPart either(const PatternPart& a, const PatternPart& b) {
+  return {sum(a.all, b.all), sum(a.at_once, b.at_once), std::min(a.shortest, b.shortest),
+          std::max(a.longest, b.longest), a.from_start && b.from_start};
+}
+
+// `most` without_end: as often as there is.
+PatternPart repeated(const PatternPart& part, std::size_t least, std::size_t most) {
+  const std::size_t copies = most == without_end ? std::max<std::size_t>(least, 1) : most;
+  const std::size_t all = product(part.all, copies);
+  // Copies of one length are entered one after the other.
+  const std::size_t at_once = part.spread() == 1 ? std::min(all, part.at_once) : all;
+  const std::size_t longest = part.longest == 0 ? 0 : product(part.longest, most);
+  return {all, at_once, product(part.shortest, least), longest, part.from_start && least > 0};
+}
+
+struct OpenGroup {
+  std::optional<PatternPart> earlier;  // the alternatives before the current one
+  PatternPart current;
+
+  PatternPart whole() const { return earlier ? either(*earlier, current) : current; }
+};
+
+// Reads what RE2 has taken already, and so need not refuse anything.
+class Reader {
+ public:
+  explicit Reader(std::string_view text) : text_{text} {}
+
+  PatternSize read() {
+    const PatternPart whole = alternatives();
+    // In the middle of a text the search begins anew with each character.
+    if (!whole.from_start || by_line_) return {whole.all, without_end};
+    return {whole.at_once, whole.longest};
+  }
+
+ private:
+  bool next_is(std::string_view word) const { return text_.substr(at_).starts_with(word); }
+  bool take(std::string_view word) {
+    if (!next_is(word)) return false;
+    at_ += word.size();
+    return true;
+  }
+  // Behind the next `end`, or at the end.
+  void skip_to(std::string_view end) {
+    const std::size_t found = text_.find(end, at_);
+    at_ = found == std::string_view::npos ? text_.size() : found + end.size();
+  }
+  void skip_character() {
+    at_ = std::min(text_.size(), at_ + std::max<std::size_t>(1, code_point_at(text_, at_).bytes));
+  }
+
+  // Not recursive, because groups can be nested deeply enough to overflow the stack.
+  PatternPart alternatives() {
+    std::vector<OpenGroup> open(1);
+    const auto append = [&open](const PatternPart& part) {
+      open.back().current = sequence(open.back().current, part);
+    };
+    for (;;) {
+      if (at_ == text_.size() || take(")")) {
+        const PatternPart closed = open.back().whole();
+        open.pop_back();
+        if (open.empty()) return closed;
+        append(with_repetitions(closed));
+      } else if (take("|")) {
+        open.back() = {open.back().whole(), {}};
+      } else if (take("\\Q")) {
+        append(quoted());
+      } else if (!take("(")) {
+        append(with_repetitions(atom()));
+      } else if (opens_group()) {
+        open.emplace_back();
+      } else {
+        append(with_repetitions({}));
+      }
+    }
+  }
+
+  PatternPart with_repetitions(PatternPart found) {
+    while (at_ < text_.size()) {
+      if (take("*"))
+        found = repeated(found, 0, without_end);
+      else if (take("+"))
+        found = repeated(found, 1, without_end);
+      else if (take("?"))
+        found = repeated(found, 0, 1);
+      else if (!counted(found))
+        break;
+    }
+    return found;
+  }
+
+  PatternPart quoted() {
+    PatternPart found;
+    while (at_ < text_.size() && !take("\\E")) {
+      skip_character();
+      found = sequence(found, character);
+    }
+    return found;
+  }
+
+  std::size_t number() {
+    std::size_t value = 0;
+    for (; at_ < text_.size() && text_[at_] >= '0' && text_[at_] <= '9'; ++at_)
+      value = sum(product(value, 10), static_cast<std::size_t>(text_[at_] - '0'));
+    return value;
+  }
+
+  // {3}, {3,} or {3,5}. Any other brace stands for itself.
+  bool counted(PatternPart& part) {
+    const std::size_t begin = at_;
+    if (!take("{")) return false;
+    const std::size_t digits = at_;
+    const std::size_t least = number();
+    bool good = at_ > digits;
+    std::size_t most = least;
+    if (take(",")) most = next_is("}") ? without_end : number();
+    good = take("}") && good;
+    if (good)
+      part = repeated(part, least, most);
+    else
+      at_ = begin;
+    return good;
+  }
+
+  PatternPart atom() {
+    if (take("^")) return start;
+    if (take("$")) return {};
+    if (take("[")) return one_of();
+    if (next_is("\\")) return escaped();
+    skip_character();
+    return character;
+  }
+
+  // Reads what follows a parenthesis. False if that only sets flags.
+  bool opens_group() {
+    if (take("?P<") || take("?<")) {
+      skip_to(">");
+    } else if (take("?")) {
+      const std::size_t end = std::min(text_.find_first_of(":)", at_), text_.size());
+      const std::string_view flags = text_.substr(at_, end - at_);
+      // `^` at the beginning of each line, too.
+      by_line_ = by_line_ || flags.substr(0, flags.find('-')).find('m') != std::string_view::npos;
+      at_ = end;
+      if (take(")")) return false;
+      take(":");
+    }
+    return true;
+  }
+
+  PatternPart one_of() {
+    take("^");
+    take("]");  // in the first place it stands for itself
+    while (at_ < text_.size() && !take("]")) {
+      if (take("[:"))
+        skip_to(":]");
+      else if (next_is("\\"))
+        escaped();
+      else
+        skip_character();
+    }
+    return character;
+  }
+
+  PatternPart escaped() {
+    take("\\");
+    if (take("A")) return start;
+    if (take("z") || take("b") || take("B")) return {};
+    const bool in_braces = next_is("p{") || next_is("P{") || next_is("x{");
+    if (in_braces) {
+      skip_to("}");
+    } else if (take("p") || take("P")) {
+      skip_character();
+    } else if (take("x")) {
+      at_ = std::min(text_.size(), at_ + 2);
+    } else if (next_is("0") || next_is("1") || next_is("2") || next_is("3")) {
+      for (int i = 0; i < 3 && at_ < text_.size() && text_[at_] >= '0' && text_[at_] <= '7'; ++i)
+        ++at_;
+    } else {
+      skip_character();
+    }
+    return character;
+  }
+
+  std::string_view text_;
+  std::size_t at_ = 0;
+  bool by_line_ = false;
+};
+
+}  // namespace
+
+PatternSize size_of(std::string_view pattern) {
+  return Reader{pattern}.read();
+}
+
+}  // namespace mainstay::record

@@ -1,0 +1,33 @@
+#include "runtime/record/versions/version.hpp"
+
+#include "runtime/record/regions/conflicts.hpp"
+#include "runtime/record/state.hpp"
+#include "runtime/record/versions/forms_differ.hpp"
+
+namespace mainstay::record {
+
+bool convert(Record& record, RecordForms forms, ClusterVersion from, ClusterVersion to) {
+  bool is_lossy = false;
+  for (; from < to; ++from) forms[from - 1].take(record, NodeId{});
+  for (; from > to; --from) is_lossy = forms[from - 2].leave(record) || is_lossy;
+  return is_lossy;
+}
+
+std::uint64_t count_lossy(const StateReader& state, RecordForms forms, ClusterVersion from,
+                          ClusterVersion to) {
+  std::uint64_t count = 0;
+  if (to < regions_version && from >= regions_version) {
+    const ConflictCounts conflicts = count_conflicts(state);
+    count = conflicts.open + conflicts.expiring;
+  }
+  if (to >= from || !forms_differ(forms, from, to)) return count;
+  const auto look = [&](std::string_view, std::string_view, Record record) {
+    count += convert(record, forms, from, to) ? 1 : 0;
+    return true;
+  };
+  state.scan_all_records(look);
+  state.scan_all_history(look);
+  return count;
+}
+
+}  // namespace mainstay::record
