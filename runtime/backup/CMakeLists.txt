@@ -1,9 +1,12 @@
 mainstay_library(backup
-  SOURCES age_file.cpp age_header.cpp catalogue.cpp codings.cpp crypto.cpp digest.cpp directory_place.cpp evidence.cpp guard.cpp keys.cpp
-          manifest.cpp packing.cpp survey.cpp tracked_changes.cpp uploads.cpp watched_place.cpp
-          place.cpp rebuild.cpp rebuild_plan.cpp rehearsal.cpp repository.cpp retention.cpp rows.cpp s3_place.cpp s3_signature.cpp
-          place_retries.cpp s3_address.cpp s3_client.cpp s3_credentials.cpp s3_errors.cpp s3_listing.cpp
-          sealed_file.cpp segment.cpp set.cpp set_name.cpp sftp_place.cpp short_time.cpp
-          log_time.cpp rescue.cpp
+  SOURCES format/age_file.cpp format/age_header.cpp format/catalogue.cpp format/codings.cpp format/crypto.cpp archive/digest.cpp
+          places/directory_place.cpp evidence.cpp archive/guard.cpp format/keys.cpp
+          format/manifest.cpp format/packing.cpp survey.cpp archive/tracked_changes.cpp archive/uploads.cpp places/watched_place.cpp
+          places/place.cpp restore/rebuild.cpp restore/rebuild_plan.cpp restore/rehearsal.cpp repository.cpp archive/retention.cpp
+          format/rows.cpp places/s3_place.cpp places/s3_signature.cpp
+          places/place_retries.cpp places/s3_address.cpp places/s3_client.cpp places/s3_credentials.cpp places/s3_errors.cpp
+          places/s3_listing.cpp
+          format/sealed_file.cpp format/segment.cpp format/set.cpp format/set_name.cpp places/sftp_place.cpp format/short_time.cpp
+          restore/log_time.cpp restore/rescue.cpp
   DEPENDS mainstay_base mainstay_sys mainstay_consensus mainstay_record mainstay_files mainstay_store mainstay_wire
   PRIVATE_DEPENDS OpenSSL::Crypto PkgConfig::PUGIXML PkgConfig::ZSTD)

@@ -1,6 +1,6 @@
 #include "runtime/backup/evidence.hpp"
 
-#include "runtime/backup/short_time.hpp"
+#include "runtime/backup/format/short_time.hpp"
 
 namespace mainstay::backup {
 

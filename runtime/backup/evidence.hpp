@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/backup/place.hpp"
+#include "runtime/backup/places/place.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json.hpp"
 

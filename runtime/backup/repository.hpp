@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "runtime/backup/place.hpp"
-#include "runtime/backup/set_name.hpp"
+#include "runtime/backup/format/set_name.hpp"
+#include "runtime/backup/places/place.hpp"
 
 namespace mainstay::backup {
 

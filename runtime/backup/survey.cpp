@@ -4,8 +4,8 @@
 #include <map>
 #include <tuple>
 
-#include "runtime/backup/rebuild.hpp"
-#include "runtime/backup/rows.hpp"
+#include "runtime/backup/format/rows.hpp"
+#include "runtime/backup/restore/rebuild.hpp"
 #include "runtime/base/mutant.hpp"
 
 namespace mainstay::backup {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/backup/catalogue.hpp"
-#include "runtime/backup/rebuild_plan.hpp"
+#include "runtime/backup/format/catalogue.hpp"
+#include "runtime/backup/restore/rebuild_plan.hpp"
 
 namespace mainstay::backup {
 

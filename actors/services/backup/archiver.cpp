@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "runtime/backup/rebuild_plan.hpp"
+#include "runtime/backup/restore/rebuild_plan.hpp"
 #include "runtime/backup/survey.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/wire/codec.hpp"

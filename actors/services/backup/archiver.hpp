@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/backup/keys.hpp"
-#include "runtime/backup/place.hpp"
-#include "runtime/backup/segment.hpp"
-#include "runtime/backup/set_name.hpp"
+#include "runtime/backup/format/keys.hpp"
+#include "runtime/backup/format/segment.hpp"
+#include "runtime/backup/format/set_name.hpp"
+#include "runtime/backup/places/place.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/store/node_store.hpp"
 

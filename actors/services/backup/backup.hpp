@@ -18,7 +18,7 @@
 #include "actors/services/backup/session.hpp"
 #include "actors/services/backup/sets.hpp"
 #include "actors/services/backup/settings.hpp"
-#include "runtime/backup/watched_place.hpp"
+#include "runtime/backup/places/watched_place.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/pacing.hpp"
 

@@ -10,8 +10,8 @@
 #include "actors/services/backup/hand.hpp"
 #include "actors/services/backup/report.hpp"
 #include "actors/services/backup/settings.hpp"
-#include "runtime/backup/rehearsal.hpp"
-#include "runtime/backup/watched_place.hpp"
+#include "runtime/backup/places/watched_place.hpp"
+#include "runtime/backup/restore/rehearsal.hpp"
 #include "runtime/integration/hub/pacing.hpp"
 
 namespace mainstay::services {

@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "runtime/backup/catalogue.hpp"
+#include "runtime/backup/format/catalogue.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/placement/rows.hpp"

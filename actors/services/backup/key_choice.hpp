@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/backup/keys.hpp"
+#include "runtime/backup/format/keys.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/consensus/types.hpp"
 #include "runtime/record/state.hpp"

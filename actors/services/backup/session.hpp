@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/services/backup/archiver.hpp"
-#include "runtime/backup/guard.hpp"
+#include "runtime/backup/archive/guard.hpp"
 #include "runtime/backup/survey.hpp"
 
 namespace mainstay::services {

@@ -4,7 +4,7 @@
 
 #include "actors/kit/service.hpp"
 #include "actors/services/backup/hand.hpp"
-#include "runtime/backup/tracked_changes.hpp"
+#include "runtime/backup/archive/tracked_changes.hpp"
 #include "runtime/store/copy_pace.hpp"
 #include "runtime/sys/disk_priority.hpp"
 

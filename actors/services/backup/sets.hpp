@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "runtime/backup/set.hpp"
+#include "runtime/backup/format/set.hpp"
 #include "runtime/store/change_tracker.hpp"
 #include "runtime/store/node_store.hpp"
 

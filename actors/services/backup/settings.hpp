@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "actors/services/backup/schedule.hpp"
-#include "runtime/backup/keys.hpp"
-#include "runtime/backup/place.hpp"
+#include "runtime/backup/format/keys.hpp"
+#include "runtime/backup/places/place.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/limits.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "runtime/backup/rebuild_plan.hpp"
+#include "runtime/backup/restore/rebuild_plan.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

@@ -1,5 +1,5 @@
 // backup prune: what no moment of a window needs any more.
-#include "runtime/backup/retention.hpp"
+#include "runtime/backup/archive/retention.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"

@@ -2,7 +2,7 @@
 
 #include <numeric>
 
-#include "runtime/backup/rebuild.hpp"
+#include "runtime/backup/restore/rebuild.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/print.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/backup/set.hpp"
+#include "runtime/backup/format/set.hpp"
 #include "runtime/store/row_export.hpp"
 #include "runtime/tool/commands.hpp"
 

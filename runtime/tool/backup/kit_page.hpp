@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/backup/place.hpp"
+#include "runtime/backup/places/place.hpp"
 #include "runtime/config/values.hpp"
 
 namespace mainstay::tool {

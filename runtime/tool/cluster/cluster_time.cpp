@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/log_time.hpp"
+#include "runtime/backup/restore/log_time.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/record/versions/version.hpp"
 #include "runtime/tool/commands.hpp"

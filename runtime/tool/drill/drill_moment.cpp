@@ -1,5 +1,5 @@
 // drill moment: a moment comes back as it was, as the service `drill` tries it at night.
-#include "runtime/backup/rehearsal.hpp"
+#include "runtime/backup/restore/rehearsal.hpp"
 #include "runtime/sys/disk_priority.hpp"
 #include "runtime/tool/drill/drill.hpp"
 #include "runtime/tool/drill/drill_room.hpp"

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include "runtime/backup/rehearsal.hpp"
+#include "runtime/backup/restore/rehearsal.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/sys/disk_priority.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "runtime/backup/log_time.hpp"
+#include "runtime/backup/restore/log_time.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/http/target.hpp"

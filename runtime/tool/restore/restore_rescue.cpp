@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/catalogue.hpp"
-#include "runtime/backup/rescue.hpp"
+#include "runtime/backup/format/catalogue.hpp"
+#include "runtime/backup/restore/rescue.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "runtime/backup/place.hpp"
+#include "runtime/backup/places/place.hpp"
 #include "runtime/store/row_export.hpp"
 
 namespace mainstay::tool {

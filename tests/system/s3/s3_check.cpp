@@ -5,7 +5,7 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/backup/set.hpp"
+#include "runtime/backup/format/set.hpp"
 #include "tests/unit/backup/manifest_fixture.hpp"
 #include "tests/unit/backup/place_rules.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/backup/rebuild_plan.hpp"
+#include "runtime/backup/restore/rebuild_plan.hpp"
 #include "runtime/base/assert.hpp"
 #include "runtime/base/random.hpp"
 

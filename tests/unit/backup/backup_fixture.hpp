@@ -9,8 +9,8 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/backup/directory_place.hpp"
-#include "runtime/backup/keys.hpp"
+#include "runtime/backup/format/keys.hpp"
+#include "runtime/backup/places/directory_place.hpp"
 #include "runtime/base/random.hpp"
 #include "tests/unit/tls/temporary_directory.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/backup/set.hpp"
+#include "runtime/backup/format/set.hpp"
 #include "tests/unit/backup/backup_fixture.hpp"
 #include "tests/unit/backup/manifest_fixture.hpp"
 

@@ -1,7 +1,7 @@
 // A manifest with a value of its own in every field.
 #pragma once
 
-#include "runtime/backup/manifest.hpp"
+#include "runtime/backup/format/manifest.hpp"
 
 namespace mainstay::backup {
 

@@ -6,7 +6,7 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/backup/place.hpp"
+#include "runtime/backup/places/place.hpp"
 
 namespace mainstay::backup {
 

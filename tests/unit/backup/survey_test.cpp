@@ -1,7 +1,7 @@
 #include "runtime/backup/survey.hpp"
 
-#include "runtime/backup/retention.hpp"
-#include "runtime/backup/set.hpp"
+#include "runtime/backup/archive/retention.hpp"
+#include "runtime/backup/format/set.hpp"
 #include "tests/unit/backup/backup_fixture.hpp"
 
 namespace mainstay::backup {

@@ -1,5 +1,5 @@
 // backup kit: the page has all that a restore needs, and no secret.
-#include "runtime/backup/keys.hpp"
+#include "runtime/backup/format/keys.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/document.hpp"
 #include "tests/unit/tool/fake_node.hpp"

@@ -1,8 +1,8 @@
 // The fixture of the tests of the restore commands.
 #pragma once
 
-#include "runtime/backup/catalogue.hpp"
-#include "runtime/backup/directory_place.hpp"
+#include "runtime/backup/format/catalogue.hpp"
+#include "runtime/backup/places/directory_place.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/tool/document.hpp"

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/backup/rebuild_plan.hpp"
+#include "runtime/backup/restore/rebuild_plan.hpp"
 #include "tests/actor/services/backup/memory_place.hpp"
 #include "tests/unit/store/store_fixture.hpp"
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "actors/services/backup/backup.hpp"
-#include "runtime/backup/segment.hpp"
+#include "runtime/backup/format/segment.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "tests/actor/services/backup/service_fixture.hpp"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/backup/place.hpp"
+#include "runtime/backup/places/place.hpp"
 
 namespace mainstay::services {
 

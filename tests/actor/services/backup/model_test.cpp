@@ -3,8 +3,8 @@
 // promises can be restored from its repository, and so can any entry before it, with the records
 // that the cluster had then.
 #include "actors/services/backup/backup.hpp"
-#include "runtime/backup/rebuild.hpp"
 #include "runtime/backup/repository.hpp"
+#include "runtime/backup/restore/rebuild.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "tests/actor/services/backup/service_fixture.hpp"
 #include "tests/harness/effort.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/services/backup/backup.hpp"
-#include "runtime/backup/rebuild.hpp"
+#include "runtime/backup/restore/rebuild.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/wire/codec.hpp"
 #include "tests/actor/services/backup/service_fixture.hpp"

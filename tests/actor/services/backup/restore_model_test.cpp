@@ -3,7 +3,7 @@
 // requested time. MAINSTAY_BACKUP=full runs 2,000 seeds.
 #include <cstdlib>
 
-#include "runtime/backup/retention.hpp"
+#include "runtime/backup/archive/retention.hpp"
 #include "runtime/placement/pause.hpp"
 #include "tests/actor/services/backup/plant_fixture.hpp"
 #include "tests/harness/effort.hpp"

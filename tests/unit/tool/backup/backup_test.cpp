@@ -2,7 +2,7 @@
 // node, and what is refused on the way.
 #include <filesystem>
 
-#include "runtime/backup/set.hpp"
+#include "runtime/backup/format/set.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/store/row_export.hpp"
 #include "runtime/tool/document.hpp"

@@ -3,7 +3,7 @@
 #include <csignal>
 #include <thread>
 
-#include "runtime/backup/keys.hpp"
+#include "runtime/backup/format/keys.hpp"
 #include "runtime/http/client.hpp"
 #include "tests/unit/store/random_commands.hpp"
 #include "tests/unit/tool/fake_node.hpp"

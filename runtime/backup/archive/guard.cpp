@@ -1,0 +1,190 @@
+#include "runtime/backup/archive/guard.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+
+namespace mainstay::backup {
+
+using consensus::Index;
+
+namespace {
+
+constexpr std::size_t remembered_writers_max = 8;
+
+bool is_among(const std::vector<std::string>& all, const std::string& one) {
+  return std::find(all.begin(), all.end(), one) != all.end();
+}
+
+}  // namespace
+
+json::Value Remembered::to_value() const {
+  json::Array tokens;
+  for (const std::string& writer : writers) tokens.push_back(json::Value::string(writer));
+  json::Value value = json::Value::object({{"id", json::Value::string(repository)},
+                                           {"claim", json::Value::number(claim)},
+                                           {"writers", json::Value::array(std::move(tokens))}});
+  if (!foreign_segment.empty()) value.set("foreign_segment", json::Value::string(foreign_segment));
+  if (needs_backup) value.set("needs_backup", json::Value::boolean(true));
+  return value;
+}
+
+Remembered Remembered::of(const json::Value* value, Index head) {
+  Remembered remembered;
+  remembered.head = head;
+  if (value == nullptr) return remembered;
+  remembered.repository = text_of(*value, "id");
+  remembered.foreign_segment = text_of(*value, "foreign_segment");
+  remembered.needs_backup = json::flag_at(*value, "needs_backup");
+  remembered.claim = json::number_at(*value, "claim");
+  for (const json::Value& writer : json::items_at(*value, "writers"))
+    remembered.writers.push_back(writer.text());
+  return remembered;
+}
+
+void Guard::forget() {
+  parts_.remembered.repository.clear();
+  parts_.remembered.head = 0;
+  if (MUTANT(new_repository_forgets_claims)) parts_.remembered = {};
+  accepts_any_ = true;
+  mine_.reset();
+  is_incumbent_ = has_archived_ = false;
+}
+
+Result<void> Guard::look(Place& place) {
+  TRY(identify(place));
+  TRY_ASSIGN(const auto fork, read_fork(place, parts_.cluster));
+  if (fork)
+    return shared_with_copy(
+        place, fmt::format("two clusters have archived different logs after entry {}", *fork));
+  TRY_ASSIGN(last_, read_last_claim(place, parts_.cluster, parts_.service));
+  is_challenged_ = last_ && is_foreign(*last_);
+  if (is_challenged_ && !is_incumbent_)
+    return shared_with_copy(place,
+                            "another cluster with the same ID has claimed it for its own backups");
+  if (has_claim()) is_incumbent_ = true;
+  // The copy has inherited the current token, so the answer needs a new one.
+  if (is_challenged_ && mine_ && mine_->writer == parts_.token)
+    parts_.token = hex_of(xxh3_128(parts_.token + last_->writer));
+  remember_token();
+  return {};
+}
+
+Result<ClaimsByService> Guard::find_other_keys(Place& place) const {
+  TRY_ASSIGN(ClaimsByService claims, read_other_claims(place, parts_.cluster, parts_.service));
+  std::erase_if(claims,
+                [this](const auto& one) { return one.second.recipients == parts_.recipients; });
+  return claims;
+}
+
+Result<void> Guard::identify(Place& place) {
+  Remembered& remembered = parts_.remembered;
+  TRY_ASSIGN(const auto root, place.list(""));
+  const std::vector<std::string> ids = repository_ids(root);
+  if (is_among(ids, remembered.repository)) return {};
+  // An older release has stored no ID, but it has left the cluster's folder.
+  const bool is_adopted = remembered.repository.empty() &&
+                          std::any_of(root.begin(), root.end(), [this](const PlacedFile& one) {
+                            return one.name == to_string(parts_.cluster);
+                          });
+  const bool is_first_contact = accepts_any_ || (remembered.claim == 0 && remembered.head == 0);
+  if (!is_first_contact && !is_adopted && !MUTANT(repository_id_ignored))
+    return fail(
+        Errc::conflict,
+        fmt::format("'{}' is not the repository that holds this cluster's backups. It is "
+                    "unmounted, emptied or replaced. Make the original repository available "
+                    "again. To use this one instead, run `mainstay backup run {} "
+                    "--new-repository`",
+                    place.text(), parts_.service));
+  if (ids.empty()) TRY(write_repository_id(place, parts_.token));
+  remembered.repository = ids.empty() ? parts_.token : ids.front();
+  accepts_any_ = false;
+  return {};
+}
+
+// A claim with a lower number than the cluster remembers is in an outdated copy of the repository.
+bool Guard::is_foreign(const Claim& claim) const {
+  const Remembered& remembered = parts_.remembered;
+  return remembered.claim != 0 && claim.number >= remembered.claim && !claim.writer.empty() &&
+         !is_among(remembered.writers, claim.writer) && !MUTANT(foreign_claim_ignored);
+}
+
+void Guard::remember_token() {
+  std::vector<std::string>& writers = parts_.remembered.writers;
+  if (is_among(writers, parts_.token)) return;
+  writers.push_back(parts_.token);
+  if (writers.size() <= remembered_writers_max) return;
+  const bool oldest_is_needed = last_ && last_->writer == writers.front();
+  writers.erase(writers.begin() + (oldest_is_needed ? 1 : 0));
+}
+
+Result<bool> Guard::claim(Place& place, Index applied) {
+  // A challenger has not written anything, so the log is still as this instance left it.
+  const std::optional<Claim>& before = is_challenged_ ? mine_ : last_;
+  const bool log_continues =
+      !parts_.remembered.needs_backup && before && before->number >= parts_.remembered.claim &&
+      (before->recipients == parts_.recipients || MUTANT(log_recipients_ignored));
+  const bool must_wait = last_ && !is_incumbent_;
+  TRY(write_ancestors(place, parts_.cluster, parts_.ancestors));
+  TRY(put_claim(place, last_ ? last_->number + 1 : 1, log_continues ? before->sets_from : applied));
+  is_challenged_ = parts_.remembered.needs_backup = false;
+  if (!must_wait) is_incumbent_ = true;
+  return must_wait;
+}
+
+Result<void> Guard::require_sets_from(Place& place, Index entry) {
+  if (!mine_ || entry <= mine_->sets_from) return {};
+  return put_claim(place, mine_->number + 1, entry);
+}
+
+Result<void> Guard::put_claim(Place& place, std::uint64_t number, Index sets_from) {
+  const Claim claim{number, parts_.token, parts_.recipients, sets_from};
+  TRY(write_claim(place, parts_.cluster, parts_.service, claim));
+  last_ = mine_ = claim;
+  parts_.remembered.claim = number;
+  return {};
+}
+
+Result<bool> Guard::finds_own_claim(Place& place) const {
+  if (!mine_) return false;
+  return has_file(place, claim_path(parts_.cluster, parts_.service, mine_->number));
+}
+
+Result<bool> Guard::finds_no_later_claim(Place& place) const {
+  if (!mine_) return false;
+  TRY_ASSIGN(const bool found,
+             has_file(place, claim_path(parts_.cluster, parts_.service, mine_->number + 1)));
+  return !found || MUTANT(later_claim_ignored);
+}
+
+Failure Guard::refuse_foreign_log(Place& place, Index common, const std::string& evidence) {
+  if (has_archived_ && !MUTANT(fork_not_recorded)) {
+    if (const auto recorded = write_fork(place, parts_.cluster, common); !recorded)
+      return Failure{recorded.error()};
+    // A new claim makes the other cluster look now. Without it, that cluster's next look finds the
+    // fork.
+    if (last_)
+      static_cast<void>(write_claim(place, parts_.cluster, parts_.service,
+                                    {last_->number + 1, parts_.token, {}, 0}));
+  }
+  return shared_with_copy(place, evidence);
+}
+
+Failure Guard::shared_with_copy(const Place& place, const std::string& evidence) const {
+  return fail(
+      Errc::conflict,
+      fmt::format(
+          "backups are stopped because the repository '{}' does not match this "
+          "cluster: {}. Either a copy of this cluster uses the same repository, or "
+          "this cluster's disks are older than the backups. If the nodes were reverted to older "
+          "disks, the repository has writes that the cluster has lost: recover them with `mainstay "
+          "restore cluster`. If this cluster is the "
+          "copy, remove its backup service. If it is the original, stop the copy, and then move "
+          "the folder {} out of the repository or configure a different repository",
+          place.text(), evidence, to_string(parts_.cluster)));
+}
+
+}  // namespace mainstay::backup

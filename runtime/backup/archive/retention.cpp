@@ -1,0 +1,224 @@
+#include "runtime/backup/archive/retention.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "runtime/backup/survey.hpp"
+#include "runtime/base/mutant.hpp"
+
+namespace mainstay::backup {
+
+namespace {
+
+constexpr std::chrono::days window_max{36'500};
+// Clocks of the cluster and of whoever made a set differ by less.
+constexpr std::chrono::hours clocks_differ_max{1};
+constexpr std::chrono::days settled{1};  // nobody writes any more what was begun so long ago
+
+bool is_older(const SetName& a, const SetName& b) {
+  return std::tie(a.taken_at, a.entry) < std::tie(b.taken_at, b.entry);
+}
+
+// Whether the archived log surely goes on from the set. The end of a disk's log that no majority
+// had is of an earlier term than what was written over it.
+bool is_on_the_line(const SetName& set, const std::vector<SegmentName>& segments) {
+  bool is_doubtful = false;
+  for (const SegmentName& one : segments) {
+    if (one.end.entry <= set.entry && one.end.term > set.term) return false;
+    if (one.first > set.entry || one.end.entry < set.entry) continue;
+    if (one.end.term == set.term) return true;
+    is_doubtful = true;
+  }
+  return !is_doubtful;
+}
+
+// A wrong clock may have dated the set back: a set with an earlier entry is within the window.
+bool is_backdated(const SetName& set, const Archive& archive, WallTime begin, WallTime now) {
+  return std::any_of(archive.sets.begin(), archive.sets.end(), [&](const SetName& other) {
+    return other.entry < set.entry && other.taken_at > begin && other.taken_at <= now;
+  });
+}
+
+// The last set from which all of the window can be reached; nothing: there is none.
+const SetName* base_of(const Archive& archive, WallTime now, std::chrono::days window,
+                       const std::vector<SetName>& doubtful) {
+  const WallTime begin = now - window - clocks_differ_max;
+  const SetName* base = nullptr;
+  for (const SetName& set : archive.sets)
+    if (set.taken_at <= begin && (base == nullptr || set.entry > base->entry) &&
+        std::find(doubtful.begin(), doubtful.end(), set) == doubtful.end() &&
+        is_on_the_line(set, archive.segments) && !is_backdated(set, archive, begin, now))
+      base = &set;
+  return base;
+}
+
+// Whether choosing this base lets any file go.
+bool frees_files(const Archive& archive, const SetName& base) {
+  return std::any_of(archive.sets.begin(), archive.sets.end(),
+                     [&base](const SetName& one) {
+                       return one.entry < base.entry && !one.is_full_of(base);
+                     }) ||
+         std::any_of(archive.segments.begin(), archive.segments.end(),
+                     [&base](const SegmentName& one) { return one.end.entry <= base.entry; });
+}
+
+// Checks the candidates for the base, the newest first, and returns those that the window must not
+// rely on. The backups of older releases have no checksums that can be read without a key, so one
+// more full backup stays in reserve.
+Result<std::vector<SetName>> doubtful_sets(Place& place, const Archive& archive, WallTime now,
+                                           std::chrono::days window, Pruning& pruning) {
+  std::vector<SetName> doubtful;
+  std::optional<consensus::Index> unproven_full;
+  while (const SetName* base = base_of(archive, now, window, doubtful)) {
+    if (!frees_files(archive, *base) || MUTANT(prune_trusts_base)) break;
+    TRY_ASSIGN(const SetCheck check, check_set(place, *base, Depth::checksums));
+    const consensus::Index full = base->full_entry.value_or(base->entry);
+    if (!check.damage.empty()) {
+      pruning.damage.push_back("the backup " + base->text() + " is damaged: " + check.damage);
+    } else if (!check.contents || !check.contents->is_rescue) {
+      if (check.is_proven || unproven_full.value_or(full) != full) break;
+      unproven_full = full;
+    }
+    doubtful.push_back(*base);
+  }
+  return doubtful;
+}
+
+// Keeps the segments after `behind` unless the larger ones that hold their entries are proven.
+Result<void> keep_unreplaced(Place& place, const Archive& archive, consensus::Index behind,
+                             std::vector<SegmentName>& segments) {
+  if (MUTANT(prune_trusts_large_file)) return {};
+  std::vector<SegmentName> going;
+  const std::vector<SegmentName> kept = fewest(archive.segments, behind, UINT64_MAX);
+  std::vector<std::optional<bool>> proven(kept.size());
+  std::size_t from = 0;  // both lists are in the order of their first entries
+  for (const SegmentName& one : segments) {
+    while (from < kept.size() && kept[from].end.entry < one.first) ++from;
+    bool may_go = true;
+    for (std::size_t i = from;
+         one.end.entry > behind && i < kept.size() && kept[i].first <= one.end.entry; ++i) {
+      if (!proven[i]) {
+        TRY_ASSIGN(proven[i], is_proven(place, kept[i]));
+      }
+      may_go = may_go && proven[i].value_or(false);
+    }
+    if (may_go) going.push_back(one);
+  }
+  segments = std::move(going);
+  return {};
+}
+
+// All but the head. They are no longer needed when the small segments of their time have gone.
+Result<void> add_old_receipts(Place& place, ClusterId cluster, WallTime now,
+                              std::vector<std::string>& files) {
+  TRY_ASSIGN(std::vector<SegmentName> receipts, list_receipts(place, cluster));
+  if (!receipts.empty()) receipts.pop_back();
+  for (const SegmentName& one : receipts)
+    if (one.end.at < now - settled) files.push_back(receipt_path(one));
+  return {};
+}
+
+// Those from the base on, and the last full.
+std::vector<SetName> sets_to_keep(const std::vector<SetName>& sets, const SetName* base) {
+  std::vector<SetName> kept;
+  const SetName* last_full = nullptr;
+  for (const SetName& set : sets) {
+    if (base == nullptr || set.entry >= base->entry) kept.push_back(set);
+    if (!set.full_entry && (last_full == nullptr || is_older(*last_full, set))) last_full = &set;
+  }
+  if (last_full != nullptr) kept.push_back(*last_full);
+  return kept;
+}
+
+bool is_part(const PlacedFile& file) {
+  return !file.is_folder && file.name.ends_with(".part");
+}
+
+// Its manifest first: without it a set counts as absent.
+Result<void> add_files(Place& place, const SetName& set, std::vector<std::string>& files) {
+  TRY_ASSIGN(std::vector<PlacedFile> found, place.list(set.folder()));
+  std::stable_partition(found.begin(), found.end(),
+                        [](const PlacedFile& one) { return one.name == manifest_file; });
+  for (const PlacedFile& one : found) files.push_back(set.folder() + "/" + one.name);
+  return {};
+}
+
+}  // namespace
+
+Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chrono::days window,
+                                const std::vector<SetName>& doubtful) {
+  if (window < std::chrono::days{1} || window > window_max)
+    return fail(Errc::invalid_argument, "the retention window must be 1 to 36500 days");
+  Dispensable found;
+  const SetName* base = base_of(archive, now, window, doubtful);
+  const std::vector<SetName> kept = sets_to_keep(archive.sets, base);
+  for (const SetName& set : archive.sets) {
+    const bool needed = std::any_of(kept.begin(), kept.end(), [&set](const SetName& one) {
+      return one == set || set.is_full_of(one);
+    });
+    if (!needed) found.sets.push_back(set);
+  }
+  std::sort(found.sets.begin(), found.sets.end(),
+            [](const SetName& a, const SetName& b) { return is_older(b, a); });
+
+  std::vector<SegmentName> segments = archive.segments;
+  sort(segments);
+  const consensus::Index behind = base == nullptr ? 0 : base->entry;
+  const std::vector<SegmentName> enough = fewest(segments, behind, UINT64_MAX);
+  // Both are in order.
+  auto next = enough.begin();
+  for (const SegmentName& one : segments) {
+    if (next != enough.end() && *next == one)
+      ++next;
+    else if (one.end.entry <= behind || one.end.at < now - settled)
+      found.segments.push_back(one);
+  }
+  return found;
+}
+
+Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<SetName>& sets,
+                             WallTime now, std::chrono::days window) {
+  TRY(dispensable({}, now, window));  // checks the window
+  TRY_ASSIGN(const Archive archive, read_archive(place, cluster, sets));
+  if (find_fork(archive))
+    return fail(Errc::conflict,
+                "two clusters with this ID have written to the repository. Run `mainstay backup "
+                "verify` for details");
+  Pruning pruning;
+  TRY_ASSIGN(const auto doubtful, doubtful_sets(place, archive, now, window, pruning));
+  TRY_ASSIGN(Dispensable found, dispensable(archive, now, window, doubtful));
+  const SetName* base = base_of(archive, now, window, doubtful);
+  TRY(keep_unreplaced(place, archive, base == nullptr ? 0 : base->entry, found.segments));
+  pruning.sets = found.sets.size();
+  pruning.segments = found.segments.size();
+  for (const SetName& set : found.sets) TRY(add_files(place, set, pruning.files));
+  for (const SegmentName& one : found.segments) pruning.files.push_back(one.path());
+  TRY(add_old_receipts(place, cluster, now, pruning.files));
+  TRY_ASSIGN(const auto claims, list_old_claims(place, cluster));
+  pruning.files.insert(pruning.files.end(), claims.begin(), claims.end());
+
+  // What a crash left.
+  const WallTime begun_before = now - settled;
+  TRY_ASSIGN(const std::vector<PlacedFile> folders, place.list(to_string(cluster)));
+  for (const PlacedFile& folder : folders) {
+    const auto set = SetName::parse(cluster, folder.name);
+    const bool is_finished = set && std::find(sets.begin(), sets.end(), *set) != sets.end();
+    if (!set || is_finished || set->taken_at >= begun_before) continue;
+    TRY(add_files(place, *set, pruning.files));
+    ++pruning.unfinished;
+  }
+  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(place, cluster));
+  for (const std::string& day : days) {
+    if (day >= log_day_of(begun_before)) continue;
+    const std::string folder = log_folder(cluster) + "/" + day;
+    TRY_ASSIGN(const std::vector<PlacedFile> files, place.list(folder));
+    for (const PlacedFile& file : files) {
+      if (!is_part(file)) continue;
+      pruning.files.push_back(folder + "/" + file.name);
+      ++pruning.unfinished;
+    }
+  }
+  return pruning;
+}
+
+}  // namespace mainstay::backup

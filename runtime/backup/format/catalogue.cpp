@@ -1,0 +1,313 @@
+#include "runtime/backup/format/catalogue.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
+
+namespace mainstay::backup {
+
+using consensus::Index;
+
+namespace {
+
+constexpr std::size_t catalogue_file_bytes_max = 16 * limits::mib;
+constexpr std::string_view json_suffix = ".json";
+// Receipts are filed by entry, because the cluster's time can be set back.
+constexpr int receipt_folder_levels = 2;
+
+std::string catalogue_folder(ClusterId cluster) {
+  return to_string(cluster) + "/catalogue";
+}
+
+std::string ancestors_path(ClusterId cluster) {
+  return catalogue_folder(cluster) + "/ancestors.json";
+}
+
+// The middle of "<prefix><middle>.json".
+std::optional<std::string_view> middle_of(std::string_view name, std::string_view prefix) {
+  if (!name.starts_with(prefix)) return std::nullopt;
+  name.remove_prefix(prefix.size());
+  if (!name.ends_with(json_suffix)) return std::nullopt;
+  name.remove_suffix(json_suffix.size());
+  return name;
+}
+
+// The numbers of the cluster's files "<prefix><16 hexadecimal digits>.json", in ascending order.
+Result<std::vector<std::uint64_t>> numbered_files(Place& place, ClusterId cluster,
+                                                  const std::string& prefix) {
+  TRY_ASSIGN(const auto files, place.list(catalogue_folder(cluster)));
+  std::vector<std::uint64_t> numbers;
+  for (const PlacedFile& file : files) {
+    const auto digits = middle_of(file.name, prefix);
+    if (!digits || digits->size() != 16) continue;
+    std::uint64_t number = 0;
+    const char* const end = digits->data() + digits->size();
+    if (std::from_chars(digits->data(), end, number, 16).ptr == end) numbers.push_back(number);
+  }
+  return numbers;
+}
+
+Result<std::set<std::string>> claiming_services(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto files, place.list(catalogue_folder(cluster)));
+  std::set<std::string> services;
+  for (const PlacedFile& file : files)
+    if (const auto rest = middle_of(file.name, "claim-"))
+      services.emplace(rest->substr(0, rest->rfind('-')));
+  return services;
+}
+
+Result<void> put_document(Place& place, const std::string& path, const json::Value& document) {
+  return place.put(path, json::to_text(document) + "\n");
+}
+
+Result<void> put_unless_present(Place& place, const std::string& path,
+                                const json::Value& document) {
+  Result<void> put = put_document(place, path, document);
+  if (!put && put.error().code == Errc::already_exists) return {};
+  return put;
+}
+
+// Empty if the file does not exist. A file that is not a JSON object reads as an empty object.
+Result<std::optional<json::Value>> get_document(Place& place, const std::string& path) {
+  const auto text = place.get(path, catalogue_file_bytes_max);
+  if (!text && text.error().code == Errc::not_found) return std::optional<json::Value>{};
+  if (!text) return Failure{text.error()};
+  auto document = json::parse(*text);
+  if (document && document->is(json::Type::object)) return std::optional{*std::move(document)};
+  return std::optional{json::Value::object()};
+}
+
+json::Value string_array(const std::vector<std::string>& texts) {
+  json::Array items;
+  for (const std::string& text : texts) items.push_back(json::Value::string(text));
+  return json::Value::array(std::move(items));
+}
+
+std::vector<std::string> strings_at(const json::Value& object, std::string_view name) {
+  std::vector<std::string> texts;
+  for (const json::Value& item : json::items_at(object, name))
+    if (item.is(json::Type::string)) texts.push_back(item.text());
+  return texts;
+}
+
+json::Value checksum_document(const FileEntry& file) {
+  return json::Value::object({{"bytes", json::Value::number(file.bytes)},
+                              {"xxh3_128", json::Value::string(hex_of(file.hash))}});
+}
+
+std::optional<FileEntry> checksum_in(const json::Value& document) {
+  const auto hash = words_of_hex(text_of(document, "xxh3_128"));
+  if (!hash) return std::nullopt;
+  return FileEntry{json::number_at(document, "bytes"), *hash};
+}
+
+// Adds the receipts below a folder, the newest folder first.
+Result<void> collect_receipts(Place& place, ClusterId cluster, const std::string& folder,
+                              int levels, bool only_newest, std::vector<SegmentName>& found) {
+  TRY_ASSIGN(const auto files, place.list(folder));
+  for (auto file = files.rbegin(); file != files.rend(); ++file) {
+    if (levels > 0 && file->is_folder) {
+      TRY(collect_receipts(place, cluster, folder + "/" + file->name, levels - 1, only_newest,
+                           found));
+      if (only_newest && !found.empty()) break;
+    } else if (const auto text = middle_of(file->name, "")) {
+      if (const auto name = SegmentName::parse(cluster, *text)) found.push_back(*name);
+    }
+  }
+  return {};
+}
+
+Result<std::vector<SegmentName>> sorted_receipts(Place& place, ClusterId cluster,
+                                                 bool only_newest) {
+  std::vector<SegmentName> found;
+  TRY(collect_receipts(place, cluster, catalogue_folder(cluster) + "/receipts",
+                       receipt_folder_levels, only_newest, found));
+  std::sort(found.begin(), found.end(), [](const SegmentName& a, const SegmentName& b) {
+    return std::pair{a.end.entry, a.first} < std::pair{b.end.entry, b.first};
+  });
+  return found;
+}
+
+}  // namespace
+
+std::vector<std::string> recipient_names(const std::vector<Recipient>& recipients) {
+  std::vector<std::string> names;
+  names.reserve(recipients.size());
+  for (const Recipient& each : recipients) names.push_back(each.text());
+  std::sort(names.begin(), names.end());
+  names.erase(std::unique(names.begin(), names.end()), names.end());
+  return names;
+}
+
+std::vector<std::string> repository_ids(const std::vector<PlacedFile>& root) {
+  std::vector<std::string> ids;
+  for (const PlacedFile& file : root)
+    if (const auto id = middle_of(file.name, "repository-"); id && words_of_hex(*id))
+      ids.emplace_back(*id);
+  return ids;
+}
+
+Result<void> write_repository_id(Place& place, const std::string& id) {
+  return put_unless_present(place, "repository-" + id + ".json",
+                            json::Value::object({{"repository", json::Value::string(id)}}));
+}
+
+Result<void> write_contents(Place& place, const SetName& set, const SetContents& contents) {
+  json::Array files;
+  for (const auto& [name, file] : contents.files) {
+    files.push_back(checksum_document(file));
+    files.back().set("name", json::Value::string(name));
+  }
+  return put_document(
+      place, set.folder() + "/" + std::string{contents_file},
+      json::Value::object(
+          {{"recipients", string_array(contents.recipients)},
+           {"rescue", json::Value::boolean(contents.is_rescue)},
+           {"full", json::Value::string(contents.full ? contents.full->text() : "")},
+           {"files", json::Value::array(std::move(files))}}));
+}
+
+Result<std::optional<SetContents>> read_contents(Place& place, const SetName& set) {
+  const std::string path = set.folder() + "/" + std::string{contents_file};
+  TRY_ASSIGN(const auto document, get_document(place, path));
+  if (!document) return std::optional<SetContents>{};
+  SetContents contents;
+  contents.recipients = strings_at(*document, "recipients");
+  contents.is_rescue = json::flag_at(*document, "rescue");
+  contents.full = SetName::parse(set.cluster, text_of(*document, "full"));
+  const json::Array& files = json::items_at(*document, "files");
+  for (const json::Value& item : files)
+    if (const auto file = checksum_in(item))
+      contents.files.emplace_back(text_of(item, "name"), *file);
+  if (files.empty() || contents.files.size() != files.size() ||
+      contents.full.has_value() != set.full_entry.has_value())
+    return fail(Errc::corrupt, "'" + path + "' is corrupted");
+  return std::optional{std::move(contents)};
+}
+
+std::string claim_path(ClusterId cluster, const std::string& service, std::uint64_t number) {
+  return fmt::format("{}/claim-{}-{:016x}.json", catalogue_folder(cluster), service, number);
+}
+
+Result<void> write_claim(Place& place, ClusterId cluster, const std::string& service,
+                         const Claim& claim) {
+  return put_document(
+      place, claim_path(cluster, service, claim.number),
+      json::Value::object({{"writer", json::Value::string(claim.writer)},
+                           {"recipients", string_array(claim.recipients)},
+                           {"backups_from", json::Value::number(claim.sets_from)}}));
+}
+
+Result<std::optional<Claim>> read_last_claim(Place& place, ClusterId cluster,
+                                             const std::string& service) {
+  TRY_ASSIGN(const auto numbers, numbered_files(place, cluster, "claim-" + service + "-"));
+  if (numbers.empty()) return std::optional<Claim>{};
+  TRY_ASSIGN(const auto read, get_document(place, claim_path(cluster, service, numbers.back())));
+  const json::Value document = read.value_or(json::Value::object());
+  return std::optional{Claim{numbers.back(), text_of(document, "writer"),
+                             strings_at(document, "recipients"),
+                             json::number_at(document, "backups_from")}};
+}
+
+Result<ClaimsByService> read_other_claims(Place& place, ClusterId cluster,
+                                          const std::string& service) {
+  TRY_ASSIGN(const auto services, claiming_services(place, cluster));
+  ClaimsByService claims;
+  for (const std::string& other : services) {
+    if (other == service) continue;
+    TRY_ASSIGN(const auto claim, read_last_claim(place, cluster, other));
+    if (claim) claims.emplace(other, *claim);
+  }
+  return claims;
+}
+
+Result<std::vector<std::string>> list_old_claims(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto services, claiming_services(place, cluster));
+  std::vector<std::string> paths;
+  for (const std::string& service : services) {
+    TRY_ASSIGN(const auto numbers, numbered_files(place, cluster, "claim-" + service + "-"));
+    for (std::size_t i = 0; i + 2 < numbers.size(); ++i)
+      paths.push_back(claim_path(cluster, service, numbers[i]));
+  }
+  return paths;
+}
+
+Result<Index> sets_required_from(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto services, claiming_services(place, cluster));
+  Index from = 0;
+  for (const std::string& service : services) {
+    TRY_ASSIGN(const auto claim, read_last_claim(place, cluster, service));
+    if (claim) from = std::max(from, claim->sets_from);
+  }
+  return from;
+}
+
+Result<void> write_fork(Place& place, ClusterId cluster, Index common) {
+  return put_unless_present(place,
+                            fmt::format("{}/fork-{:016x}.json", catalogue_folder(cluster), common),
+                            json::Value::object({{"common_entry", json::Value::number(common)}}));
+}
+
+Result<std::optional<Index>> read_fork(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto numbers, numbered_files(place, cluster, "fork-"));
+  return numbers.empty() ? std::optional<Index>{} : std::optional{numbers.front()};
+}
+
+Result<void> write_ancestors(Place& place, ClusterId cluster,
+                             const std::vector<ClusterId>& ancestors) {
+  if (ancestors.empty()) return {};
+  TRY_ASSIGN(const bool is_written, has_file(place, ancestors_path(cluster)));
+  if (is_written) return {};
+  std::vector<std::string> ids;
+  ids.reserve(ancestors.size());
+  for (const ClusterId& ancestor : ancestors) ids.push_back(to_string(ancestor));
+  return put_unless_present(place, ancestors_path(cluster),
+                            json::Value::object({{"ancestors", string_array(ids)}}));
+}
+
+Result<std::vector<ClusterId>> read_ancestors(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto document, get_document(place, ancestors_path(cluster)));
+  std::vector<ClusterId> ancestors;
+  if (!document) return ancestors;
+  for (const std::string& id : strings_at(*document, "ancestors"))
+    if (const auto words = words_of_hex(id)) ancestors.push_back(ClusterId{*words});
+  return ancestors;
+}
+
+std::string receipt_path(const SegmentName& segment) {
+  const Index entry = segment.end.entry;
+  return fmt::format("{}/receipts/{:010x}/{:02x}/{}.json", catalogue_folder(segment.cluster),
+                     entry >> 24, (entry >> 16) & 0xff, segment.text());
+}
+
+Result<void> write_receipt(Place& place, const SegmentName& segment,
+                           const std::optional<FileEntry>& file) {
+  return put_unless_present(place, receipt_path(segment),
+                            file ? checksum_document(*file) : json::Value::object());
+}
+
+Result<std::optional<FileEntry>> read_receipt(Place& place, const SegmentName& segment) {
+  TRY_ASSIGN(const auto document, get_document(place, receipt_path(segment)));
+  return document ? checksum_in(*document) : std::optional<FileEntry>{};
+}
+
+Result<std::optional<SegmentName>> read_head(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto receipts, sorted_receipts(place, cluster, true));
+  return receipts.empty() ? std::optional<SegmentName>{} : std::optional{receipts.back()};
+}
+
+Result<std::vector<SegmentName>> list_receipts(Place& place, ClusterId cluster) {
+  return sorted_receipts(place, cluster, false);
+}
+
+Result<bool> has_file(Place& place, const std::string& path) {
+  TRY_ASSIGN(const auto document, get_document(place, path));
+  return document.has_value();
+}
+
+}  // namespace mainstay::backup

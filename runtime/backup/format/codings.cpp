@@ -1,0 +1,120 @@
+#include "runtime/backup/format/codings.hpp"
+
+#include <cstdint>
+
+#include <openssl/evp.h>
+
+namespace mainstay::backup {
+
+namespace {
+
+constexpr std::string_view bech32_digits = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
+constexpr std::size_t bech32_checksum_digits = 6;
+
+// The checksum after one more digit.
+std::uint32_t bech32_step(std::uint32_t sum, std::uint32_t digit) {
+  constexpr std::uint32_t generators[] = {0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd,
+                                          0x2a1462b3};
+  const std::uint32_t top = sum >> 25;
+  sum = (sum & 0x1ffffff) << 5 ^ digit;
+  for (std::size_t i = 0; i < 5; ++i)
+    if ((top >> i & 1) != 0) sum ^= generators[i];
+  return sum;
+}
+
+std::string moved_case(std::string_view text, char from, char to) {
+  std::string moved{text};
+  for (char& c : moved)
+    if (c >= from && c < from + 26) c = static_cast<char>(c - from + to);
+  return moved;
+}
+
+}  // namespace
+
+std::string lower_case(std::string_view text) {
+  return moved_case(text, 'A', 'a');
+}
+
+std::string upper_case(std::string_view text) {
+  return moved_case(text, 'a', 'A');
+}
+
+std::string hex(std::string_view bytes) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string text;
+  for (const char c : bytes) {
+    const auto byte = static_cast<unsigned char>(c);
+    text.append({digits[byte >> 4], digits[byte & 15]});
+  }
+  return text;
+}
+
+std::string base64(std::string_view bytes) {
+  std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');  // and a zero behind it
+  const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
+                                   reinterpret_cast<const unsigned char*>(bytes.data()),
+                                   static_cast<int>(bytes.size()));
+  text.resize(static_cast<std::size_t>(size));
+  text.erase(text.find_last_not_of('=') + 1);
+  return text;
+}
+
+std::optional<std::string> bytes_of_base64(std::string_view text) {
+  std::string whole{text};
+  whole.resize((text.size() + 3) / 4 * 4, '=');
+  std::string bytes(whole.size() / 4 * 3, '\0');
+  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
+                                   reinterpret_cast<const unsigned char*>(whole.data()),
+                                   static_cast<int>(whole.size()));
+  bytes.resize(text.size() * 3 / 4);
+  // OpenSSL reads more than the one text that is right.
+  if (size < 0 || base64(bytes) != text) return std::nullopt;
+  return bytes;
+}
+
+std::string bech32(std::string_view prefix, std::string_view bytes) {
+  std::uint32_t sum = 1;
+  for (const char c : prefix) sum = bech32_step(sum, static_cast<unsigned char>(c) >> 5);
+  sum = bech32_step(sum, 0);
+  for (const char c : prefix) sum = bech32_step(sum, static_cast<unsigned char>(c) & 31);
+  std::string text{prefix};
+  text += '1';
+  const auto put = [&](std::uint32_t digit) {
+    text += bech32_digits[digit];
+    sum = bech32_step(sum, digit);
+  };
+  std::uint32_t word = 0;
+  unsigned bits = 0;
+  for (const char c : bytes) {
+    word = word << 8 | static_cast<unsigned char>(c);
+    for (bits += 8; bits >= 5; bits -= 5) put(word >> (bits - 5) & 31);
+  }
+  if (bits > 0) put(word << (5 - bits) & 31);
+  for (std::size_t i = 0; i < bech32_checksum_digits; ++i) sum = bech32_step(sum, 0);
+  sum ^= 1;
+  for (std::size_t i = bech32_checksum_digits; i-- > 0;) text += bech32_digits[sum >> 5 * i & 31];
+  return text;
+}
+
+std::optional<std::string> bytes_of_bech32(std::string_view prefix, std::string_view text) {
+  const std::string lower = lower_case(text);
+  if (text != lower && text != upper_case(text)) return std::nullopt;
+  const std::size_t begin = prefix.size() + 1;
+  if (lower.size() < begin + bech32_checksum_digits) return std::nullopt;
+  std::string bytes;
+  std::uint32_t word = 0;
+  unsigned bits = 0;
+  for (std::size_t i = begin; i < lower.size() - bech32_checksum_digits; ++i) {
+    // What is no digit is taken for one, and does not come back below.
+    word = word << 5 | static_cast<std::uint32_t>(bech32_digits.find(lower[i]) & 31);
+    bits += 5;
+    if (bits < 8) continue;
+    bits -= 8;
+    bytes += static_cast<char>(word >> bits & 0xff);
+  }
+  // Prefix, digits and checksum are right if these bytes have this text.
+  if (bech32(prefix, bytes) != lower) return std::nullopt;
+  return bytes;
+}
+
+}  // namespace mainstay::backup

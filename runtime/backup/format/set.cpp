@@ -1,0 +1,287 @@
+#include "runtime/backup/format/set.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/backup/archive/uploads.hpp"
+#include "runtime/backup/survey.hpp"
+#include "runtime/base/log.hpp"
+#include "runtime/base/mutant.hpp"
+
+namespace mainstay::backup {
+
+namespace {
+
+constexpr std::size_t manifest_bytes_max = 16 * limits::mib;
+
+// Increments are read with the keys and by the rules of their full set.
+std::string terms_of(const Manifest& about, const std::vector<Recipient>& recipients) {
+  return fmt::format("{} {}", about.data_format, fmt::join(recipient_names(recipients), " "));
+}
+
+bool is_base_for(const DigestHead& head, const Manifest& about, const std::string& terms) {
+  return head.full.cluster == about.cluster && head.full.entry <= about.counters.applied_index &&
+         head.terms == terms;
+}
+
+struct OpenedManifest {
+  Manifest manifest;
+  // Whether the backup may have been encrypted again with `age`, which changes every checksum.
+  bool may_be_reencrypted = false;
+};
+
+bool differs_from_catalogue(Place& place, const SetName& name, const FileEntry& manifest) {
+  const auto contents = read_contents(place, name);
+  if (!contents) return false;
+  return !*contents || (*contents)->files.back().second != manifest;
+}
+
+Result<OpenedManifest> read_manifest(Place& place, const SetName& name,
+                                     const std::vector<SecretKey>& keys) {
+  const std::string file = name.folder() + "/" + std::string{manifest_file};
+  TRY_ASSIGN(std::string sealed, place.get(file, manifest_bytes_max));
+  const FileEntry stored = FileEntry::of(sealed);
+  TRY_ASSIGN(const std::string text,
+             open_sealed(std::move(sealed), keys, manifest_bytes_max, file));
+  TRY_ASSIGN(Manifest manifest, Manifest::parse(text));
+  const SetName own = SetName::of(manifest);
+  if (own != name)
+    return fail(Errc::corrupt, "the manifest in '" + name.folder() +
+                                   "' belongs to another backup, " + own.folder());
+  return OpenedManifest{std::move(manifest), differs_from_catalogue(place, name, stored)};
+}
+
+}  // namespace
+
+Result<std::optional<DigestReader>> SetWriter::find_full(Place& place, const sys::Path& digest) {
+  auto reader = DigestReader::open(digest);
+  if (!reader) return std::nullopt;
+  TRY_ASSIGN(const SetCheck check, check_set(place, reader->head().full, Depth::sizes));
+  if (!check.is_proven) return std::nullopt;
+  return std::optional{std::move(*reader)};
+}
+
+Result<std::unique_ptr<SetWriter>> SetWriter::begin(Place& place, Manifest about,
+                                                    std::vector<Recipient> recipients,
+                                                    Options options) {
+  const std::string terms = terms_of(about, recipients);
+  if (options.full && !is_base_for(options.full->head(), about, terms)) options.full.reset();
+  about.full = options.full ? std::optional{options.full->head().full} : std::nullopt;
+  TRY_ASSIGN(Sealer file, Sealer::begin(recipients));
+  std::unique_ptr<SetWriter> writer{new SetWriter{place, std::move(about), std::move(recipients),
+                                                  std::move(file), std::move(options)}};
+  if (writer->full_) {
+    TRY(writer->advance_full());
+  } else if (!writer->digest_path_.empty()) {
+    TRY_ASSIGN(writer->digest_,
+               DigestWriter::create(writer->digest_path_, {SetName::of(writer->manifest_), terms}));
+  }
+  TRY(writer->uploads_->begin());
+  return writer;
+}
+
+Result<std::unique_ptr<SetWriter>> SetWriter::create(Place& place, Manifest about,
+                                                     std::vector<Recipient> recipients,
+                                                     const sys::Path& digest) {
+  return begin(place, std::move(about), std::move(recipients), {digest, {}, {}});
+}
+
+Result<std::unique_ptr<SetWriter>> SetWriter::create_increment(Place& place, Manifest about,
+                                                               std::vector<Recipient> recipients,
+                                                               const sys::Path& digest) {
+  TRY_ASSIGN(auto full, find_full(place, digest));
+  return begin(place, std::move(about), std::move(recipients), {digest, std::move(full), {}});
+}
+
+SetWriter::SetWriter(Place& place, Manifest about, std::vector<Recipient> recipients, Sealer file,
+                     Options options)
+    : place_{place},
+      folder_{SetName::of(about).folder() + "/"},
+      manifest_{std::move(about)},
+      recipients_{std::move(recipients)},
+      uploads_{std::make_unique<Uploads>(place, SetName::of(manifest_).folder(),
+                                         std::move(options.spool))},
+      file_{std::move(file)},
+      digest_path_{std::move(options.digest)},
+      full_{std::move(options.full)} {
+  manifest_.rows = {};
+  manifest_.row_bytes = manifest_.written = manifest_.removed = 0;
+  manifest_.files.clear();
+}
+
+SetWriter::~SetWriter() {
+  if (finished_) return;
+  if (digest_) digest_->drop();
+  // The manifest may be there although nobody said so: first of all, or a set without its rows
+  // would count. If the place is away, it is for all of them.
+  if (manifest_put_ && !place_.remove(folder_ + std::string{manifest_file})) return;
+  if (contents_put_ && !place_.remove(folder_ + std::string{contents_file})) return;
+  uploads_->discard();
+}
+
+Result<void> SetWriter::end_file() {
+  std::string sealed = file_.finish();
+  const FileEntry entry = FileEntry::of(sealed);
+  TRY(uploads_->add(std::move(sealed)));
+  manifest_.files.push_back(entry);
+  return {};
+}
+
+Result<void> SetWriter::put(const FiledRow& row) {
+  row_.clear();
+  append_row(row_, row);
+  if (row_.size() > rows_file_bytes)
+    return fail(Errc::too_large,
+                fmt::format("a row of the internal table {} is too large to back up ({} bytes)",
+                            row.table, row_.size()));
+  if (file_bytes_ + row_.size() > rows_file_bytes) {
+    TRY(end_file());
+    TRY_ASSIGN(file_, Sealer::begin(recipients_));
+    file_bytes_ = 0;
+  }
+  file_.write(row_);
+  file_bytes_ += row_.size();
+  ++(row.value ? manifest_.written : manifest_.removed);
+  return {};
+}
+
+Result<void> SetWriter::advance_full() {
+  auto advanced = full_->advance();
+  std::error_code ignored;
+  if (!advanced) std::filesystem::remove(digest_path_, ignored);
+  return advanced;
+}
+
+// The rows of the full set before `until`, which nobody added.
+Result<void> SetWriter::put_gone(std::pair<std::uint8_t, std::string_view> until) {
+  while (full_->row() && full_->row()->position() < until) {
+    if (!MUTANT(removed_rows_left_out))
+      TRY(put({full_->row()->table, full_->row()->key, std::nullopt}));
+    TRY(advance_full());
+  }
+  return {};
+}
+
+Result<bool> SetWriter::is_in_full(const Row& row) {
+  const std::pair position{row.table, row.key};
+  TRY(put_gone(position));
+  if (!full_->row() || full_->row()->position() != position) return false;
+  const bool is_same = full_->row()->has(row.value);
+  TRY(advance_full());
+  return is_same;
+}
+
+Result<void> SetWriter::add(const Row& row) {
+  const bool behind = row.table > last_table_ || (row.table == last_table_ && row.key > last_key_);
+  if (!behind || row.table >= table_names.size() || row.key.size() > limits::lmdb_key_bytes_max)
+    return fail(
+        Errc::corrupt,
+        fmt::format(
+            "cannot write the backup because the source data is corrupted: a row of internal table "
+            "{} is invalid or out of order. The error occurred after {} rows",
+            row.table, manifest_.rows[last_table_]));
+  last_table_ = row.table;
+  last_key_ = row.key;
+  ++manifest_.rows[row.table];
+  const FiledRow filed{row.table, row.key, row.value};
+  manifest_.row_bytes += bytes_of(filed);
+  if (digest_) {
+    if (const auto added = digest_->add(row.table, row.key, row.value); !added) {
+      log_warn("backup", "this full backup cannot be used as the base for differential backups: {}",
+               added.error().message);
+      digest_->drop();
+      digest_.reset();
+    }
+  }
+  if (full_) {
+    TRY_ASSIGN(const bool is_known, is_in_full(row));
+    if (is_known) return {};
+  }
+  return put(filed);
+}
+
+void SetWriter::expect_changes(const std::array<std::uint64_t, table_names.size()>& rows,
+                               std::uint64_t row_bytes) {
+  full_.reset();
+  manifest_.rows = rows;
+  manifest_.row_bytes = row_bytes;
+}
+
+Result<void> SetWriter::put_contents(const std::string& sealed_manifest) {
+  SetContents contents{recipient_names(recipients_), is_rescue_, manifest_.full, {}};
+  for (std::size_t i = 0; i < manifest_.files.size(); ++i)
+    contents.files.emplace_back(rows_file_name(i), manifest_.files[i]);
+  contents.files.emplace_back(manifest_file, FileEntry::of(sealed_manifest));
+  Result<void> put = write_contents(place_, SetName::of(manifest_), contents);
+  contents_put_ = put || put.error().code != Errc::already_exists;
+  return put;
+}
+
+Result<Manifest> SetWriter::finish() {
+  if (full_) TRY(put_gone({std::numeric_limits<std::uint8_t>::max(), {}}));
+  if (const auto ended = end_file(); !ended && !MUTANT(manifest_without_rows))
+    return Failure{ended.error()};
+  TRY(uploads_->finish());
+  TRY_ASSIGN(Sealer file, Sealer::begin(recipients_));
+  file.write(manifest_.to_text());
+  const std::string sealed = file.finish();
+  TRY(put_contents(sealed));
+  const auto put = place_.put(folder_ + std::string{manifest_file}, sealed);
+  manifest_put_ = put || put.error().code != Errc::already_exists;  // else it is somebody else's
+  TRY(put);
+  finished_ = true;
+  if (digest_) {
+    if (const auto kept = digest_->finish(); !kept)
+      log_warn("backup", "this full backup cannot be used as the base for differential backups: {}",
+               kept.error().message);
+  }
+  return manifest_;
+}
+
+Result<SetReader> SetReader::open(Place& place, const SetName& name, std::vector<SecretKey> keys) {
+  TRY_ASSIGN(OpenedManifest opened, read_manifest(place, name, keys));
+  RowFiles own{place, name.folder() + "/", opened.manifest.files, keys, opened.may_be_reencrypted};
+  SetReader reader{std::move(opened.manifest), std::move(own)};
+  const auto& full_name = reader.manifest_.full;
+  if (!full_name) return reader;
+  const auto full = read_manifest(place, *full_name, keys);
+  if (!full)
+    return fail(full.error().code, "the differential backup '" + name.text() +
+                                       "' requires the full backup '" + full_name->text() +
+                                       "': " + full.error().message);
+  reader.full_.emplace(place, full_name->folder() + "/", full->manifest.files, std::move(keys),
+                       full->may_be_reencrypted);
+  return reader;
+}
+
+Failure SetReader::damaged(const std::string& why) const {
+  return fail(Errc::corrupt,
+              "the backup '" + SetName::of(manifest_).folder() + "' is corrupted: " + why);
+}
+
+Result<std::optional<Row>> SetReader::next() {
+  while (true) {
+    if (own_is_done_) TRY(own_.advance());
+    if (full_ && full_is_done_) TRY(full_->advance());
+    const FiledRow* own = own_.row() ? &*own_.row() : nullptr;
+    const FiledRow* full = full_ && full_->row() ? &*full_->row() : nullptr;
+    if (own == nullptr && full == nullptr) break;
+    own_is_done_ = own != nullptr && (full == nullptr || own->position() <= full->position());
+    full_is_done_ = full != nullptr && (own == nullptr || full->position() <= own->position());
+    const FiledRow& row = own_is_done_ ? *own : *full;
+    if (!row.value && own_is_done_ && full_is_done_) continue;
+    if (!row.value)
+      return damaged(
+          "the differential backup does not match its full backup: it deletes a row that the full "
+          "backup does not contain");
+    ++rows_[row.table];
+    return Row{row.table, row.key, *row.value};
+  }
+  if (rows_ == manifest_.rows) return std::nullopt;
+  return damaged("the number of rows in the backup does not match its manifest");
+}
+
+}  // namespace mainstay::backup

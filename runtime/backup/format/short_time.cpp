@@ -1,0 +1,30 @@
+#include "runtime/backup/format/short_time.hpp"
+
+#include <fmt/format.h>
+
+#include "runtime/base/time_text.hpp"
+
+namespace mainstay::backup {
+
+std::string short_millis(WallTime time) {
+  std::string text = time_text(time);
+  std::erase_if(text, [](char c) { return c == '-' || c == ':'; });
+  return text;
+}
+
+std::string short_time(WallTime time) {
+  return short_millis(time).substr(0, 15) + "Z";
+}
+
+std::optional<WallTime> time_of_short(std::string_view text) {
+  if (text.size() != 16 && text.size() != 20) return std::nullopt;
+  const std::string_view behind = text.size() == 16 ? ".000Z" : text.substr(15);
+  const auto time =
+      time_of(fmt::format("{}-{}-{}:{}:{}{}", text.substr(0, 4), text.substr(4, 2),
+                          text.substr(6, 5), text.substr(11, 2), text.substr(13, 2), behind));
+  // Whatever was read wrongly has another text.
+  const bool is_it = time && (short_time(*time) == text || short_millis(*time) == text);
+  return is_it ? time : std::nullopt;
+}
+
+}  // namespace mainstay::backup

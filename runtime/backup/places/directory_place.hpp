@@ -1,0 +1,28 @@
+// A directory of this machine as a Place.
+#pragma once
+
+#include "runtime/backup/places/place.hpp"
+#include "runtime/sys/file.hpp"
+
+namespace mainstay::backup {
+
+class DirectoryPlace final : public Place {
+ public:
+  explicit DirectoryPlace(sys::Path root) : root_{std::move(root)} {}
+
+  std::string text() const override { return root_.string(); }
+  Result<void> make() override;
+  Result<std::vector<PlacedFile>> list(const std::string& folder) override;
+  Result<std::string> get(const std::string& name, std::size_t bytes_max) override;
+  Result<void> put(const std::string& name, std::string_view content) override;
+  Result<bool> has_size(const std::string& name, std::size_t bytes) override;
+  Result<void> remove(const std::string& name) override;
+
+ private:
+  Result<void> check_root() const;
+  Result<void> make_folder(const sys::Path& folder) const;
+
+  const sys::Path root_;
+};
+
+}  // namespace mainstay::backup

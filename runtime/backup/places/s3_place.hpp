@@ -1,0 +1,60 @@
+// A part of a bucket on a server that speaks S3, as a Place: names begin with the prefix of the
+// url. In a versioned bucket, remove() only adds a delete marker, and PlaceOptions::as_of or
+// ::original_versions give a read-only view of earlier versions.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "runtime/backup/places/place.hpp"
+#include "runtime/backup/places/s3_signature.hpp"
+#include "runtime/files/web.hpp"
+#include "runtime/sys/clock.hpp"
+#include "runtime/sys/file.hpp"
+
+namespace mainstay::backup {
+
+class S3Client;
+class S3VersionListing;
+
+class S3Place final : public Place {
+ public:
+  // Errors: invalid_argument: one of the options.
+  static Result<std::unique_ptr<Place>> open(const PlaceOptions& options,
+                                             const sys::Clock& clock = sys::system_clock());
+  ~S3Place() override;
+
+  std::string text() const override { return url_; }
+  // Buckets are made by those who run the server: this only looks whether it is there.
+  Result<void> make() override;
+  Result<std::vector<PlacedFile>> list(const std::string& folder) override;
+  Result<std::string> get(const std::string& name, std::size_t bytes_max) override;
+  Result<void> put(const std::string& name, std::string_view content) override;
+  Result<bool> has_size(const std::string& name, std::size_t bytes) override;
+  Result<void> remove(const std::string& name) override;
+  std::string recovery_hint() override;
+
+ private:
+  S3Place(const PlaceOptions& options, std::unique_ptr<S3Client> client);
+  template <class Listing>
+  Result<void> read_page(Listing& listing);
+  // Lists all versions on first use, so that every later call sees the same repository.
+  Result<const S3VersionListing*> versions();
+  Result<void> check_writable() const;
+  Result<void> put_once(const std::string& name, S3Request request);
+
+  const std::string url_;
+  const std::optional<WallTime> as_of_;
+  const bool reads_versions_;
+  const std::unique_ptr<S3Client> client_;
+  std::unique_ptr<S3VersionListing> versions_;
+  bool has_conditions_ = true;  // the server knows If-None-Match for what is put
+};
+
+// Reads `aws_access_key_id`, `aws_secret_access_key` and optionally `aws_session_token`,
+// `proxy_user` and `proxy_password`. Without a `profile`, it takes the profile "default", or the
+// first one if there is none of that name. Errors: not_found; unauthorized: it has no such key.
+Result<S3Credentials> read_s3_credentials(const sys::Path& file, const std::string& profile = "");
+
+}  // namespace mainstay::backup

@@ -1,0 +1,44 @@
+// A directory of a server that speaks SFTP as a Place. As durable as that server makes it.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "runtime/backup/places/place.hpp"
+#include "runtime/files/sftp.hpp"
+
+namespace mainstay::backup {
+
+class Retries;
+
+class SftpPlace final : public Place {
+ public:
+  // REQUIRES: the url is one.
+  explicit SftpPlace(const files::SftpPlace& place, Millis retry_for = PlaceOptions{}.retry_for);
+  ~SftpPlace() override;
+
+  std::string text() const override { return url_; }
+  Result<void> make() override;
+  Result<std::vector<PlacedFile>> list(const std::string& folder) override;
+  Result<std::string> get(const std::string& name, std::size_t bytes_max) override;
+  Result<void> put(const std::string& name, std::string_view content) override;
+  Result<bool> has_size(const std::string& name, std::size_t bytes) override;
+  Result<void> remove(const std::string& name) override;
+
+ private:
+  // Runs a call of `sftp_` with retries, and returns the errors of a Place.
+  template <class Call>
+  auto ask(Call call);
+  Result<void> put_once(const std::string& name, std::string_view content, const std::string& part);
+
+  const std::string url_;
+  files::Sftp sftp_;
+  const std::unique_ptr<Retries> retries_;
+  std::set<std::string> made_;  // folders; only to be fast
+  // Parts of writes that failed while the server was unreachable. The next write removes them.
+  std::vector<std::string> abandoned_parts_;
+};
+
+}  // namespace mainstay::backup

@@ -1,0 +1,359 @@
+#include "runtime/backup/restore/rebuild.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <span>
+
+#include <fmt/format.h>
+
+#include "runtime/backup/restore/log_time.hpp"
+#include "runtime/backup/survey.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/record/regions/region_commands.hpp"
+#include "runtime/wire/codec.hpp"
+
+namespace mainstay::backup {
+
+using consensus::Entry;
+using consensus::Index;
+
+namespace {
+
+constexpr std::size_t operations_table = 3;
+static_assert(table_names[operations_table] == "operations");
+
+// A file that another one may stand in for. That includes a file for other keys.
+bool is_damaged_file(Errc code) {
+  return code == Errc::corrupt || code == Errc::unauthorized || code == Errc::not_found ||
+         code == Errc::too_large || code == Errc::io_error;
+}
+
+// The writes of a batch are operations of their own: KEY/0, KEY/1 …
+bool is_part_of(std::string_view id, std::string_view operation) {
+  if (!id.starts_with(operation)) return false;
+  const std::string_view rest = id.substr(operation.size());
+  return rest.empty() || (rest.size() > 1 && rest.front() == '/' &&
+                          rest.find_first_not_of("0123456789", 1) == std::string_view::npos);
+}
+
+// A write of the other region keeps its idempotency key when it is merged.
+bool merges_operation(const record::Command& command, const std::string& operation) {
+  if (command.kind != record::CommandKind::region) return false;
+  const auto page = record::page_of(command);
+  return page && std::ranges::any_of(page->commits, [&operation](const record::PageCommit& commit) {
+           return is_part_of(commit.operation, operation);
+         });
+}
+
+// Whether one of its commands belongs to the operation.
+Result<bool> asks_for(const Entry& entry, const std::string& operation) {
+  if (entry.kind != consensus::EntryKind::batch) return false;
+  // A page is split over several actions, and a split can fall inside the key.
+  const std::string_view payload = entry.payload.view();
+  if (payload.find(operation) == std::string_view::npos &&
+      payload.find(record::system_collection::regions) == std::string_view::npos)
+    return false;
+  TRY_ASSIGN(const record::LogBatch log_batch, wire::decode_log_batch(entry.payload));
+  for (const record::Batch& batch : log_batch.batches)
+    for (const record::Command& command : batch.commands)
+      if (is_part_of(command.operation, operation) || merges_operation(command, operation))
+        return true;
+  return false;
+}
+
+// Whether the last write among the segment's first `count` entries is later than the records.
+bool lacks_write(const record::Counters& counters, const Segment& segment, std::size_t count) {
+  while (count > 0 && segment.entries[count - 1].kind != consensus::EntryKind::batch) --count;
+  if (count == 0) return false;
+  return time_behind(segment.entries[count - 1], {}).value_or(WallTime{}) > last_write_of(counters);
+}
+
+}  // namespace
+
+WallTime last_write_of(const record::Counters& counters) {
+  return WallTime{Millis{static_cast<Millis::rep>(counters.stamp.millis)}};
+}
+
+Result<void> check_data_format(const Manifest& manifest) {
+  if (manifest.data_format >= store::oldest_data_format &&
+      manifest.data_format <= store::data_format())
+    return {};
+  return fail(Errc::wrong_version,
+              fmt::format("backup {} has data format {}, but this program supports format {}. Use "
+                          "release {} to restore the backup",
+                          SetName::of(manifest).text(), manifest.data_format, store::data_format(),
+                          manifest.release));
+}
+
+Rebuild::Rebuild(Place& place, std::vector<SecretKey> keys, std::vector<SetName> sets,
+                 Moment moment, Watcher watcher)
+    : place_{&place},
+      keys_{std::move(keys)},
+      moment_{std::move(moment)},
+      watcher_{std::move(watcher)},
+      cluster_{sets.front().cluster},
+      archive_{std::move(sets), {}} {}
+
+Result<Rebuild> Rebuild::prepare(Place& place, std::vector<SecretKey> keys,
+                                 std::vector<SetName> sets, Moment moment, Watcher watcher) {
+  if (sets.empty())
+    return fail(Errc::not_found, "'" + place.text() + "' contains no completed backup");
+  Rebuild rebuild{place, std::move(keys), std::move(sets), std::move(moment), std::move(watcher)};
+  TRY(add_catalogue(place, rebuild.cluster_, rebuild.archive_));
+  TRY(rebuild.list_days());
+  if (!rebuild.moment_.before.empty()) {
+    TRY_ASSIGN(const Index found, rebuild.find_operation());
+    rebuild.moment_.entry = found - 1;
+  }
+  TRY(rebuild.choose());
+  return rebuild;
+}
+
+void Rebuild::tell_damage(const Error& error) {
+  if (!damage_) damage_ = error;
+  if (watcher_.damaged) watcher_.damaged(error);
+}
+
+void Rebuild::tell_progress(const char* what, std::uint64_t done, std::uint64_t goal) const {
+  if (watcher_.progress) watcher_.progress(what, done, goal);
+}
+
+// --- what to read ---
+
+// A day of one-second files takes a while to list, so the days around the wanted moment come first,
+// the older ones before the newer ones.
+Result<void> Rebuild::list_days() {
+  TRY_ASSIGN(days_, list_log_days(*place_, cluster_));
+  WallTime until = moment_.at.value_or(WallTime::max());
+  for (const SetName& set : archive_.sets)
+    if (moment_.entry && set.entry >= *moment_.entry) until = std::min(until, set.taken_at);
+  auto newer = std::upper_bound(days_.begin(), days_.end(), log_day_of(until));
+  if (newer != days_.end()) ++newer;  // where the log is first behind that moment
+  std::reverse(newer, days_.end());
+  std::rotate(days_.begin(), newer, days_.end());
+  // The next day alone can mislead: wrong clocks may have dated earlier entries into it.
+  for (int i = 0; i < 2 && moment_.at && !days_.empty() && days_.back() >= log_day_of(until); ++i)
+    TRY(list_next_day());
+  return {};
+}
+
+Result<void> Rebuild::list_next_day() {
+  const std::string day = std::move(days_.back());
+  days_.pop_back();
+  TRY_ASSIGN(const std::vector<SegmentName> more, list_segments(*place_, cluster_, day));
+  archive_.segments.insert(archive_.segments.end(), more.begin(), more.end());
+  return {};
+}
+
+Result<Plan> Rebuild::plan_anew() {
+  while (true) {
+    auto plan = make_plan(archive_, moment_);
+    const bool is_whole = plan && !plan->hole && !archive_.segments.empty();
+    const bool is_forked = !plan && plan.error().code == Errc::conflict;
+    if (is_whole || days_.empty() || (is_forked && !moment_.at && !archive_.segments.empty()))
+      return plan;
+    TRY(list_next_day());
+  }
+}
+
+Result<void> Rebuild::choose() {
+  while (true) {
+    auto plan = plan_anew();
+    if (!plan && damage_) {
+      const std::string hint = place_->recovery_hint();
+      return fail(damage_->code, damage_->message +
+                                     ". The remaining backup files are not sufficient: " +
+                                     plan.error().message + (hint.empty() ? "" : ". " + hint));
+    }
+    if (!plan) return Failure{plan.error()};
+    plan_ = *std::move(plan);
+    auto set = SetReader::open(*place_, plan_.set, keys_);
+    if (!set && !is_damaged_file(set.error().code)) return Failure{set.error()};
+    if (set) {
+      TRY(check_data_format(set->manifest()));
+      set_ = *std::move(set);
+      if (ends_with_rescue(*place_, plan_))
+        plan_.end.at = std::min(plan_.end.at, last_write_of(set_->manifest().counters));
+      if (!moment_.at || last_write_of(set_->manifest().counters) <= *moment_.at) return {};
+      if (plan_.set.entry <= last_entry_by(archive_, *moment_.at)) return {};  // it was misdated
+      moment_.later = plan_.set.entry;
+    } else {
+      tell_damage(set.error());
+      lose(plan_.set);
+    }
+  }
+}
+
+Result<Index> Rebuild::find_operation() {
+  Index before = UINT64_MAX;  // the entries from here on do not have it
+  while (!days_.empty()) {
+    const std::size_t known = archive_.segments.size();
+    TRY(list_next_day());
+    std::vector<SegmentName> day{archive_.segments.begin() + static_cast<std::ptrdiff_t>(known),
+                                 archive_.segments.end()};
+    TRY_ASSIGN(const auto found, find_operation_in(std::move(day), before));
+    if (found) return *found;
+  }
+  const std::string missing = "the archived log in '" + place_->text() +
+                              "' has no operation with the idempotency key '" + moment_.before +
+                              "'";
+  if (damage_)
+    return fail(damage_->code,
+                damage_->message + ". The remaining backup files are not sufficient: " + missing);
+  return fail(Errc::not_found, missing);
+}
+
+Result<std::optional<Index>> Rebuild::find_operation_in(std::vector<SegmentName> segments,
+                                                        Index& before) {
+  sort(segments);
+  for (auto files = fewest(segments, 0, before - 1); !files.empty();) {
+    const SegmentName name = files.back();
+    files.pop_back();
+    const auto segment = read_segment(*place_, name, keys_);
+    if (!segment) {
+      if (!is_damaged_file(segment.error().code)) return Failure{segment.error()};
+      tell_damage(segment.error());
+      drop(name);
+      std::erase(segments, name);
+      files = fewest(segments, 0, before - 1);
+      continue;
+    }
+    for (auto entry = segment->entries.rbegin(); entry != segment->entries.rend(); ++entry) {
+      if (entry->index >= before) continue;
+      TRY_ASSIGN(const bool found, asks_for(*entry, moment_.before));
+      if (found) return std::optional{entry->index};
+    }
+    before = std::min(before, name.first);
+  }
+  return std::optional<Index>{};
+}
+
+// --- reading it ---
+
+Result<Rebuilt> Rebuild::run(const Begin& begin) {
+  while (true) {
+    TRY_ASSIGN(auto import, begin());
+    TRY_ASSIGN(bool there, read_rows(*import));
+    if (there) {
+      TRY_ASSIGN(there, replay(*import));
+    }
+    if (there) return Rebuilt{std::move(import), counters_, plan_.hole};
+    import.reset();
+    TRY(choose());
+  }
+}
+
+Result<bool> Rebuild::read_rows(store::RowImport& import) {
+  const Manifest& manifest = set_->manifest();
+  const auto goal = std::accumulate(manifest.rows.begin(), manifest.rows.end(), std::uint64_t{0});
+  const auto refused = [this](const Error& error) -> Result<bool> {
+    tell_damage(error);
+    lose(plan_.set);
+    return false;
+  };
+  const auto not_these_rows = [&](const Error& error) {
+    return refused({error.code, plan_.set.text() + " cannot be used: " + error.message});
+  };
+  for (std::uint64_t count = 0;; ++count) {
+    tell_progress("rows", count, goal);
+    const auto row = set_->next();
+    if (!row && is_damaged_file(row.error().code)) return refused(row.error());
+    if (!row) return Failure{row.error()};
+    if (!*row) break;
+    // What was found in the log is a repetition.
+    if (!moment_.before.empty() && (*row)->table == operations_table &&
+        is_part_of((*row)->key, moment_.before)) {
+      drop(plan_.set);
+      return false;
+    }
+    const auto added = import.add({(*row)->table, (*row)->key, (*row)->value});
+    if (!added && added.error().code == Errc::corrupt) return not_these_rows(added.error());
+    if (!added) return Failure{added.error()};
+  }
+  const auto ended = import.end_rows(manifest.counters, manifest.data_format);
+  if (!ended && ended.error().code == Errc::corrupt) return not_these_rows(ended.error());
+  if (!ended) return Failure{ended.error()};
+  counters_ = manifest.counters;
+  return true;
+}
+
+Result<bool> Rebuild::replay(store::RowImport& import) {
+  ended_ = false;
+  for (std::size_t next = 0; next < plan_.segments.size() && !ended_;) {
+    const SegmentName name = plan_.segments[next++];
+    if (name.end.entry <= counters_.applied_index) continue;
+    const auto segment = read_segment(*place_, name, keys_);
+    if (segment) {
+      TRY_ASSIGN(const bool applied, apply(import, *segment));
+      if (!applied) return false;
+      tell_progress("log entries", counters_.applied_index - plan_.set.entry,
+                    plan_.end.entry - plan_.set.entry);
+      continue;
+    }
+    if (!is_damaged_file(segment.error().code)) return Failure{segment.error()};
+    tell_damage(segment.error());
+    drop(name);
+    const SetName set = plan_.set;
+    TRY(choose());
+    if (plan_.set != set) return false;
+    next = 0;
+  }
+  if (!moment_.at) return true;
+  TRY_ASSIGN(const record::StateReader* restored, import.view());
+  TRY(check_time_is_certain(record::read_time_state(*restored), *moment_.at));
+  return true;
+}
+
+Result<bool> Rebuild::apply(store::RowImport& import, const Segment& segment) {
+  const auto refused = [&](const std::string& why) -> Result<bool> {
+    tell_damage({Errc::corrupt,
+                 "the archived log in '" + segment.name.path() + "' cannot be used: " + why});
+    drop(segment.name);
+    return false;
+  };
+  const std::size_t from = counters_.applied_index + 1 - segment.name.first;
+  const consensus::Term term = from == 0 ? segment.term_before : segment.entries[from - 1].term;
+  if (counters_.applied_index == plan_.set.entry &&
+      (term != counters_.applied_term || lacks_write(counters_, segment, from))) {
+    // The end of a disk's log that no majority had, or a disk that was rolled back.
+    drop(plan_.set);
+    return false;
+  }
+  if (term != counters_.applied_term)
+    return refused(
+        fmt::format("the file belongs to a different history of the cluster. The file expects log "
+                    "entry {} to have term {}, but that entry has term {} in the restored data",
+                    counters_.applied_index, term, counters_.applied_term));
+  const auto wanted = count_wanted(segment, from);
+  if (!wanted && wanted.error().code == Errc::conflict) return Failure{wanted.error()};
+  if (!wanted) return refused(wanted.error().message);
+  ended_ = *wanted < segment.entries.size();
+  if (*wanted == from) return true;
+  const auto counters = import.apply(std::span{segment.entries}.subspan(from, *wanted - from));
+  if (!counters && counters.error().code == Errc::corrupt) return refused(counters.error().message);
+  if (!counters) return Failure{counters.error()};
+  counters_ = *counters;
+  if (ended_ || !segment.state_hash || *segment.state_hash == counters_.hash ||
+      MUTANT(state_hash_not_compared))
+    return true;
+  return refused(
+      fmt::format("the restored data differs from the original. After applying this file, the "
+                  "state hash is {}, but the original cluster had {}",
+                  hex_of(counters_.hash), hex_of(*segment.state_hash)));
+}
+
+Result<std::size_t> Rebuild::count_wanted(const Segment& segment, std::size_t from) const {
+  if (moment_.at)
+    return first_entry_after(archive_, segment, from, last_write_of(counters_), moment_);
+  for (std::size_t i = from; i < segment.entries.size(); ++i) {
+    const Entry& entry = segment.entries[i];
+    if (moment_.entry && entry.index > *moment_.entry) return i;
+    if (!moment_.before.empty()) {
+      TRY_ASSIGN(const bool is_it, asks_for(entry, moment_.before));
+      if (is_it) return i;
+    }
+  }
+  return segment.entries.size();
+}
+
+}  // namespace mainstay::backup
