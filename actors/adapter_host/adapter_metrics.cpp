@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/comparison.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
+#include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/metrics/families.hpp"
 #include "runtime/placement/region_role.hpp"
 

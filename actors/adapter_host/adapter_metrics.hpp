@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
-#include "runtime/integration/hub/exporter.hpp"
-#include "runtime/integration/hub/lane.hpp"
-#include "runtime/integration/hub/source.hpp"
+#include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/metrics/registry.hpp"
 #include "runtime/record/state.hpp"
 

@@ -4,8 +4,8 @@
 
 #include "runtime/base/exceptions.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
-#include "runtime/integration/hub/letter_size.hpp"
-#include "runtime/integration/hub/numbers.hpp"
+#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/hub/outbound/numbers.hpp"
 
 namespace mainstay::adapter_host {
 

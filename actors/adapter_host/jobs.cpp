@@ -6,12 +6,12 @@
 
 #include "actors/adapter_host/adapter_metrics.hpp"
 #include "actors/adapter_host/guarded_adapter.hpp"
-#include "runtime/integration/hub/exporter.hpp"
-#include "runtime/integration/hub/lane.hpp"
-#include "runtime/integration/hub/numbers.hpp"
-#include "runtime/integration/hub/position.hpp"
-#include "runtime/integration/hub/reconcile.hpp"
-#include "runtime/integration/hub/source.hpp"
+#include "runtime/integration/hub/inbound/position.hpp"
+#include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/numbers.hpp"
+#include "runtime/integration/hub/reconcile/reconcile.hpp"
 
 namespace mainstay::adapter_host {
 

@@ -2,8 +2,8 @@
 // into tables in memory.
 #include <benchmark/benchmark.h>
 
-#include "runtime/integration/hub/fingerprint.hpp"
-#include "runtime/integration/hub/intake.hpp"
+#include "runtime/integration/hub/inbound/fingerprint.hpp"
+#include "runtime/integration/hub/inbound/intake.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
 namespace mainstay::bench {

@@ -7,8 +7,8 @@
 #include "runtime/api/access.hpp"
 #include "runtime/api/api.hpp"
 #include "runtime/api/stranger_limits.hpp"
-#include "runtime/integration/hub/letter_counter.hpp"
-#include "runtime/integration/hub/letter_groups.hpp"
+#include "runtime/integration/hub/letters/letter_counter.hpp"
+#include "runtime/integration/hub/letters/letter_groups.hpp"
 
 namespace mainstay::api {
 

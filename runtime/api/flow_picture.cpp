@@ -1,5 +1,5 @@
 // The flows of all adapters at a glance, and the outbound operations that one of them has queued.
-#include "runtime/integration/hub/flow_picture.hpp"
+#include "runtime/integration/hub/status/flow_picture.hpp"
 
 #include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"

@@ -6,7 +6,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/integration/hub/position.hpp"
+#include "runtime/integration/hub/inbound/position.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/integration/position_extension.hpp"
 #include "runtime/record/rows.hpp"

@@ -13,7 +13,7 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/writing.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/integration/hub/flow_picture.hpp"
+#include "runtime/integration/hub/status/flow_picture.hpp"
 
 namespace mainstay::api {
 

@@ -1,5 +1,5 @@
 // Dead letters in groups with the same reason: listed, replayed and discarded.
-#include "runtime/integration/hub/letter_groups.hpp"
+#include "runtime/integration/hub/letters/letter_groups.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -14,7 +14,7 @@
 #include "runtime/api/times.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/letter_changes.hpp"
+#include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {

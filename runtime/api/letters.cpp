@@ -1,6 +1,6 @@
 // Dead letters: listed, shown, edited, replayed, discarded. A letter is named by its key behind the
 // adapter: "in/order-17", "out/shipment%2FS-1".
-#include "runtime/integration/hub/letters.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
 
 #include <array>
 
@@ -10,9 +10,9 @@
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/letter_changes.hpp"
-#include "runtime/integration/hub/letter_replay.hpp"
-#include "runtime/integration/hub/replay_preview.hpp"
+#include "runtime/integration/hub/letters/letter_changes.hpp"
+#include "runtime/integration/hub/letters/letter_replay.hpp"
+#include "runtime/integration/hub/letters/replay_preview.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {

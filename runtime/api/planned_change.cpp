@@ -8,8 +8,8 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/flow_picture.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/status/flow_picture.hpp"
 #include "runtime/placement/pause.hpp"
 #include "runtime/placement/quarantine.hpp"
 

@@ -5,7 +5,7 @@
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/comparison.hpp"
+#include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"

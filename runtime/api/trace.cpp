@@ -3,8 +3,8 @@
 #include "runtime/api/render.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/story.hpp"
-#include "runtime/integration/hub/trace_summary.hpp"
+#include "runtime/integration/hub/trace/story.hpp"
+#include "runtime/integration/hub/trace/trace_summary.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {

@@ -9,7 +9,7 @@
 
 #include "runtime/events/event_log.hpp"
 #include "runtime/events/region_watch.hpp"
-#include "runtime/integration/hub/letter_counter.hpp"
+#include "runtime/integration/hub/letters/letter_counter.hpp"
 #include "runtime/placement/rows.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/upgrade/plan.hpp"

@@ -18,14 +18,20 @@ mainstay_library(integration
     mapping/rule.cpp mapping/shape.cpp mapping/signs.cpp mapping/text.cpp mapping/units.cpp mapping/zones.cpp
     canonical/collections.cpp canonical/from_facts.cpp canonical/item_units.cpp canonical/lattice.cpp
     canonical/origin.cpp canonical/relations.cpp
-    hub/collections.cpp hub/commands.cpp hub/commit.cpp hub/comparison.cpp hub/definition.cpp hub/derived.cpp hub/doubt.cpp
-    hub/exporter.cpp hub/fingerprint.cpp hub/heartbeat.cpp hub/inbox.cpp hub/intake.cpp hub/lane.cpp
-    hub/letter_changes.cpp hub/letter_counter.cpp hub/letters.cpp hub/look.cpp hub/numbers.cpp hub/open_letters.cpp
-    hub/reconcile.cpp hub/regions.cpp hub/removals.cpp hub/letter_replay.cpp hub/row_feed.cpp hub/rows.cpp hub/source.cpp hub/story.cpp
-    hub/position.cpp hub/late_messages.cpp hub/tenure.cpp hub/traffic.cpp
-    hub/adapter_health.cpp hub/flow_picture.cpp hub/letter_groups.cpp hub/repair_plan.cpp hub/replay_preview.cpp
-    hub/trace_summary.cpp hub/trace_verdict.cpp
-    hub/authors.cpp hub/export_plan.cpp hub/intake_records.cpp hub/lost_changes.cpp hub/lost_time.cpp hub/past_messages.cpp
-    hub/rereading.cpp hub/reused_keys.cpp hub/revisions.cpp hub/trace_files.cpp hub/lane_calls.cpp hub/name_clashes.cpp
+    hub/collections.cpp hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/doubt.cpp
+    hub/outbound/exporter.cpp hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp
+    hub/outbound/lane.cpp
+    hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letters.cpp hub/reconcile/look.cpp hub/outbound/numbers.cpp
+    hub/letters/open_letters.cpp
+    hub/reconcile/reconcile.cpp hub/regions.cpp hub/inbound/removals.cpp hub/letters/letter_replay.cpp hub/row_feed.cpp hub/rows.cpp
+    hub/inbound/source.cpp hub/trace/story.cpp
+    hub/inbound/position.cpp hub/inbound/late_messages.cpp hub/tenure.cpp hub/status/traffic.cpp
+    hub/status/adapter_health.cpp hub/status/flow_picture.cpp hub/letters/letter_groups.cpp hub/reconcile/repair_plan.cpp
+    hub/letters/replay_preview.cpp
+    hub/trace/trace_summary.cpp hub/trace/trace_verdict.cpp
+    hub/authors.cpp hub/outbound/export_plan.cpp hub/inbound/intake_records.cpp hub/inbound/lost_changes.cpp hub/lost_time.cpp
+    hub/inbound/past_messages.cpp
+    hub/inbound/rereading.cpp hub/outbound/reused_keys.cpp hub/outbound/revisions.cpp hub/trace/trace_files.cpp hub/outbound/lane_calls.cpp
+    hub/name_clashes.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS Boost::headers absl::time fmt::fmt)

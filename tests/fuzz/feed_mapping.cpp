@@ -3,7 +3,7 @@
 #include "runtime/base/assert.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/collections.hpp"
-#include "runtime/integration/hub/fingerprint.hpp"
+#include "runtime/integration/hub/inbound/fingerprint.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 
 namespace mainstay::fuzz {

@@ -24,7 +24,7 @@
 #include "actors/adapters/postgres/postgres_adapter.hpp"
 #include "actors/adapters/tryton/tryton_adapter.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/letter_size.hpp"
+#include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace {

@@ -14,7 +14,7 @@
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/edi/envelope.hpp"
 #include "runtime/integration/edi/guide.hpp"
-#include "runtime/integration/hub/numbers.hpp"
+#include "runtime/integration/hub/outbound/numbers.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {

@@ -13,7 +13,7 @@
 #include "actors/adapters/folder/folder_source.hpp"
 #include "actors/adapters/folder/guarded_folder.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/numbers.hpp"
+#include "runtime/integration/hub/outbound/numbers.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {

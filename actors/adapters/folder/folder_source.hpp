@@ -30,7 +30,7 @@
 #include "actors/adapters/folder/folder.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/unreadable.hpp"
+#include "runtime/integration/hub/inbound/unreadable.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/directory_watch.hpp"
 

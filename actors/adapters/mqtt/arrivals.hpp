@@ -12,7 +12,7 @@
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/letter_size.hpp"
+#include "runtime/integration/hub/letters/letter_size.hpp"
 
 namespace mainstay::adapters::mqtt {
 

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/integration/hub/letter_size.hpp"
+#include "runtime/integration/hub/letters/letter_size.hpp"
 
 namespace mainstay::adapters::odbc {
 

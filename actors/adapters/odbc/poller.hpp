@@ -10,7 +10,7 @@
 #include "actors/adapters/odbc/poll_position.hpp"
 #include "actors/adapters/odbc/polled_table.hpp"
 #include "runtime/base/checksum.hpp"
-#include "runtime/integration/hub/letter_size.hpp"
+#include "runtime/integration/hub/letters/letter_size.hpp"
 
 namespace mainstay::adapters::odbc {
 

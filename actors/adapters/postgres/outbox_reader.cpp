@@ -10,7 +10,7 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/integration/hub/letter_size.hpp"
+#include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters::postgres {

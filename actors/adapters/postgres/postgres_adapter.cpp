@@ -9,7 +9,7 @@
 #include "actors/adapters/postgres/sqlstate.hpp"
 #include "actors/adapters/postgres/statements.hpp"
 #include "actors/adapters/sql/documents.hpp"
-#include "runtime/integration/hub/letter_size.hpp"
+#include "runtime/integration/hub/letters/letter_size.hpp"
 
 namespace mainstay::adapters {
 

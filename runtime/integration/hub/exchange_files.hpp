@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/left_files.hpp"
+#include "runtime/integration/hub/status/left_files.hpp"
 
 namespace mainstay::integration {
 

@@ -22,7 +22,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/integration/hub/definition.hpp"
-#include "runtime/integration/hub/left_files.hpp"
+#include "runtime/integration/hub/status/left_files.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
 

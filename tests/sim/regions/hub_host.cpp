@@ -1,7 +1,7 @@
 #include "tests/sim/regions/hub_host.hpp"
 
-#include "runtime/integration/hub/comparison.hpp"
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "tests/harness/violation.hpp"
 #include "tests/sim/regions/clients.hpp"

@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "runtime/integration/hub/exporter.hpp"
-#include "runtime/integration/hub/lane.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
 #include "tests/sim/regions/counterpart.hpp"
 
 namespace mainstay::sim::regions {

@@ -5,10 +5,10 @@
 
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/comparison.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
-#include "runtime/integration/hub/letters.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 

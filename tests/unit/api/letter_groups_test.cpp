@@ -1,5 +1,5 @@
 // Dead letters in groups, and the preview of a replay.
-#include "runtime/integration/hub/letter_groups.hpp"
+#include "runtime/integration/hub/letters/letter_groups.hpp"
 
 #include "tests/unit/api/flow_fixture.hpp"
 #include "tests/unit/integration/hub/counting_view.hpp"

@@ -1,12 +1,16 @@
 mainstay_test(hub_test
   SOURCES
-    hub/collections_test.cpp hub/comparison_test.cpp hub/crash_test.cpp hub/definition_test.cpp hub/derived_test.cpp hub/doubt_test.cpp
-    hub/fingerprint_test.cpp hub/heartbeat_test.cpp hub/lane_test.cpp hub/letter_counter_test.cpp hub/large_test.cpp hub/numbers_test.cpp
-    hub/inbox_test.cpp hub/late_messages_test.cpp
-    hub/pacing_test.cpp hub/reconcile_test.cpp hub/letter_replay_test.cpp hub/rows_test.cpp hub/source_news_test.cpp hub/source_test.cpp
-    hub/position_test.cpp hub/regions_test.cpp
-    hub/exporter_test.cpp hub/lost_changes_test.cpp hub/past_messages_test.cpp hub/rereading_test.cpp hub/reused_keys_test.cpp
-    hub/revisions_test.cpp hub/story_test.cpp hub/trace_files_test.cpp
+    hub/collections_test.cpp hub/reconcile/comparison_test.cpp hub/crash_test.cpp hub/definition_test.cpp hub/derived_test.cpp
+    hub/doubt_test.cpp
+    hub/inbound/fingerprint_test.cpp hub/heartbeat_test.cpp hub/outbound/lane_test.cpp hub/letters/letter_counter_test.cpp
+    hub/large_test.cpp hub/outbound/numbers_test.cpp
+    hub/inbound/inbox_test.cpp hub/inbound/late_messages_test.cpp
+    hub/pacing_test.cpp hub/reconcile/reconcile_test.cpp hub/letters/letter_replay_test.cpp hub/rows_test.cpp hub/source_news_test.cpp
+    hub/inbound/source_test.cpp
+    hub/inbound/position_test.cpp hub/regions_test.cpp
+    hub/outbound/exporter_test.cpp hub/inbound/lost_changes_test.cpp hub/inbound/past_messages_test.cpp hub/inbound/rereading_test.cpp
+    hub/outbound/reused_keys_test.cpp
+    hub/outbound/revisions_test.cpp hub/trace/story_test.cpp hub/trace/trace_files_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
 # A program of its own: it runs beside the other.
@@ -25,7 +29,9 @@ mainstay_mutation_gate(mainstay-hub-mutants
   LAYERS integration placement
   MUTANTS tests/unit/integration/hub/mutants.def
   SOURCES
-    hub/crash_test.cpp hub/doubt_test.cpp hub/heartbeat_test.cpp hub/lane_test.cpp hub/letter_counter_test.cpp hub/large_test.cpp
-    hub/inbox_test.cpp hub/late_messages_test.cpp
-    canonical/origin_test.cpp ../placement/plan_test.cpp hub/position_test.cpp hub/reconcile_test.cpp hub/source_test.cpp
+    hub/crash_test.cpp hub/doubt_test.cpp hub/heartbeat_test.cpp hub/outbound/lane_test.cpp hub/letters/letter_counter_test.cpp
+    hub/large_test.cpp
+    hub/inbound/inbox_test.cpp hub/inbound/late_messages_test.cpp
+    canonical/origin_test.cpp ../placement/plan_test.cpp hub/inbound/position_test.cpp hub/reconcile/reconcile_test.cpp
+    hub/inbound/source_test.cpp
   DEPENDS mainstay_integration)

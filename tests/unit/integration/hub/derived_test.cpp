@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "runtime/base/limits.hpp"
-#include "runtime/integration/hub/exporter.hpp"
-#include "runtime/integration/hub/letters.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
 #include "tests/harness/growth.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 

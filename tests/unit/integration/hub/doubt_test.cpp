@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/integration/hub/comparison.hpp"
+#include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/record/restored.hpp"
 #include "tests/unit/integration/hub/lane_lab.hpp"
 

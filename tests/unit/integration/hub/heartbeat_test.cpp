@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "runtime/integration/hub/exporter.hpp"
-#include "runtime/integration/hub/lane.hpp"
-#include "runtime/integration/hub/source.hpp"
+#include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
 namespace mainstay::integration {

@@ -18,7 +18,7 @@
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/definition.hpp"
-#include "runtime/integration/hub/exporter.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/tenure.hpp"
 #include "runtime/record/memory_state.hpp"

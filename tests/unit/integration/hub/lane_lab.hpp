@@ -1,8 +1,8 @@
 // The lanes of one adapter over the laboratory's cluster, and the effects they are to carry out.
 #pragma once
 
-#include "runtime/integration/hub/exporter.hpp"
-#include "runtime/integration/hub/lane.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
 namespace mainstay::integration {

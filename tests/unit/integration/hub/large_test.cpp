@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/base/limits.hpp"
-#include "runtime/integration/hub/letter_size.hpp"
+#include "runtime/integration/hub/letters/letter_size.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
 namespace mainstay::integration {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/integration/hub/doubt.hpp"
-#include "runtime/integration/hub/lane.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"

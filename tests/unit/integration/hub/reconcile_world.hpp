@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/reconcile.hpp"
+#include "runtime/integration/hub/reconcile/reconcile.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "tests/unit/integration/hub/one_view.hpp"

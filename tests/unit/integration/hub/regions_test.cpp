@@ -2,11 +2,11 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/integration/hub/adapter_health.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/integration/hub/comparison.hpp"
-#include "runtime/integration/hub/numbers.hpp"
-#include "runtime/integration/hub/source.hpp"
+#include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/integration/hub/outbound/numbers.hpp"
+#include "runtime/integration/hub/reconcile/comparison.hpp"
+#include "runtime/integration/hub/status/adapter_health.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
 
 namespace mainstay::integration {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/integration/hub/doubt.hpp"
-#include "runtime/integration/hub/position.hpp"
+#include "runtime/integration/hub/inbound/position.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"

@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/integration/hub/source.hpp"
+#include "runtime/integration/hub/inbound/source.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
 namespace mainstay::integration {

@@ -1,0 +1,469 @@
+#include "runtime/integration/hub/inbound/intake.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "runtime/base/limits.hpp"
+#include "runtime/base/log.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/integration/hub/authors.hpp"
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
+#include "runtime/integration/hub/inbound/intake_plan.hpp"
+#include "runtime/integration/hub/inbound/late_messages.hpp"
+#include "runtime/integration/hub/inbound/past_messages.hpp"
+#include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/hub/inbound/unreadable.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Value;
+using record::Action;
+
+constexpr std::size_t message_records_max = 200;
+// What one message writes is committed at once, with room for what becomes of its letter.
+constexpr std::size_t message_bytes_max = limits::record_value_bytes_max - 16 * limits::kib;
+constexpr std::size_t reason_bytes_max = 4 * limits::kib;
+// A message that is refused for what others wrote at the same moment is planned again so often.
+constexpr std::size_t replans_max = 8;
+// Letters that are read and tried together.
+constexpr std::size_t letters_tried_max = 200;
+constexpr std::size_t letters_tried_bytes_max = 8 * limits::mib;
+
+const std::string& subject_of(const RawMessage& message) {
+  return message.subject.empty() ? message.id : message.subject;
+}
+
+std::string shape_key(const std::string& adapter, const std::string& type) {
+  return adapter + "/" + key_part(type);
+}
+
+bool is_letter_of(const LetterRow& letter, const InboxRow& message) {
+  return letter.id == message.id && letter.version == message.version &&
+         is_same_channel(identity_of(letter), message);
+}
+
+}  // namespace
+
+Intake::Intake(const AdapterDefinition& definition, const Tenure& tenure, Adapter& adapter,
+               cluster::Port& port)
+    : definition_{definition},
+      tenure_{tenure},
+      adapter_{adapter},
+      port_{port},
+      letters_{tenure.adapter} {}
+
+void Intake::follow(const record::StateReader& view) {
+  if (shapes_.empty())
+    for (const auto& [type, mapping] : definition_.source->types)
+      if (const auto row = find_value(view, hub::fingerprints, shape_key(tenure_.adapter, type)))
+        if (auto shape = Fingerprint::parse(*row))
+          shapes_.insert_or_assign(type, std::make_shared<const Fingerprint>(*std::move(shape)));
+  letters_.follow(view);
+}
+
+std::vector<Incoming> Intake::due(const record::StateReader& view) const {
+  std::vector<Incoming> due;
+  std::size_t bytes = 0;
+  for (const std::string& key : letters_.due(letters_tried_max)) {
+    const auto value = find_value(view, hub::letters, key);
+    auto letter = value ? letter_row(*value) : Result<LetterRow>{fail(Errc::not_found, "")};
+    if (!letter) continue;
+    bytes += letter->body.size();
+    if (!due.empty() && bytes > letters_tried_bytes_max) break;
+    Incoming& one = due.emplace_back();
+    one.message = {letter->id,      letter->version,      letter->type,
+                   letter->subject, letter->content_type, std::move(letter->body)};
+    one.letter = *std::move(letter);
+    one.letter_key = key;
+  }
+  return due;
+}
+
+bool Intake::waits_behind(const Incoming& incoming) const {
+  if (definition_.source->order == SubjectOrder::latest || MUTANT(parked_subject_overtaken))
+    return false;
+  const auto& letters = letters_.of(subject_of(incoming.message));
+  // One that is tried again waits for those before it only.
+  return !letters.empty() &&
+         (!incoming.letter || letters.begin()->first.second != incoming.letter_key);
+}
+
+bool Intake::is_ledger(const record::StateReader& view, const std::string& collection) {
+  const auto row = view.find_collection(collection);
+  if (!row) return false;
+  auto& known = ledgers_[collection];
+  if (known.first != row->declared) {
+    const auto value = find_value(view, record::system_collection::collections, collection);
+    known = {row->declared, value && text_of(*value, "kind") == "ledger"};
+  }
+  return known.second;
+}
+
+void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan) {
+  const RawMessage& message = incoming.message;
+  plan.end = Plan::End::parked;
+  plan.actions.clear();
+  plan.checks.clear();
+  plan.letters.clear();
+  plan.before.clear();
+  plan.bytes = plan.records = plan.stale = 0;
+  plan.inbox.records.clear();
+  plan.inbox.remark.clear();
+  plan.warns = false;
+  // The open letter of another message is never overwritten.
+  if (const LetterRow* open = letters_.find(plan.letter_key);
+      open != nullptr && !incoming.letter && !is_letter_of(*open, plan.inbox))
+    plan.letter_key = distinct_letter_key(plan.inbox);
+  const std::string now = time_text(port_.wall());
+  LetterRow letter;
+  if (incoming.letter) letter = *incoming.letter;
+  letter.adapter = tenure_.adapter;
+  letter.direction = "in";
+  letter.id = message.id;
+  letter.version = message.version;
+  letter.type = message.type;
+  letter.subject = subject_of(message);
+  letter.trace = plan.inbox.trace.empty() ? letter.trace : plan.inbox.trace;
+  letter.kind = to_string(kind);
+  letter.reason = beginning_of(reason, reason_bytes_max);
+  letter.body = well_formed(beginning_of(message.body, limits::record_value_bytes_max));
+  letter.body_bytes = 0;
+  letter.body_hash.clear();
+  letter.content_type = message.content_type;
+  letter.mapping = plan.inbox.mapping;
+  letter.attempts += 1;
+  if (letter.first.empty()) letter.first = now;
+  letter.last = now;
+  letter.state = LetterState::parked;
+  Action put = put_action(hub::letters, plan.letter_key, to_value(letter));
+  // What was whole stays so: it may have been edited, and is nowhere else.
+  const bool was_whole = incoming.letter && incoming.letter->has_whole_body();
+  if (!was_whole && (letter.body != message.body || bytes_of(put) > commit_bytes_max)) {
+    keep_beginning(message.body, letter);
+    put = put_action(hub::letters, plan.letter_key, to_value(letter));
+  }
+  plan.add(std::move(put));
+  plan.letters.emplace_back(plan.letter_key, std::move(letter));
+}
+
+// The letter of a message that is known, if it has but the message's beginning.
+void Intake::find_letter(const InboxRow& message, Incoming& incoming) const {
+  for (const auto& [place, letter] : letters_.of(subject_of(incoming.message))) {
+    if (letter.row.body_hash != message.hash || !is_letter_of(letter.row, message)) continue;
+    incoming.letter = letter.row;
+    incoming.letter_key = place.second;
+  }
+}
+
+// What a newer message of the subject, or the letter's own success, does to its letters.
+void Intake::resolve_letters(const record::StateReader& view, const Incoming& incoming,
+                             Plan& plan) {
+  const std::string& id = incoming.message.id;
+  const std::string file = id.substr(0, id.rfind('#'));
+  // One that could not even be read has its id as subject.
+  for (const std::string& subject : std::set<std::string>{subject_of(incoming.message), id, file}) {
+    for (const auto& [place, letter] : letters_.of(subject)) {
+      const bool own = incoming.letter && place.second == incoming.letter_key;
+      const bool is_of_file =
+          letter.row.id == file && letter.row.content_type == unreadable_content;
+      const bool superseded =
+          !incoming.letter && definition_.source->order == SubjectOrder::latest &&
+          (letter.row.id == id || is_of_file) && (plan.stale == 0 || plan.records > 0) &&
+          supersedes(plan.inbox, letter.row);
+      if (!own && !superseded) continue;
+      LetterRow resolved = letter.row;
+      resolved.state = LetterState::resolved;
+      resolved.last = time_text(port_.wall());
+      if (superseded) resolved.reason += ". Superseded by version " + incoming.message.version;
+      Value patch = letter_patch(resolved.state, resolved.last);
+      patch.set("reason", Value::string(resolved.reason));
+      if (own || plan.has_room_for(letter.body_bytes)) {
+        // With a patch: the records that its body became may be as large again. It is read, though.
+        plan.bytes += letter.body_bytes;
+        plan.add(patch_action(hub::letters, place.second, patch));
+      } else if (auto row = find_value(view, hub::letters, place.second)) {
+        json::merge(*row, patch);
+        plan.before.push_back({put_action(hub::letters, place.second, *row)});
+      }
+      plan.letters.emplace_back(place.second, std::move(resolved));
+    }
+  }
+}
+
+// A source that changes is seen at its first message. What only grew is taken and reported; what
+// breaks parks, and its release accepts the new shape.
+bool Intake::fits_shape(const Incoming& incoming, const Value& document, Plan& plan,
+                        const Shapes& shapes) {
+  const std::string& type = incoming.message.type;
+  static const Fingerprint nothing_known;
+  const auto found = shapes.find(type);
+  const Fingerprint& known = plan.learned            ? *plan.learned
+                             : found != shapes.end() ? *found->second
+                                                     : nothing_known;
+  if (teaches_nothing(known, document)) return true;
+  Compared compared = compare(known, document);
+  const auto changes = [&compared] {
+    std::string text;
+    for (const std::string& change : compared.changes) text += (text.empty() ? "" : "; ") + change;
+    return text;
+  };
+  if (compared.drift == Drift::breaking && !incoming.letter) {
+    park(incoming, LetterClass::drift,
+         "the message has a different structure than earlier messages of type '" + type +
+             "': " + changes() + ". To accept the new structure, replay this dead letter",
+         plan);
+    return false;
+  }
+  if (compared.drift != Drift::unchanged && !is_preview_) {
+    plan.grown = true;
+    log_warn("adapter", "{}: the structure of messages of type '{}' has changed: {}",
+             tenure_.adapter, type, changes());
+  }
+  plan.learned = std::make_shared<const Fingerprint>(std::move(compared.next));
+  return true;
+}
+
+// What the messages of this commit taught.
+void Intake::add_shapes(const Group& group, std::vector<Action>& with) const {
+  for (const auto& [type, shape] : group.shapes) {
+    const auto known = shapes_.find(type);
+    if (known != shapes_.end() && known->second == shape) continue;
+    const bool learned = known == shapes_.end() || known->second->fields() != shape->fields() ||
+                         (shape->documents() == limits::fingerprint_documents &&
+                          known->second->documents() < limits::fingerprint_documents);
+    if (!learned) continue;
+    Value row = shape->to_json();
+    row.set("adapter", Value::string(tenure_.adapter));
+    row.set("type", Value::string(type));
+    row.set("at", Value::string(time_text(port_.wall())));
+    with.push_back(put_action(hub::fingerprints, shape_key(tenure_.adapter, type), row));
+  }
+}
+
+void Intake::plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan,
+                          const Shapes& shapes) {
+  const RawMessage& message = incoming.message;
+  const auto type = definition_.source->types.find(message.type);
+  const bool is_mapped = type != definition_.source->types.end();
+  if (is_mapped) plan.inbox.mapping = type->second->label();
+  // Also without a mapping: what cannot be read says why.
+  auto documents = adapter_.decode(message);
+  if (!documents)
+    return park(incoming, LetterClass::unparsable, to_string(documents.error()), plan);
+  if (!is_mapped)
+    return park(incoming, LetterClass::unparsable,
+                "the adapter has no mapping for message type '" + message.type + "'", plan);
+  const Mapping& mapping = *type->second;
+  MapContext context{tenure_.adapter, message.id, source_version(message.version), plan.inbox.at};
+  context.topic = plan.inbox.topic;
+  const auto refuse = [&](const auto& why) { park(incoming, LetterClass::refused, why, plan); };
+  std::set<std::pair<std::string, std::string>> names;
+  for (const Value& document : *documents) {
+    if (!fits_shape(incoming, document, plan, shapes)) return;
+    auto mapped = mapping.apply(document, context);
+    if (!mapped) return refuse(to_string(mapped.error()));
+    if (plan.inbox.trace.empty())
+      plan.inbox.trace = beginning_of(mapped->trace, limits::record_key_bytes_max);
+    plan.unmapped = plan.unmapped || !mapped->unmapped.empty();
+    for (MappedRecord& record : mapped->records) {
+      if (!names.emplace(record.collection, record.key).second)
+        return refuse(
+            fmt::format("the message produces the record '{}' twice in the collection '{}'",
+                        record.key, record.collection));
+      if (names.size() > message_records_max)
+        return refuse(fmt::format("the message produces more than {} records. Split the message",
+                                  message_records_max));
+      if (!plan_record(view, incoming, mapping, std::move(record), plan)) return;
+    }
+  }
+}
+
+Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
+                          const Shapes& shapes) {
+  const RawMessage& message = incoming.message;
+  Plan plan;
+  plan.inbox = identity_of(tenure_.adapter, message);
+  plan.inbox.subject = subject_of(message);
+  plan.inbox.at = time_text(port_.wall());
+  plan.inbox.hash = hex_of(xxh3_128(message.body));
+  Remembered known = remembered(view, plan.inbox, incoming.asked_for, *definition_.source);
+  const std::string& key = known.unchanged.key;
+  if (known.has_last_state) incoming.may_be_forgotten = false;
+  if (!known.is_same && !incoming.letter && (!known.is_other || incoming.is_of_past())) {
+    const Recall past = recall(view, plan.inbox, incoming, *definition_.source);
+    known.is_same = past == Recall::duplicate;
+    plan.was_read = past == Recall::recurring;
+  }
+  if (known.is_other && version_covers_content(message)) known.is_same = true;
+  plan.records_of_other_topic = std::move(known.records_of_other_topic);
+  if (!incoming.letter && !MUTANT(inbox_not_asked)) {
+    if (known.is_same && incoming.asked_for) find_letter(plan.inbox, incoming);
+    // A repair does not bring back a body that an operator has replaced.
+    if (known.is_same && incoming.repairs && !known.is_other && !known.is_replaced) {
+      plan.was_read = true;
+    } else if (known.is_same && !incoming.letter) {
+      plan.end = Plan::End::duplicate;
+      return plan;
+    }
+    if (!known.is_same && known.is_other) {
+      // Never applied, never overwritten: shown, each content once.
+      plan.letter_key = conflict_letter_key(plan.inbox, key);
+      if (find_value(view, hub::letters, plan.letter_key))
+        plan.end = Plan::End::duplicate;
+      else
+        park(incoming, LetterClass::conflict,
+             "an earlier message had the same ID and version, but different content", plan);
+      return plan;
+    }
+  }
+  if (known.first_hash != plan.inbox.hash) plan.inbox.first_hash = std::move(known.first_hash);
+  plan.letter_key = incoming.letter ? incoming.letter_key : plain_letter_key(plan.inbox);
+  const auto refused = refused_.empty() ? refused_.end() : refused_.find(identity_hash(plan.inbox));
+  if (refused != refused_.end())
+    park(incoming, refused->second.first, refused->second.second, plan);
+  else if (waits_behind(incoming))
+    park(incoming, LetterClass::behind,
+         "an earlier message with the same ordering key is a dead letter. Resolve it first", plan);
+  else
+    plan_records(view, incoming, plan, shapes);
+  const std::size_t bytes =
+      plan.bytes + bytes_of(put_action(hub::inbox, key, to_value(plan.inbox)));
+  if (plan.end == Plan::End::accepted && bytes > message_bytes_max)
+    park(incoming, LetterClass::refused,
+         fmt::format("the message produces {} bytes of records, but the limit for one commit is "
+                     "{}. Split it into smaller messages",
+                     bytes, message_bytes_max),
+         plan);
+  if (plan.end == Plan::End::accepted) resolve_letters(view, incoming, plan);
+  if (!incoming.letter && !MUTANT(inbox_not_asked)) plan.checks.push_back(known.unchanged);
+  if (!incoming.letter && is_state_version(message.version)) plan.add(put_state(view, plan.inbox));
+  Value row = to_value(plan.inbox);
+  if (incoming.recovers || incoming.is_new)
+    row.set(read_again_member, Value::boolean(incoming.recovers));
+  plan.add(put_action(hub::inbox, key, row));
+  return plan;
+}
+
+void Intake::count(const Group& group) {
+  shapes_ = group.shapes;
+  for (const Plan& plan : group.plans) {
+    counts_.fetched += 1;
+    counts_.records += plan.records;
+    counts_.stale += plan.stale;
+    if (plan.unmapped) ++counts_.unmapped;
+    if (plan.grown) ++counts_.grown;
+    if (plan.end == Plan::End::duplicate) ++counts_.duplicates;
+    if (plan.end == Plan::End::accepted) ++counts_.accepted;
+    if (plan.end == Plan::End::parked) ++counts_.parked;
+    for (const auto& [key, letter] : plan.letters) letters_.take(key, letter);
+    if (!refused_.empty()) refused_.erase(identity_hash(plan.inbox));
+  }
+  // One line for each commit keeps the log readable. The trace has every remark.
+  const auto warns = [](const Plan& plan) { return plan.warns; };
+  const auto first = std::find_if(group.plans.begin(), group.plans.end(), warns);
+  if (first == group.plans.end()) return;
+  const auto more = std::count_if(std::next(first), group.plans.end(), warns);
+  log_warn("adapter", "{}: message '{}': {}{}. See `mainstay flow trace '{}'`", tenure_.adapter,
+           first->inbox.id, first->inbox.remark,
+           more == 0 ? "" : fmt::format(" (similar messages in this commit: {})", more),
+           first->inbox.trace.empty() ? first->inbox.subject : first->inbox.trace);
+}
+
+// After a refused commit: whose fault, and what then.
+Result<Step> Intake::settle(const Group& group, const record::Outcome& outcome) {
+  if (is_over(outcome, group.command)) return Step::ended;
+  TRY(check_not_deposed(port_, group.command, outcome));
+  const bool by_action = outcome.part == record::Part::action;
+  // A check failed: somebody else wrote meanwhile, or an earlier copy of this very commit came
+  // through. What is there now decides.
+  if (outcome.part == record::Part::check) return Step::worked;
+  if (!by_action || outcome.position >= group.action_owner.size() ||
+      group.action_owner[outcome.position] >= group.plans.size())
+    return fail(Errc::internal, "cannot save the incoming messages: " + outcome.detail);
+  const Plan& owner = group.plans[group.action_owner[outcome.position]];
+  if (refused_.contains(identity_hash(owner.inbox)))
+    return fail(Errc::internal, "cannot save a failed message as a dead letter: " + outcome.detail);
+  const LetterClass kind =
+      outcome.refused == Errc::conflict ? LetterClass::conflict : LetterClass::refused;
+  refused_[identity_hash(owner.inbox)] = {
+      kind, std::string{to_string(*outcome.refused)} + ": " + outcome.detail};
+  return Step::worked;
+}
+
+// Plans messages from `at` on, as many as fit into one commit.
+Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group) {
+  TRY_ASSIGN(const auto view, port_.view());
+  group.command.checks.push_back(check_of(tenure_));
+  group.check_owner.push_back(SIZE_MAX);
+  group.shapes = shapes_;
+  awaits_peer_ = record::read_pairing(*view).awaits_return();
+  for (; at < messages.size(); ++at) {
+    // What this message does depends on letters that are only being written.
+    if (group.with_letters.contains(subject_of(messages[at].message))) break;
+    Plan one = plan(*view, messages[at], group.shapes);
+    const bool fits = group.plans.empty() || (group.has_room_for(one) && !group.touches(one));
+    if (!fits) break;
+    // Only what was taken teaches: else the first bad one would make all good ones drift.
+    if (one.end == Plan::End::accepted && one.learned)
+      group.shapes.insert_or_assign(messages[at].message.type, one.learned);
+    if (one.end == Plan::End::parked && MUTANT(parked_message_dropped)) continue;
+    group.add(std::move(one));
+  }
+  return {};
+}
+
+Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> with) {
+  std::size_t next = 0;
+  std::size_t replans = 0;
+  for (;;) {
+    Group group;
+    std::size_t at = next;
+    TRY(plan_group(messages, at, group));
+    const bool last = at == messages.size();
+    std::vector<Action> more;
+    add_shapes(group, more);
+    if (last || MUTANT(position_before_messages)) more.insert(more.end(), with.begin(), with.end());
+    // What has no room beside the messages follows with commits of its own: if it is lost, they
+    // come again and are known.
+    ActionGroups after;
+    for (Action& action : more) {
+      group.bytes += bytes_of(action);
+      if (group.bytes > commit_bytes_max && !group.command.actions.empty()) {
+        after.push_back({std::move(action)});
+        continue;
+      }
+      group.action_owner.push_back(SIZE_MAX);
+      group.command.actions.push_back(std::move(action));
+    }
+    TRY_ASSIGN(const Step made_way, commit_groups(port_, tenure_, std::move(group.before)));
+    if (made_way == Step::ended) return made_way;
+    if (!group.command.actions.empty()) {
+      record::Command command = group.command;
+      TRY_ASSIGN(const record::Outcome outcome, port_.commit(std::move(command)));
+      if (outcome.refused) {
+        if (++replans > replans_max + messages.size())
+          return fail(Errc::busy, "cannot save the messages because of repeated write conflicts: " +
+                                      outcome.detail);
+        TRY_ASSIGN(const Step step, settle(group, outcome));
+        if (step == Step::ended) return step;
+        continue;
+      }
+    }
+    TRY_ASSIGN(const Step followed, commit_groups(port_, tenure_, std::move(after)));
+    if (followed == Step::ended) return followed;
+    count(group);
+    next = at;
+    if (last) return messages.empty() ? Step::idle : Step::worked;
+  }
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,126 @@
+// From messages to commits: deduplication, mapping, order within a subject, and what parks. Used by
+// the source for what it fetches, replays and backfills. One thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "runtime/cluster/port.hpp"
+#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/inbound/fingerprint.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/letters/open_letters.hpp"
+#include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/tenure.hpp"
+
+namespace mainstay::integration {
+
+// Of one worker's life: fetched = duplicates + accepted + parked.
+struct SourceCounts {
+  std::uint64_t fetched = 0;     // messages, repetitions too
+  std::uint64_t duplicates = 0;  // known already
+  std::uint64_t accepted = 0;    // committed, with or without records
+  std::uint64_t parked = 0;
+  std::uint64_t records = 0;   // changed
+  std::uint64_t stale = 0;     // a newer version was there already
+  std::uint64_t unmapped = 0;  // messages with fields that no rule knows
+  std::uint64_t grown = 0;     // messages with fields that none had before
+};
+
+// A message on its way in. `letter`: it was parked before and is tried again. `asked_for`: people
+// have it read again, and so a letter that could not keep it whole is tried with it.
+struct Incoming {
+  RawMessage message;
+  bool asked_for = false;
+  bool repairs = false;
+  std::optional<LetterRow> letter = std::nullopt;
+  std::string letter_key = {};
+  WallTime asked_at = {};
+  bool follows_reset = false;     // It comes from a position that an operator has set.
+  bool recovers = false;          // A lost cluster or region has probably read it.
+  bool is_new = false;            // A lost cluster or region has not finished reading it.
+  bool may_be_forgotten = false;  // An earlier release may have read it.
+  bool is_of_read_file = false;   // An earlier release has read its file.
+
+  bool is_of_past() const { return asked_for || follows_reset; }
+};
+
+struct LateUpdate;
+
+class Intake {
+ public:
+  Intake(const AdapterDefinition& definition, const Tenure& tenure, Adapter& adapter,
+         cluster::Port& port);
+
+  // Sees which subjects wait behind parked messages, and which letters are to be tried.
+  void follow(const record::StateReader& view);
+
+  // Commits all of them, in order; with the last commit go the actions of `with` (a position). Each
+  // message ends accepted, recognised as known, or parked. Errors: of the port.
+  Result<Step> take(std::vector<Incoming> messages, std::vector<record::Action> with);
+
+  // Letters to be tried now, in order, some at a time: those that people released, and those that
+  // waited behind one that is gone.
+  std::vector<Incoming> due(const record::StateReader& view) const;
+
+  // What take() would try to commit for one message. Use the Intake for nothing else afterwards.
+  struct Preview {
+    InboxRow inbox;
+    std::vector<record::Action> actions;
+    std::optional<LetterRow> letter;  // if the message would fail
+  };
+  Preview preview(const record::StateReader& view, Incoming incoming);
+
+  const SourceCounts& counts() const { return counts_; }
+  TruncatedMessages truncated() const { return letters_.truncated(); }
+
+ private:
+  struct Plan;
+  struct Group;
+
+  // By message type. Shared, because hardly any message changes one and some have many fields.
+  using Shapes = std::map<std::string, std::shared_ptr<const Fingerprint>>;
+
+  Plan plan(const record::StateReader& view, Incoming& incoming, const Shapes& shapes);
+  void plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan,
+                    const Shapes& shapes);
+  bool fits_shape(const Incoming& incoming, const json::Value& document, Plan& plan,
+                  const Shapes& shapes);
+  Result<void> plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group);
+  void add_shapes(const Group& group, std::vector<record::Action>& with) const;
+  void find_letter(const InboxRow& message, Incoming& incoming) const;
+  bool admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan);
+  bool admits_reread(const record::StateReader& view, const Incoming& incoming,
+                     const MappedRecord& mapped, const json::Value& result, Plan& plan);
+  bool meets_other_topic(const Incoming& incoming, const MappedRecord& mapped, bool changes,
+                         Plan& plan);
+  bool plan_record(const record::StateReader& view, const Incoming& incoming,
+                   const Mapping& mapping, MappedRecord mapped, Plan& plan);
+  void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan);
+  void resolve_letters(const record::StateReader& view, const Incoming& incoming, Plan& plan);
+  bool is_ledger(const record::StateReader& view, const std::string& collection);
+  bool waits_behind(const Incoming& incoming) const;
+  Result<Step> settle(const Group& group, const record::Outcome& outcome);
+  void count(const Group& group);
+
+  const AdapterDefinition& definition_;
+  const Tenure& tenure_;
+  Adapter& adapter_;
+  cluster::Port& port_;
+  SourceCounts counts_;
+  OpenLetters letters_;
+  // Messages that the state machine refused, by identity, until their letter is committed.
+  std::map<std::string, std::pair<LetterClass, std::string>> refused_;
+  std::map<std::string, std::pair<record::Revision, bool>> ledgers_;
+  Shapes shapes_;  // as committed
+  bool is_preview_ = false;
+  bool awaits_peer_ = false;  // This region has taken over, and the other has not returned.
+};
+
+}  // namespace mainstay::integration

@@ -1,0 +1,156 @@
+// The part of Intake that decides what a message does to one record.
+#include <fmt/format.h>
+
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/inbound/intake_plan.hpp"
+#include "runtime/integration/hub/inbound/lost_changes.hpp"
+#include "runtime/integration/hub/inbound/removals.hpp"
+#include "runtime/integration/hub/inbound/rereading.hpp"
+#include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/mapping/list_merge.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+using record::Action;
+using record::ActionKind;
+
+// Returns whether an update that looks older than the stored record is applied all the same.
+bool Intake::admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan) {
+  using Outcome = LateDecision::Outcome;
+  if (plan.approved) return true;
+  LateDecision decision = decide_late(view, update);
+  if (decision.outcome == Outcome::park) {
+    park(update.incoming, LetterClass::sequence, std::move(decision.reason), plan);
+    return false;
+  }
+  plan.remark(std::move(decision.reason), decision.warns);
+  if (decision.note) plan.add(*std::move(decision.note));
+  plan.approved = decision.outcome == Outcome::approved;
+  if (decision.outcome == Outcome::skip) ++plan.stale;
+  return decision.outcome != Outcome::skip;
+}
+
+bool Intake::admits_reread(const record::StateReader& view, const Incoming& incoming,
+                           const MappedRecord& mapped, const Value& result, Plan& plan) {
+  LateDecision decision =
+      decide_reread(view, {incoming, plan.inbox, mapped, result, plan.was_read});
+  if (decision.outcome == LateDecision::Outcome::apply) return true;
+  if (decision.outcome == LateDecision::Outcome::park) {
+    park(incoming, LetterClass::conflict, std::move(decision.reason), plan);
+  } else {
+    plan.remark(std::move(decision.reason), false);
+    ++plan.stale;
+  }
+  return false;
+}
+
+// Returns whether the record belongs to a message with the same ID from another topic. The update
+// is then a copy of that message, or it would overwrite that message's record.
+bool Intake::meets_other_topic(const Incoming& incoming, const MappedRecord& mapped, bool changes,
+                               Plan& plan) {
+  if (incoming.letter || !plan.records_of_other_topic.contains({mapped.collection, mapped.key}))
+    return false;
+  std::string reason = fmt::format(
+      "a message with the same ID from a topic other than '{}' has already written the record "
+      "'{}' in '{}'. If IDs are unique only within a topic, add {{\"$context\": \"topic\"}} to "
+      "the record's key in the mapping",
+      plan.inbox.topic, mapped.key, mapped.collection);
+  if (changes)
+    park(incoming, LetterClass::conflict, std::move(reason), plan);
+  else
+    plan.remark(std::move(reason), true);
+  return true;
+}
+
+bool Intake::plan_record(const record::StateReader& view, const Incoming& incoming,
+                         const Mapping& mapping, MappedRecord mapped, Plan& plan) {
+  using Operation = MappedRecord::Operation;
+  plan.inbox.records.emplace_back(mapped.collection, mapped.key);
+  Action action;
+  action.collection = mapped.collection;
+  action.key = mapped.key;
+  if (mapped.operation == Operation::post && is_ledger(view, mapped.collection)) {
+    action.kind = ActionKind::post;
+    action.value = Bytes{json::to_text(mapped.value)};
+    plan.add(std::move(action));
+    ++plan.records;
+    return true;
+  }
+  const auto before = view.find_record(mapped.collection, mapped.key);
+  const bool live = before && !before->tombstone;
+  std::optional<Value> stored;
+  if (live) {
+    if (auto value = json::parse(before->value.view())) stored = *std::move(value);
+  }
+  record::RecordCheck check{mapped.collection, mapped.key, {}};
+  if (live)
+    check.condition.version_is = before->version;
+  else
+    check.condition.must_be_absent = true;
+  const bool is_late = mapped.operation != Operation::post &&
+                       (live ? stored && is_stale(mapped, *stored) && !MUTANT(stale_message_applied)
+                             : !incoming.repairs && is_older_than_removal(view, mapped) &&
+                                   !MUTANT(removed_record_comes_back));
+  const WallTime stored_at{Millis{live ? static_cast<Millis::rep>(before->stamp.millis) : 0}};
+  if (is_late &&
+      !admits_late(view, {tenure_.adapter, incoming, mapped, stored, stored_at, port_.wall()},
+                   plan))
+    return plan.end != Plan::End::parked;
+  if (mapped.operation == Operation::remove) {
+    if (live && !admits_reread(view, incoming, mapped, {}, plan))
+      return plan.end != Plan::End::parked;
+    if (auto note = note_removal(tenure_.adapter, mapped, stored, plan.inbox.at)) {
+      if (plan.has_room_for(bytes_of(*note)))
+        plan.add(*std::move(note));
+      else
+        plan.before.push_back({*std::move(note)});
+    }
+    if (!live) return true;
+    action.kind = ActionKind::remove;
+    plan.checks.push_back(std::move(check));
+    plan.add(std::move(action));
+    ++plan.records;
+    return true;
+  }
+  Value value;
+  if (mapped.operation == Operation::merge) {
+    if (!stored && !mapped.lists.empty()) {
+      park(incoming, LetterClass::refused,
+           "the message changes the record '" + mapped.key + "' in '" + mapped.collection +
+               "', which does not exist. Replay the message after the record has been created",
+           plan);
+      return false;
+    }
+    value = stored.value_or(mapped.initial.is(Type::object) ? mapped.initial : Value::object());
+    merge_lists(value, mapped);
+    json::merge(value, mapped.value);
+  } else {
+    value = std::move(mapped.value);
+  }
+  if (mapped.operation != Operation::post) fill_if_kept(view, mapped.collection, mapped.key, value);
+  const bool changes = !stored || is_late || without_origin(value) != without_origin(*stored) ||
+                       moves_on(mapped, *stored);
+  if (meets_other_topic(incoming, mapped, changes, plan) || !changes) return !changes;
+  if (!admits_reread(view, incoming, mapped, value, plan)) return plan.end != Plan::End::parked;
+  if (mapped.operation == Operation::post && stored) {
+    park(incoming, LetterClass::conflict,
+         "cannot post the entry '" + mapped.key + "', because the ledger '" + mapped.collection +
+             "' already has an entry with the same key and different content",
+         plan);
+    return false;
+  }
+  set_origin(value, {tenure_.adapter, incoming.message.id, source_version(incoming.message.version),
+                     mapped.sequence, mapping.label()});
+  action.kind = ActionKind::put;
+  action.value = Bytes{json::to_text(value).append(awaits_peer_ ? 1 : 0, unshared_write_mark)};
+  plan.checks.push_back(std::move(check));
+  plan.add(std::move(action));
+  ++plan.records;
+  return true;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,151 @@
+#include "runtime/integration/hub/inbound/late_messages.hpp"
+
+#include <chrono>
+
+#include <fmt/format.h>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/integration/canonical/lattice.hpp"
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Value;
+using LateOutcome = LateDecision::Outcome;
+
+// No time zone explains a timestamp that is further ahead.
+constexpr std::chrono::hours time_ahead_max{24};
+// How far a timestamp may be from the hub's clock and still count as the present.
+constexpr std::chrono::minutes clock_error_max{5};
+// Late messages come in a burst. A source that has restarted its sequence keeps sending.
+constexpr std::uint64_t restart_messages_min = 3;
+constexpr std::chrono::minutes restart_duration_min{1};
+constexpr std::size_t quoted_bytes_max = 100;
+
+std::string quoted_value(const std::string& text) {
+  return fmt::format("'{}'", beginning_of(text, quoted_bytes_max));
+}
+
+std::string record_name(const MappedRecord& mapped) {
+  return fmt::format("the record '{}' in '{}'", mapped.key, mapped.collection);
+}
+
+// A dead letter quotes this text. Its replay is valid only while the text is still true.
+std::string barrier_of(const LateUpdate& update) {
+  return update.stored ? "the stored sequence " + quoted_value(sequence_of(*update.stored))
+                       : "the sequence at which the record was deleted";
+}
+
+std::string lateness_of(const LateUpdate& update) {
+  return fmt::format("the sequence {} for {} is lower than {}",
+                     quoted_value(update.mapped.sequence), record_name(update.mapped),
+                     barrier_of(update));
+}
+
+LateDecision park_late(const LateUpdate& update, std::string_view cause) {
+  return {LateOutcome::park,
+          fmt::format("{}. {} If this message is current, replay the dead letter, and the record "
+                      "continues from the message's sequence. If the message is old, discard it",
+                      lateness_of(update), cause)};
+}
+
+// Compares texts, because years such as 9999 are beyond what a WallTime can hold.
+bool was_stored_ahead(const LateUpdate& update) {
+  const std::string sequence = update.stored ? sequence_of(*update.stored) : "";
+  const bool is_time = sequence.size() > 10 && time_of("2000" + sequence.substr(4));
+  return is_time && sequence > time_text(update.stored_at + time_ahead_max);
+}
+
+// Decides if the stored time is in the future and the message's time is not.
+std::optional<LateDecision> decide_by_clock(const LateUpdate& update) {
+  const auto time = time_of(update.mapped.sequence);
+  if (!time || *time > update.now + clock_error_max || !was_stored_ahead(update) ||
+      MUTANT(future_sequence_blocks_record))
+    return std::nullopt;
+  // The stored change happened before the hub stored it, whatever its timestamp says.
+  if (*time >= update.stored_at - clock_error_max)
+    return LateDecision{LateOutcome::apply,
+                        lateness_of(update) +
+                            ", which is in the future. The hub applied the update. Check the "
+                            "clock of the external system",
+                        true};
+  if (update.incoming.asked_for || update.incoming.letter) return std::nullopt;
+  return park_late(update, "The stored time is in the future, so the order is unknown.");
+}
+
+LateDecision decide_by_series(const record::StateReader& view, const LateUpdate& update) {
+  const MappedRecord& mapped = update.mapped;
+  const std::string key =
+      update.adapter + "/%late/" + key_part(mapped.collection + "/" + mapped.key);
+  const auto last = find_value(view, hub::states, key);
+  const bool continues = last && text_of(*last, "barrier") == barrier_of(update) &&
+                         compare_sequences(mapped.sequence, text_of(*last, "sequence")) >= 0;
+  // A periodic export repeats the same old row, which is no sign of a restart.
+  const std::string content = hex_of(xxh3_128(mapped.sequence + json::to_text(mapped.value)));
+  const bool is_repeat = continues && text_of(*last, "content") == content;
+  std::uint64_t count = is_repeat ? 0 : 1;
+  WallTime since = update.now;
+  if (continues) {
+    record::RowReader row{*last, "a series of late messages"};
+    count += row.number("count");
+    since = time_of(row.text("since")).value_or(since);
+  }
+  if (!is_repeat && count >= restart_messages_min && update.now - since >= restart_duration_min &&
+      !MUTANT(restarted_sequence_ignored))
+    return park_late(update,
+                     "The external system keeps sending lower sequences that rise, so its "
+                     "clock or counter has probably restarted.");
+  return {LateOutcome::skip, lateness_of(update) + ", so the hub skipped this update", !continues,
+          put_action(hub::states, key,
+                     Value::object({{"adapter", Value::string(update.adapter)},
+                                    {"at", Value::string(time_text(update.now))},
+                                    {"barrier", Value::string(barrier_of(update))},
+                                    {"sequence", Value::string(mapped.sequence)},
+                                    {"content", Value::string(content)},
+                                    {"since", Value::string(time_text(since))},
+                                    {"count", Value::number(count)}}))};
+}
+
+}  // namespace
+
+LateDecision decide_late(const record::StateReader& view, const LateUpdate& update) {
+  const Incoming& incoming = update.incoming;
+  if (update.stored && compare_sequences(update.mapped.sequence, sequence_of(*update.stored)) == 0)
+    return {
+        LateOutcome::skip,
+        fmt::format("the status {} for {} comes before the stored status {}, so the hub "
+                    "skipped this update",
+                    quoted_value(text_of(update.mapped.value, "status")),
+                    record_name(update.mapped), quoted_value(text_of(*update.stored, "status"))),
+        !incoming.asked_for};
+  if (incoming.letter && incoming.letter->kind == to_string(LetterClass::sequence) &&
+      incoming.letter->reason.find(barrier_of(update)) != std::string::npos)
+    return {LateOutcome::approved,
+            lateness_of(update) + ". The hub applied the update, because it was replayed"};
+  if (auto decision = decide_by_clock(update)) return *std::move(decision);
+  // A backfill and a replay are expected to bring old data.
+  if (incoming.asked_for || incoming.letter)
+    return {LateOutcome::skip, lateness_of(update) + ", so the hub skipped this update",
+            !incoming.asked_for};
+  return decide_by_series(view, update);
+}
+
+bool supersedes(const InboxRow& message, const LetterRow& letter) {
+  if (!is_same_channel(message, identity_of(letter))) return false;
+  if (MUTANT(late_message_supersedes_letter)) return true;
+  if (json::is_number(message.version) && json::is_number(letter.version))
+    return json::number_of(message.version) >= json::number_of(letter.version);
+  const auto arrived = time_of(message.version);
+  const auto parked = time_of(letter.version);
+  return !arrived || !parked || *arrived >= *parked;
+}
+
+}  // namespace mainstay::integration

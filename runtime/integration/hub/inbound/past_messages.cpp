@@ -1,0 +1,186 @@
+#include "runtime/integration/hub/inbound/past_messages.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
+#include "runtime/integration/hub/inbound/intake.hpp"
+#include "runtime/integration/hub/inbound/position.hpp"
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+using record::Action;
+
+namespace {
+
+std::string digest_part(std::string_view text, std::size_t digits = 12) {
+  return hex_of(xxh3_128(text)).substr(0, digits);
+}
+
+// The rows of a file, "<name>#<number>", belong to one object.
+std::string object_of(const InboxRow& message) {
+  return message.id.substr(0, message.id.rfind('#'));
+}
+
+// A digest's key names the object, the version, the ID, the body and the channel, in this order.
+std::string object_prefix(const InboxRow& message) {
+  return "%read/" + message.adapter + "/" + digest_part(object_of(message), 16);
+}
+std::string version_prefix(const InboxRow& message) {
+  return object_prefix(message) +
+         digest_part(message.version.empty() ? message.hash : message.version);
+}
+std::string id_prefix(const InboxRow& message) {
+  return version_prefix(message) + digest_part(message.id);
+}
+
+Action put_digest(const InboxRow& message) {
+  Value row =
+      Value::object({{"type", Value::string(message.type)}, {"read", Value::string(message.at)}});
+  set_if_any(row, "topic", message.topic);
+  return put_action(hub::states,
+                    id_prefix(message) + digest_part(message.hash) +
+                        digest_part(message.type + "/" + message.topic, 8),
+                    row);
+}
+
+InboxRow identity_in(const Value& row) {
+  InboxRow message;
+  message.adapter = text_of(row, "adapter");
+  message.id = text_of(row, "id");
+  message.version = text_of(row, "version");
+  message.type = text_of(row, "type");
+  message.topic = text_of(row, "topic");
+  return message;
+}
+
+bool is_named_by_content(const InboxRow& message) {
+  return message.version.empty() ||
+         (message.version.size() == message.hash.size() &&
+          message.version.find_first_not_of("0123456789abcdef") == std::string::npos);
+}
+
+// Dead letters never expire, so they also stand for messages without a digest.
+bool has_dead_letter(const record::StateReader& view, const InboxRow& message,
+                     const std::string& body) {
+  const std::string row_key = inbox_key(message.adapter, message.id, message.version);
+  if (find_value(view, hub::letters, conflict_letter_key(message, row_key))) return true;
+  const auto letter = find_letter(view, plain_letter_key(message));
+  return letter && is_same_channel(identity_of(*letter), message) &&
+         (letter->edited || letter->body == body || letter->body_hash == message.hash);
+}
+
+std::string read_file_key(const std::string& adapter, const std::string& name) {
+  return "%file/" + adapter + "/" + key_part(name);
+}
+
+std::string memory_key(const std::string& adapter) {
+  return adapter + "/%memory";
+}
+
+// The first accepted message has created a fingerprint. It is also the first to be forgotten.
+bool has_forgotten(const record::StateReader& view, const std::string& adapter) {
+  record::Revision first = UINT64_MAX;
+  view.scan_records(hub::fingerprints, adapter + "/", "",
+                    [&first](std::string_view, const record::Record& row) {
+                      first = std::min(first, row.created_revision);
+                      return true;
+                    });
+  bool is_kept = first == UINT64_MAX;
+  view.scan_records(hub::inbox, adapter + "/", "",
+                    [&](std::string_view, const record::Record& row) {
+                      is_kept = is_kept || (!row.tombstone && row.revision <= first);
+                      return !is_kept;
+                    });
+  return !is_kept;
+}
+
+}  // namespace
+
+std::vector<Action> expire_row(const char* collection, std::string_view key, const Value& row) {
+  if (collection == std::string_view{hub::states}) {
+    if (key == memory_key(text_of(row, "adapter"))) return {};
+    // An item's last state stays. Without a time, no release lets it expire.
+    if (is_state_version(text_of(row, "version")))
+      return {patch_action(hub::states, std::string{key}, Value::object({{"at", Value{}}}))};
+  }
+  std::vector<Action> actions{record::remove_action(collection, std::string{key})};
+  InboxRow message = identity_in(row);
+  if (collection != std::string_view{hub::inbox} || is_state_version(message.version))
+    return actions;
+  message.at = text_of(row, "at");
+  for (const char* member : {"hash", "first_hash"}) {
+    const std::string hash = text_of(row, member);
+    if (!hash.empty() && std::exchange(message.hash, hash) != hash)
+      actions.push_back(put_digest(message));
+  }
+  return actions;
+}
+
+Recall recall(const record::StateReader& view, const InboxRow& message, const Incoming& incoming,
+              const SourceDefinition& source) {
+  if (is_state_version(message.version)) return Recall::unknown;
+  std::string read;
+  const bool covers = version_covers_content(incoming.message);
+  scan_rows(view, hub::states, id_prefix(message) + (covers ? "" : digest_part(message.hash)),
+            [&](std::string_view, const Value& row) {
+              const InboxRow known = identity_in(row);
+              const bool type_was_renamed = !source.types.contains(known.type);
+              if (is_same_channel(known, message) || type_was_renamed) read = text_of(row, "read");
+              return read.empty();
+            });
+  if (incoming.is_of_past())
+    return !read.empty() || incoming.is_of_read_file ||
+                   has_dead_letter(view, message, incoming.message.body)
+               ? Recall::duplicate
+               : Recall::unknown;
+  if (read.empty()) return Recall::unknown;
+  return is_named_by_content(message) ? Recall::recurring : Recall::duplicate;
+}
+
+Action put_read_file(const std::string& adapter, const std::string& name) {
+  return put_action(hub::states, read_file_key(adapter, name), Value::object());
+}
+
+bool is_read_file(const record::StateReader& view, const std::string& adapter,
+                  const std::string& name) {
+  return view.find_record(hub::states, read_file_key(adapter, name)).has_value();
+}
+
+Memory memory_of(const record::StateReader& view, const std::string& adapter) {
+  const auto row = find_value(view, hub::states, memory_key(adapter));
+  if (!row) return {.has_gaps = has_forgotten(view, adapter)};
+  return {json::flag_at(*row, "has_gaps"), json::flag_at(*row, "knows_archive"),
+          json::flag_at(*row, "is_reset")};
+}
+
+std::vector<Action> save_memory(const record::StateReader& view, const std::string& adapter,
+                                const Memory& memory) {
+  const Value row = Value::object({{"adapter", Value::string(adapter)},
+                                   {"at", Value::string(time_text(WallTime{}))},
+                                   {"has_gaps", Value::boolean(memory.has_gaps)},
+                                   {"knows_archive", Value::boolean(memory.knows_archive)},
+                                   {"is_reset", Value::boolean(memory.is_reset)}});
+  if (find_value(view, hub::states, memory_key(adapter)) == row) return {};
+  return {put_action(hub::states, memory_key(adapter), row)};
+}
+
+// With an empty inbox, the adapter is known to have been idle for `inbox_kept` after its last read.
+Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
+                         WallTime now) {
+  const Millis margin = definition.source->inbox_kept / 2;
+  bool was_idle = true;
+  scan_rows(view, hub::inbox, definition.name + "/",
+            [&was_idle](std::string_view, const Value&) { return was_idle = false; });
+  const SavedPosition saved = saved_position(view, definition.name);
+  const WallTime last_read = saved.set_by ? WallTime{} : time_of(saved.at).value_or(WallTime{});
+  return std::max(margin,
+                  std::chrono::floor<Millis>(now - last_read) + (was_idle ? -margin : margin));
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,56 @@
+#include "runtime/integration/hub/inbound/removals.hpp"
+
+#include "runtime/integration/canonical/lattice.hpp"
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+std::string removal_key(const MappedRecord& mapped) {
+  return mapped.collection + "/" + key_part(mapped.key);
+}
+
+}  // namespace
+
+bool is_older_than_removal(const record::StateReader& view, const MappedRecord& mapped) {
+  if (mapped.sequence.empty()) return false;
+  const auto is_older = [&mapped](const Value& known) {
+    return compare_sequences(mapped.sequence, sequence_of(known)) < 0;
+  };
+  if (const auto noted = find_value(view, hub::removals, removal_key(mapped));
+      noted && is_older(*noted))
+    return true;
+  const auto gone = view.find_record(mapped.collection, mapped.key);
+  if (!gone || !gone->tombstone) return false;
+  bool found = false;
+  view.scan_history(mapped.collection, mapped.key, gone->revision - 1,
+                    [&](const record::Record& last) {
+                      const auto value = json::parse(last.value.view());
+                      found = !last.tombstone && value && is_older(*value);
+                      return false;
+                    });
+  return found;
+}
+
+std::optional<record::Action> note_removal(const std::string& adapter, const MappedRecord& mapped,
+                                           const std::optional<Value>& stored,
+                                           const std::string& now) {
+  std::string sequence = stored ? sequence_of(*stored) : "";
+  if (sequence.empty() || compare_sequences(mapped.sequence, sequence) > 0)
+    sequence = mapped.sequence;
+  if (sequence.empty()) return std::nullopt;
+  // As records say it.
+  return put_action(
+      hub::removals, removal_key(mapped),
+      Value::object({{"adapter", Value::string(adapter)},
+                     {"at", Value::string(now)},
+                     {origin_member, Value::object({{"sequence", Value::string(sequence)}})}}));
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,201 @@
+#include "runtime/integration/hub/inbound/rereading.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/authors.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/regions.hpp"
+#include "runtime/record/version_ranges.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+using RereadOutcome = LateDecision::Outcome;
+
+LateDecision apply_reread() {
+  return {RereadOutcome::apply, ""};
+}
+
+LateDecision skip_reread(const RereadUpdate& update) {
+  return {RereadOutcome::skip,
+          fmt::format("the record '{}' in '{}' has changed since this message was first read, so "
+                      "the hub skipped this update",
+                      update.mapped.key, update.mapped.collection)};
+}
+
+LateDecision park_reread(const RereadUpdate& update) {
+  return {RereadOutcome::park,
+          fmt::format("this message may have been read before, and it could undo a later change to "
+                      "the record '{}' in '{}'. To apply the message, replay the dead letter. To "
+                      "keep the record as it is, discard the dead letter",
+                      update.mapped.key, update.mapped.collection)};
+}
+
+Value member_or_null(const Value& object, std::string_view name) {
+  const Value* member = object.find(name);
+  return member == nullptr ? Value{} : *member;
+}
+
+bool has_higher_sequence(const RereadUpdate& update, const Value& stored) {
+  return !sequence_of(stored).empty() && moves_on(update.mapped, stored);
+}
+
+// Whether `result` lacks something that the change from `before` to `after` has brought.
+bool undoes(const Value& result, const Value& before, const Value& after) {
+  if (before == after || result == after) return false;
+  if (!result.is(json::Type::object) || !after.is(json::Type::object)) return true;
+  const auto is_undone = [&](const json::Member& member) {
+    const std::string& name = member.first;
+    return name != origin_member &&
+           undoes(member_or_null(result, name), member_or_null(before, name),
+                  member_or_null(after, name));
+  };
+  return std::any_of(after.members().begin(), after.members().end(), is_undone) ||
+         std::any_of(result.members().begin(), result.members().end(), is_undone);
+}
+
+// A write in this region after the returned revision may be later than a lost message.
+record::Revision start_of_loss(const record::StateReader& view, const placement::RegionRole& role,
+                               const std::string& adapter) {
+  const record::Revision restored = restored_at(view, role);
+  if (!role.take_over || role.take_over->revision <= restored) return restored;
+  const auto read = version_at(view, hub::positions, adapter + "/source", role.take_over->revision);
+  return std::max(role.paired_at, read ? read->record.revision : 0);
+}
+
+LateDecision decide_recovered(const record::StateReader& view, const RereadUpdate& update,
+                              std::optional<RecordVersion> version) {
+  const placement::RegionRole role = placement::region_role(view);
+  const record::Revision since = start_of_loss(view, role, update.message.adapter);
+  for (std::optional<RecordVersion> before; version && version->record.revision > since;
+       version = before) {
+    before = version_before(view, *version);
+    if (role.is_paired() && version->record.origin_region != role.number) continue;
+    const Author author = author_of(view, *version);
+    if (author == Author::derivation || author == Author::recovered_message) continue;
+    // Messages that are not known to be lost follow each other as usual.
+    if (!update.incoming.recovers && author != Author::client) continue;
+    const Value value = version->value();
+    if (author != Author::client && has_higher_sequence(update, value)) continue;
+    if (author == Author::new_message && update.mapped.operation == MappedRecord::Operation::put &&
+        text_of(member_or_null(value, origin_member), "mapping") == update.message.mapping)
+      return skip_reread(update);
+    if (undoes(update.result, before ? before->value() : Value{}, value))
+      return park_reread(update);
+  }
+  return apply_reread();
+}
+
+// Outbound operations outlive the tombstone of their record.
+bool was_exported(const record::StateReader& view, const RereadUpdate& update) {
+  bool found = false;
+  for (const char* index : {"trace", "subject"})
+    for (const std::string& name : {update.message.trace, update.mapped.key})
+      scan_by(view, hub::effects, index, name, "",
+              [&](std::string_view, const Value& row, const record::Record&) {
+                const Value source = member_or_null(row, "source");
+                found = found || (text_of(source, "key") == update.mapped.key &&
+                                  text_of(source, "collection") == update.mapped.collection);
+                return !found;
+              });
+  return found;
+}
+
+// Only numbers and times have an order.
+std::partial_ordering compare_versions(const std::string& a, const std::string& b) {
+  if (a.empty()) return std::partial_ordering::unordered;
+  if (a == b) return std::partial_ordering::equivalent;
+  if (json::is_number(a) && json::is_number(b)) return json::number_of(a) <=> json::number_of(b);
+  const auto first = time_of(a), second = time_of(b);
+  if (first && second) return *first <=> *second;
+  return std::partial_ordering::unordered;
+}
+
+LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdate& update,
+                              const std::optional<RecordVersion>& current) {
+  const Incoming& incoming = update.incoming;
+  const bool is_suspect = incoming.is_of_past() || incoming.is_of_read_file;
+  if (!current)
+    return incoming.is_of_read_file || (is_suspect && was_exported(view, update))
+               ? park_reread(update)
+               : apply_reread();
+  const auto last = current->record.tombstone ? version_before(view, *current) : current;
+  const Value stored = last ? last->value() : Value{};
+  if (has_higher_sequence(update, stored)) return apply_reread();
+  const Value origin = member_or_null(stored, origin_member);
+  const auto order = text_of(origin, "id") == update.message.id
+                         ? compare_versions(update.message.version, text_of(origin, "version"))
+                         : std::partial_ordering::unordered;
+  const bool is_first_write = current->record.version % record::version_range_step == 1;
+  if (!is_suspect) return order == 0 && !is_first_write ? park_reread(update) : apply_reread();
+  if (order < 0 || (order == 0 && incoming.is_of_past())) return skip_reread(update);
+  // If the message had been read, the record would have more than the version of another message.
+  const bool is_untouched = is_first_write && !origin.is(json::Type::null);
+  // Messages come in their original order, so none that follows a lost one can be a forgotten one.
+  const bool follows_lost =
+      incoming.recovers && author_of(view, *current) == Author::recovered_message;
+  return order > 0 || is_untouched || follows_lost ? apply_reread() : park_reread(update);
+}
+
+// Whether the record was last written by other content under the message's name. The rows of a
+// file, "<name>#<number>", share their name.
+bool follows_other_content(const record::StateReader& view, const InboxRow& message,
+                           const RecordVersion& current) {
+  const auto name_in = [](const std::string& id) { return id.substr(0, id.rfind('#')); };
+  const Value origin = member_or_null(current.value(), origin_member);
+  return name_in(text_of(origin, "id")) == name_in(message.id) &&
+         (text_of(origin, "version") != message.version ||
+          author_of(view, current) == Author::message);
+}
+
+// Whether messages, and no client, have written the record since `time`.
+bool has_only_messages_since(const record::StateReader& view, std::optional<RecordVersion> version,
+                             WallTime time) {
+  bool has_message = false;
+  for (; version && !version->record.tombstone &&
+         WallTime{Millis{version->record.stamp.millis}} >= time;
+       version = version_before(view, *version)) {
+    const Author author = author_of(view, *version);
+    if (author == Author::client) return false;
+    has_message = has_message || author != Author::derivation;
+  }
+  return has_message;
+}
+
+}  // namespace
+
+LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& update) {
+  const Incoming& incoming = update.incoming;
+  const bool may_be_known =
+      update.was_read || incoming.may_be_forgotten || incoming.is_of_read_file;
+  // The restored position also brings lost messages, but mixed with new ones.
+  const bool may_be_lost =
+      incoming.recovers || (!incoming.is_new && is_recovering(view, update.message.adapter));
+  if (incoming.letter || (!may_be_known && !may_be_lost)) return apply_reread();
+  const auto current = version_at(view, update.mapped.collection, update.mapped.key);
+  // A repair creates the records that are missing, which may take several messages.
+  if (incoming.repairs) {
+    if (!current || current->record.tombstone ||
+        has_only_messages_since(view, current, incoming.asked_at))
+      return apply_reread();
+    if (update.was_read) return skip_reread(update);
+  }
+  // Known content that a sender delivers again may be a stray copy or a new instruction.
+  if (update.was_read && update.message.id != update.message.hash &&
+      !(current && follows_other_content(view, update.message, *current)))
+    return park_reread(update);
+  if (may_be_known)
+    if (auto decision = decide_forgotten(view, update, current);
+        decision.outcome != RereadOutcome::apply)
+      return decision;
+  return may_be_lost ? decide_recovered(view, update, current) : apply_reread();
+}
+
+}  // namespace mainstay::integration

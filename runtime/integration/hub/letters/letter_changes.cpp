@@ -1,0 +1,103 @@
+#include "runtime/integration/hub/letters/letter_changes.hpp"
+
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Value;
+
+// A letter that waits for people changes; one that is being tried does not.
+void change_parked(record::Command& command, const LetterName& name, const Value& patch) {
+  record::add_patch(command, hub::letters, name.key(), patch, to_string(LetterState::parked));
+}
+
+Result<LetterRow> whole_letter(const record::StateReader& view, const LetterName& name) {
+  TRY_ASSIGN(const Value value, letter_named(view, name));
+  TRY_ASSIGN(LetterRow row, letter_row(value));
+  if (row.has_whole_body()) return row;
+  return fail(
+      Errc::precondition_failed,
+      "the dead letter stores only the beginning of the original message, which has " +
+          std::to_string(row.body_bytes) +
+          " bytes. Have the sender send it again with a new ID or version. If the source "
+          "still has the message, you can also read it again with: mainstay flow backfill " +
+          name.adapter + " --type " + row.type);
+}
+
+// What goes out is the effect's document again, and as large as that of any.
+Result<void> check_document(const std::string& body) {
+  const auto document = json::parse(body);
+  if (!document)
+    return fail(Errc::invalid_argument,
+                "the new body of an outbound dead letter must be a JSON document, but it is " +
+                    document.error().message);
+  const std::size_t bytes = json::to_text(*document).size();
+  if (is_parkable(*document, bytes)) return {};
+  return fail(Errc::too_large,
+              "the document is too large (" + std::to_string(bytes) +
+                  " bytes). The hub stores the document twice, so twice its size must not exceed " +
+                  std::to_string(effect_bytes_max) +
+                  " bytes. Shorten the document, or change the export mapping to split it");
+}
+
+}  // namespace
+
+Result<Value> letter_named(const record::StateReader& view, const LetterName& name) {
+  auto row = record::find_value(view, hub::letters, name.key());
+  if (row && row->is(json::Type::object)) return *std::move(row);
+  return fail(Errc::not_found,
+              "adapter '" + name.adapter + "' has no dead letter '" + name.letter + "'");
+}
+
+Result<record::Command> replay_letter(const record::StateReader& view, const LetterName& name) {
+  TRY_ASSIGN(const LetterRow row, whole_letter(view, name));
+  record::Command command;
+  change_parked(command, name, letter_patch(LetterState::replay, row.last));
+  return command;
+}
+
+Result<record::Command> discard_letter(const record::StateReader& view, const LetterName& name,
+                                       const std::string& who, const std::string& now) {
+  TRY_ASSIGN(const Value row, letter_named(view, name));
+  record::Command command;
+  change_parked(command, name, letter_patch(LetterState::discarded, now));
+  const std::string effect = effect_key(name.adapter, text_of(row, "id"));
+  if (name.letter.starts_with("out/") && record::find_value(view, hub::effects, effect))
+    record::add_patch(
+        command, hub::effects, effect,
+        Value::object({{"state", Value::string(std::string{to_string(EffectState::refused)})},
+                       {"finished", Value::string(now)},
+                       {"detail", Value::string("discarded by " + who)},
+                       {"open", Value{}}}),
+        to_string(EffectState::parked));
+  return command;
+}
+
+Result<record::Command> edit_letter(const record::StateReader& view, const LetterName& name,
+                                    const LetterEdit& edit) {
+  TRY_ASSIGN(const LetterRow row, whole_letter(view, name));
+  if (name.letter.starts_with("out/")) TRY(check_document(edit.body));
+  Value patch = Value::object({{"edited", Value::boolean(true)}});
+  patch.set("body", Value::string(edit.body));
+  if (edit.content_type) patch.set("content_type", Value::string(*edit.content_type));
+  patch.set("revision", Value::number(row.revision + 1));
+  if (json::to_text(patch).size() > commit_bytes_max)
+    return fail(Errc::too_large,
+                "the edit is too large. The new body and content type of the dead letter together "
+                "must not exceed " +
+                    std::to_string(commit_bytes_max) +
+                    " bytes. Correct the message in the source system instead");
+  record::Command command;
+  change_parked(command, name, patch);
+  command.checks.back().condition.fields.push_back(
+      {"/revision", Bytes{std::to_string(row.revision)}});
+  return command;
+}
+
+}  // namespace mainstay::integration

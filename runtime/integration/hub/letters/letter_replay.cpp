@@ -1,0 +1,74 @@
+#include "runtime/integration/hub/letters/letter_replay.hpp"
+
+#include <utility>
+
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/commands.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Value;
+using record::Action;
+
+constexpr std::size_t letters_replayed_max = 100;  // by one commit
+
+// What fails again parks again, later than the command: it is not chosen twice.
+bool is_due(const CommandRow& command, std::string_view key, const LetterRow& letter) {
+  return letter.state == LetterState::parked && letter.has_whole_body() &&
+         letter.last <= command.at && is_meant(command.arguments, key, letter);
+}
+
+}  // namespace
+
+bool is_meant(const Value& arguments, std::string_view key, const LetterRow& letter) {
+  const auto fits = [&arguments](const char* name, std::string_view value) {
+    const std::string wanted = text_of(arguments, name);
+    return wanted.empty() || wanted == value;
+  };
+  const std::string until = text_of(arguments, "until");
+  return fits("class", letter.kind) && fits("type", letter.type) &&
+         fits("subject", letter.subject) && fits("trace", letter.trace) &&
+         fits("direction", letter.direction) && fits("letter", key) &&
+         letter.first >= text_of(arguments, "since") && (until.empty() || letter.first < until);
+}
+
+Result<Step> replay_letters(cluster::Port& port, const Tenure& tenure, CommandRow command) {
+  std::vector<Action> actions;
+  std::size_t bytes = 0;
+  bool more = false;
+  // Where the last commit of it ended: what parked again before that is not looked at again.
+  std::string reached = text_of(command.progress, "reached");
+  {
+    TRY_ASSIGN(const auto view, port.view());
+    scan_open(
+        *view, hub::letters, tenure.adapter,
+        [&](std::string_view key, const Value& value, const record::Record& record) {
+          const auto letter = letter_row(value);
+          if (!letter || !is_due(command, key, *letter)) return true;
+          // A patch is small, but what it changes is read.
+          bytes += record.value.size();
+          more = actions.size() == letters_replayed_max ||
+                 (!actions.empty() && bytes > commit_bytes_max);
+          if (more) return false;
+          reached = key;
+          actions.push_back(patch_action(hub::letters, std::string{key},
+                                         letter_patch(LetterState::replay, letter->last)));
+          return true;
+        },
+        std::string{reached});
+  }
+  std::uint64_t released = actions.size();
+  const Value* before =
+      command.progress.is(json::Type::object) ? command.progress.find("released") : nullptr;
+  if (before != nullptr) released += std::stoull(before->text());
+  command.progress = Value::object({{"released", Value::number(released)}});
+  command.state = more && !MUTANT(bulk_replay_stops_early) ? "running" : "done";
+  if (command.state == "running") command.progress.set("reached", Value::string(reached));
+  actions.push_back(put_action(hub::commands, command_key(command), to_value(command)));
+  return commit_actions(port, tenure, std::move(actions));
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,86 @@
+#include "runtime/integration/hub/letters/open_letters.hpp"
+
+#include "runtime/integration/hub/collections.hpp"
+
+namespace mainstay::integration {
+
+OpenLetters::OpenLetters(const std::string& adapter) : feed_{adapter, {hub::letters}} {}
+
+void OpenLetters::follow(const record::StateReader& view) {
+  feed_.keep_up(
+      view, [this] { subjects_.clear(), places_.clear(), due_.clear(), truncated_.clear(); },
+      [this](std::string_view key, const json::Value& value) {
+        if (auto row = letter_row(value); row && row->direction == "in")
+          take(std::string{key}, *std::move(row));
+      });
+}
+
+void OpenLetters::drop(const std::string& key) {
+  const auto known = places_.find(key);
+  if (known == places_.end()) return;
+  const auto& [subject, parked, name] = known->second;
+  const auto of_subject = subjects_.find(subject);
+  of_subject->second.erase({parked, name});
+  due_.erase(known->second);
+  truncated_.erase(key);
+  if (of_subject->second.empty())
+    subjects_.erase(of_subject);
+  else
+    mark_first(subject);
+  places_.erase(known);
+}
+
+// What waited behind the one before it waits no more.
+void OpenLetters::mark_first(const std::string& subject) {
+  const auto& [place, letter] = *subjects_.at(subject).begin();
+  if (letter.row.kind == to_string(LetterClass::behind) && letter.row.has_whole_body())
+    due_.emplace(subject, place.first, place.second);
+}
+
+void OpenLetters::take(const std::string& key, LetterRow row) {
+  drop(key);
+  if (!is_open(row.state)) return;
+  Letter letter;
+  letter.body_bytes = row.body.size();
+  row.body = {};
+  const Place place{row.subject, row.first, key};
+  if (row.state == LetterState::replay && row.has_whole_body()) due_.insert(place);
+  if (!row.has_whole_body()) truncated_.insert(key);
+  letter.row = std::move(row);
+  const std::string& subject = std::get<0>(place);
+  subjects_[subject].insert_or_assign({std::get<1>(place), key}, std::move(letter));
+  places_.emplace(key, place);
+  mark_first(subject);
+}
+
+const OpenLetters::OfSubject& OpenLetters::of(const std::string& subject) const {
+  static const OfSubject none;
+  const auto found = subjects_.find(subject);
+  return found == subjects_.end() ? none : found->second;
+}
+
+const LetterRow* OpenLetters::find(const std::string& key) const {
+  const auto found = places_.find(key);
+  if (found == places_.end()) return nullptr;
+  const auto& [subject, parked, name] = found->second;
+  return &subjects_.at(subject).at({parked, name}).row;
+}
+
+std::vector<std::string> OpenLetters::due(std::size_t most) const {
+  std::vector<std::string> keys;
+  for (auto at = due_.begin(); at != due_.end() && keys.size() < most; ++at)
+    keys.push_back(std::get<2>(*at));
+  return keys;
+}
+
+TruncatedMessages OpenLetters::truncated() const {
+  TruncatedMessages messages;
+  for (const std::string& key : truncated_) {
+    const LetterRow& letter = *find(key);
+    messages.names.insert(letter.id + "@" + letter.version);
+    messages.body_hashes.insert(letter.body_hash);
+  }
+  return messages;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,241 @@
+#include "runtime/integration/hub/letters/replay_preview.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/base/exceptions.hpp"
+#include "runtime/integration/hub/inbound/intake_plan.hpp"
+#include "runtime/integration/hub/letters/letter_groups.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/dry_run.hpp"
+
+namespace mainstay::integration {
+
+Intake::Preview Intake::preview(const record::StateReader& view, Incoming incoming) {
+  is_preview_ = true;
+  // Other letters matter only if this one has to wait for them.
+  if (definition_.source->order == SubjectOrder::strict) letters_.follow(view);
+  Plan planned = plan(view, incoming, {});
+  Preview result{std::move(planned.inbox), std::move(planned.actions), std::nullopt};
+  if (planned.end == Plan::End::parked) result.letter = std::move(planned.letters.front().second);
+  return result;
+}
+
+namespace {
+
+// Planning needs only the time from a port.
+class PreviewPort final : public cluster::Port {
+ public:
+  explicit PreviewPort(WallTime now) : now_{now} {}
+
+  Result<record::Outcome> commit(record::Command) override { return unavailable(); }
+  Result<std::shared_ptr<const record::StateReader>> view() override { return unavailable(); }
+  Result<record::Revision> wait(record::Revision, Millis) override { return unavailable(); }
+  WallTime wall() const override { return now_; }
+  MonotonicTime monotonic() const override { return {}; }
+
+ private:
+  static Failure unavailable() { return fail(Errc::internal, "a preview cannot use the cluster"); }
+
+  const WallTime now_;
+};
+
+class Previewer {
+ public:
+  Previewer(const record::StateReader& view, const Definitions& definitions, WallTime now)
+      : view_{view}, definitions_{definitions}, port_{now} {}
+
+  Result<ReplayPreview> run(const LetterName& name, const LetterRow& letter, bool is_edited) && {
+    if (letter.direction == "out") return send_again(letter);
+    const AdapterDefinition* definition = definition_named(definitions_, name.adapter);
+    if (definition == nullptr || (letter.direction == "in" && !definition->source))
+      return fail(
+          Errc::conflict,
+          "this node has no definition of adapter '" + name.adapter +
+              "' that can process the dead letter. Ask a node that has the definition file");
+    if (letter.direction == "in")
+      TRY(take_in(*definition, name, letter));
+    else
+      export_again(*definition, letter, is_edited);
+    warn_about_definitions(*definition);
+    preview_.pointer = fault_pointer(preview_.reason, letter.body);
+    return std::move(preview_);
+  }
+
+ private:
+  using Outcome = ReplayPreview::Outcome;
+
+  Result<ReplayPreview> send_again(const LetterRow& letter) {
+    EffectRow& effect = preview_.sends.emplace_back();
+    effect.adapter = letter.adapter;
+    effect.type = letter.type;
+    effect.subject = letter.subject;
+    TRY_ASSIGN(effect.document, json::parse(letter.body));
+    preview_.outcome = Outcome::sends;
+    return std::move(preview_);
+  }
+
+  Result<Intake::Preview> plan_message(const AdapterDefinition& definition, const LetterName& name,
+                                       const LetterRow& letter) {
+    const AdapterContext context{definition.name, definition.settings,
+                                 definition.effects.call_timeout, definition.directory};
+    TRY_ASSIGN(const auto adapter, definitions_.kinds->make(definition.kind, context));
+    Incoming incoming;
+    incoming.message = {letter.id,      letter.version,      letter.type,
+                        letter.subject, letter.content_type, letter.body};
+    incoming.letter = letter;
+    incoming.letter_key = name.key();
+    const Tenure tenure{definition.name};
+    return Intake{definition, tenure, *adapter, port_}.preview(view_, std::move(incoming));
+  }
+
+  Result<void> take_in(const AdapterDefinition& definition, const LetterName& name,
+                       const LetterRow& letter) {
+    if (const auto type = definition.source->types.find(letter.type);
+        type != definition.source->types.end())
+      preview_.collections = type->second->collections();
+    auto planned =
+        catching([&] { return plan_message(definition, name, letter); },
+                 [](const std::string& what) {
+                   return fail(Errc::conflict, "the adapter threw an exception: " + what);
+                 });
+    if (!planned) return Failure{planned.error()};
+    if (planned->letter) {
+      fails(planned->letter->kind, planned->letter->reason);
+      return {};
+    }
+    if (const std::string& remark = planned->inbox.remark; !remark.empty())
+      preview_.warnings.push_back({"remark", {{"remark", json::Value::string(remark)}}, remark});
+    std::erase_if(planned->actions, [](const record::Action& action) {
+      return action.collection.starts_with(hub_prefix);
+    });
+    try_actions(*planned);
+    return {};
+  }
+
+  void try_actions(const Intake::Preview& planned) {
+    record::Command command;
+    command.actions = planned.actions;
+    const record::Outcome outcome =
+        planned.actions.empty() ? record::Outcome{} : record::dry_run(view_, std::move(command));
+    if (outcome.refused)
+      return fails(to_string(outcome.refused == Errc::conflict ? LetterClass::conflict
+                                                               : LetterClass::refused),
+                   std::string{to_string(*outcome.refused)} + ": " + outcome.detail);
+    for (const auto& place : planned.inbox.records) {
+      const auto stored = view_.find_record(place.first, place.second);
+      const std::string before{stored ? stored->value.view() : ""};
+      preview_.writes.push_back({place.first, place.second, "unchanged", before, before});
+      for (std::size_t i = 0; i < planned.actions.size(); ++i) {
+        const record::Action& action = planned.actions[i];
+        if (action.collection == place.first && action.key == place.second &&
+            outcome.results[i].changed)
+          add_change(action, outcome.results[i]);
+      }
+    }
+  }
+
+  void add_change(const record::Action& action, const record::ActionResult& result) {
+    record::Record written;
+    written.value = action.value;
+    written.version = result.version;
+    written.revision = view_.counters().revision + 1;
+    written.stamp.millis = static_cast<std::uint64_t>(
+        std::chrono::floor<Millis>(port_.wall().time_since_epoch()).count());
+    written.tombstone = action.kind == record::ActionKind::remove;
+    ReplayPreview::Write& write = preview_.writes.back();
+    write.after = action.value.view();
+    write.action = result.created ? "create" : "update";
+    if (written.tombstone) write.action = "delete";
+    if (action.kind == record::ActionKind::post) write.action = "append";
+    for (const AdapterDefinition* exporter : exporters_of(definitions_, action.collection))
+      if (const auto reason = add_sends(*exporter, action.collection, action.key, written))
+        preview_.warnings.push_back(
+            {"export_fails",
+             {{"adapter", json::Value::string(exporter->name)},
+              {"reason", json::Value::string(*reason)}},
+             fmt::format("adapter {} could not export the change: {}", exporter->name, *reason)});
+  }
+
+  // Returns the reason if the change would become a dead letter.
+  std::optional<std::string> add_sends(const AdapterDefinition& definition,
+                                       const std::string& collection, const std::string& key,
+                                       const record::Record& record) {
+    std::optional<std::string> reason;
+    Exporter exporter{definition, {definition.name}, port_};
+    for (const record::Action& action : exporter.preview(view_, collection, key, record)) {
+      const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
+      if (action.collection == hub::letters && letter_state_of(row) == LetterState::parked)
+        reason = text_of(row, "reason");
+      else if (auto effect = effect_row(row))
+        preview_.sends.push_back(*std::move(effect));
+    }
+    return reason;
+  }
+
+  void export_again(const AdapterDefinition& definition, const LetterRow& letter, bool is_edited) {
+    preview_.collections = {letter.type};
+    if (is_edited)
+      preview_.warnings.push_back({"edit_ignored",
+                                   {},
+                                   "a replay maps the stored record again and ignores the edited "
+                                   "body. Correct the record or the mapping instead"});
+    if (letter.is_about_facts())
+      preview_.outcome = Outcome::unknown;
+    else if (const auto record = view_.find_record(letter.type, letter.subject))
+      if (const auto reason = add_sends(definition, letter.type, letter.subject, *record))
+        fails(to_string(LetterClass::refused), *reason);
+  }
+
+  void fails(std::string_view kind, const std::string& reason) {
+    preview_.outcome = Outcome::fails;
+    preview_.kind = kind;
+    preview_.reason = reason;
+  }
+
+  void warn_about_definitions(const AdapterDefinition& own) {
+    for (const auto& [name, health] : adapter_health(view_, port_.wall(), {})) {
+      if (name == own.name && !health.definition_hash.empty() && health.definition_hash != own.hash)
+        preview_.warnings.push_back(
+            {"definitions_differ",
+             {{"node", json::Value::number(health.node)}},
+             fmt::format("node {} runs the adapter with a different definition, so the replay may "
+                         "have a different result",
+                         health.node)});
+      if (!health.kind.empty() && definition_named(definitions_, name) == nullptr)
+        preview_.warnings.push_back(
+            {"definition_missing",
+             {{"adapter", json::Value::string(name)}},
+             "this node has no definition of adapter " + name +
+                 ", so the preview does not show what that adapter would send"});
+    }
+  }
+
+  const record::StateReader& view_;
+  const Definitions& definitions_;
+  PreviewPort port_;
+  ReplayPreview preview_;
+};
+
+}  // namespace
+
+Result<ReplayPreview> preview_replay(const record::StateReader& view,
+                                     const Definitions& definitions, const LetterName& name,
+                                     const std::optional<LetterEdit>& edit, WallTime now) {
+  // These commands are not run. Making them fails wherever the real edit or replay would.
+  TRY(edit ? edit_letter(view, name, *edit) : replay_letter(view, name));
+  TRY_ASSIGN(const json::Value stored, letter_named(view, name));
+  TRY_ASSIGN(LetterRow letter, letter_row(stored));
+  const bool is_edited = letter.edited || (edit && edit->body != letter.body);
+  if (edit) {
+    letter.body = edit->body;
+    letter.content_type = edit->content_type.value_or(letter.content_type);
+    letter.edited = is_edited;
+  }
+  return Previewer{view, definitions, now}.run(name, letter, is_edited);
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,43 @@
+// The input of an export mapping, and the rows that the export has planned but not committed. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runtime/integration/hub/authors.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/mapping/mapping.hpp"
+
+namespace mainstay::integration {
+
+// The record's value, with its metadata under /_record.
+json::Value document_of(const RecordVersion& version);
+
+// One version of a record on its way through one export.
+struct ExportPlan {
+  const record::StateReader& view;
+  std::vector<record::Action>& actions;
+  const std::string& adapter;
+  const Mapping& mapping;
+  const RecordVersion& version;
+  WallTime now;
+
+  Result<Mapped> map(const RecordVersion& input, std::uint64_t revision = 0) const;
+  // Whether the version is a deletion, and the mapping treats it like any empty record.
+  bool is_ignored_deletion() const;
+
+  // These return the planned row if there is one, and otherwise the stored row.
+  std::optional<json::Value> row(const char* collection, const std::string& key) const;
+  std::optional<EffectRow> effect(const std::string& key) const;
+  // Replaces any planned action for the same row.
+  void add(record::Action action) const;
+
+  LetterRow letter(LetterClass kind, std::string reason) const;
+};
+
+record::Action* find_action(std::vector<record::Action>& actions, std::string_view collection,
+                            const std::string& key);
+
+}  // namespace mainstay::integration

@@ -1,0 +1,390 @@
+#include "runtime/integration/hub/outbound/exporter.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/base/log.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/hub/commands.hpp"
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/integration/hub/letters/letter_replay.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Value;
+using record::Action;
+
+// How often it looks for released letters.
+constexpr Millis look_every{500};
+constexpr std::size_t changes_max = 5'000;    // looked at in one step
+constexpr record::Revision lag_max = 10'000;  // revisions passed before the position is written
+
+// Each once: exported collections first.
+std::vector<std::string> collections_read(const AdapterDefinition& definition) {
+  std::vector<std::string> all;
+  for (const ExportDefinition& one : definition.exports) all.push_back(one.collection);
+  for (const ExportDefinition& one : definition.exports)
+    if (const auto facts = facts_of(one.collection); !facts.empty()) all.emplace_back(facts);
+  std::vector<std::string> once;
+  for (std::string& one : all)
+    if (std::find(once.begin(), once.end(), one) == once.end()) once.push_back(std::move(one));
+  return once;
+}
+
+}  // namespace
+
+Exporter::Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
+                   bool is_idempotent)
+    : definition_{definition},
+      tenure_{std::move(tenure)},
+      port_{port},
+      is_blind_{is_idempotent && !compares_content(definition)},
+      read_{collections_read(definition)},
+      letters_{tenure_.adapter, {hub::letters}} {}
+
+bool Exporter::exports(std::string_view collection) const {
+  return std::any_of(definition_.exports.begin(), definition_.exports.end(),
+                     [&](const ExportDefinition& one) { return one.collection == collection; });
+}
+
+Result<void> Exporter::load() {
+  TRY_ASSIGN(const auto view, port_.view());
+  cursor_ = committed_ = export_position(*view, tenure_.adapter);
+  path_ = path_of(*view, definition_, export_path, port_.wall());
+  added_ = added_exports(*view, definition_);
+  catching_up_ = !added_.empty();
+  catch_up_at_ = 0;
+  catch_up_key_.clear();
+  letters_.forget();
+  loaded_ = true;
+  return {};
+}
+
+// A change that the mapping refuses: the mapping or the record must be mended, then the letter is
+// released.
+void Exporter::park(const ExportPlan& plan, const Error& why, bool may_be_known) {
+  const LetterRow letter = plan.letter(LetterClass::refused, to_string(why));
+  const std::string version = version_name(placement::region_role(plan.view), plan.version.record);
+  const std::string key =
+      letter_key(tenure_.adapter, "export", letter.id + "@" + version + "/" + plan.mapping.name());
+  if (find_action(plan.actions, hub::letters, key) != nullptr) return;
+  if (may_be_known && find_value(plan.view, hub::letters, key)) return;
+  plan.add(put_action(hub::letters, key, to_value(letter)));
+  ++counts_.parked;
+}
+
+void Exporter::see_letter(std::string_view key, const Value& value) {
+  if (text_of(value, "direction") != "export") return;
+  if (letter_state_of(value) == LetterState::replay)
+    asked_.emplace(key);
+  else
+    asked_.erase(std::string{key});
+}
+
+// Released letters: the record as it is now is mapped once more, and what follows from its facts is
+// reckoned once more.
+Result<Step> Exporter::try_again() {
+  std::vector<Action> actions;
+  Followers followers;
+  std::optional<CommandRow> command;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    letters_.keep_up(
+        *view, [this] { asked_.clear(); },
+        [this](std::string_view key, const Value& value) { see_letter(key, value); });
+    if (!definition_.source) command = find_command(*view, tenure_, {"replay"});
+    if (!command && return_watch_.is_due(*view, port_.monotonic()))
+      actions = report_keys_of_both_regions(*view, tenure_.adapter, port_.wall());
+    for (auto at = asked_.begin(); !command && at != asked_.end();) {
+      if (actions.size() >= commit_actions_max / 2) break;
+      const std::string key = *at;
+      at = asked_.erase(at);
+      const auto letter = find_letter(*view, key);
+      if (!letter || letter->state != LetterState::replay) continue;
+      if (letter->is_about_facts()) {
+        followers.records.emplace(std::pair{letter->type, letter->subject}, Value{});
+        continue;
+      }
+      // A version that the mapping refused has never been compared with what was sent.
+      const auto after = letter->kind == to_string(LetterClass::refused)
+                             ? Change::After::unknown_version
+                             : Change::After::same_version;
+      if (const auto record = view->find_record(letter->type, letter->subject))
+        plan(*view, {{letter->type, letter->subject, *record}, after}, actions);
+      if (find_action(actions, hub::letters, key) == nullptr)
+        actions.push_back(patch_action(
+            hub::letters, key, letter_patch(LetterState::resolved, time_text(port_.wall()))));
+    }
+  }
+  if (command) return replay_letters(port_, tenure_, *std::move(command));
+  TRY_ASSIGN(const Step written, write(std::move(actions), false));
+  if (written == Step::ended || followers.records.empty()) return written;
+  TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
+  if (filled != Step::idle) letters_.forget();  // some are still to be tried
+  return filled == Step::ended ? filled : Step::worked;
+}
+
+void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known) {
+  std::uint64_t position = 0;
+  for (MappedEffect effect : mapped.effects) {
+    EffectRow row;
+    if (effect.revisions && !number_revision(plan, is_blind_, effect, row)) continue;
+    const std::string key = effect_key(tenure_.adapter, effect.key);
+    // The same effect has the same key: made once, whoever makes it again.
+    const auto known = plan.view.find_record(hub::effects, key);
+    if (known && !known->tombstone && !MUTANT(intent_made_again)) continue;
+    row.adapter = tenure_.adapter;
+    row.key = effect.key;
+    row.type = effect.type;
+    row.subject = effect.subject.empty() ? effect.key : effect.subject;
+    row.trace = mapped.trace;
+    row.document = effect.document;
+    row.mapping = plan.mapping.label();
+    row.source_collection = plan.version.collection;
+    row.source_key = plan.version.key;
+    row.source_version = plan.version.record.version;
+    row.set_source_order(order_of(placement::region_role(plan.view), plan.version.record));
+    row.position = position++;
+    row.created = time_text(plan.now);
+    if (doubt_of(plan.view, tenure_.adapter) && !MUTANT(effects_not_looked_up_in_doubt))
+      row.state = EffectState::unknown;
+    if (find_action(plan.actions, hub::effects, key) != nullptr) continue;
+    Action put = put_action(hub::effects, key, to_value(row));
+    if (!is_parkable(row.document, put.value.size())) {
+      park(plan,
+           {Errc::too_large,
+            fmt::format("the outbound operation '{}' is too large ({} bytes). Change the mapping "
+                        "so that it produces several smaller operations",
+                        effect.key, put.value.size())},
+           may_be_known);
+      continue;
+    }
+    plan.actions.push_back(std::move(put));
+    ++counts_.intents;
+  }
+}
+
+void Exporter::plan(const record::StateReader& view, const Change& change,
+                    std::vector<Action>& actions) {
+  ++counts_.changes;
+  const RecordVersion& version = change.version;
+  std::optional<RecordVersion> before;
+  if (change.after == Change::After::same_version) before = version;
+  if (change.after == Change::After::previous_version) before = version_before(view, version);
+  for (const ExportDefinition& exported : definition_.exports) {
+    if (exported.collection != version.collection ||
+        WallTime{Millis{version.record.stamp.millis}} < exported.since ||
+        (change.only_added && std::find(added_.begin(), added_.end(), &exported) == added_.end()))
+      continue;
+    const ExportPlan plan{view, actions, tenure_.adapter, *exported.mapping, version, port_.wall()};
+    const auto mapped = plan.map(version);
+    if (!mapped) {
+      if (!plan.is_ignored_deletion()) park(plan, mapped.error(), change.may_be_known);
+      continue;
+    }
+    plan_effects(plan, *mapped, change.may_be_known);
+    if (report_reused_keys(plan, *mapped, before, change.may_be_known)) ++counts_.parked;
+  }
+}
+
+void Exporter::take(const record::StateReader& view, const Change& change,
+                    std::vector<Action>& actions, Followers& followers) {
+  if (exports(change.version.collection)) plan(view, change, actions);
+  add_followers(
+      view, change.version.collection, change.version.key, change.version.record,
+      [this](std::string_view collection) { return exports(collection); }, followers);
+}
+
+// A region that returns after a take-over may have sent a version that has lost since. The
+// counterpart then needs the current version again.
+void Exporter::check_late_effect(const record::StateReader& view, const record::ChangeView& seen,
+                                 std::vector<Action>& actions) {
+  if (seen.change->collection != hub::effects) return;
+  const auto effect = effect_row(json::parse(seen.record.value.view()).value_or(Value{}));
+  if (!effect || effect->adapter != tenure_.adapter || effect->content.empty()) return;
+  const auto source = view.find_record(effect->source_collection, effect->source_key);
+  // The feed has yet to reach a later version.
+  if (!source || source->revision >= seen.commit->revision) return;
+  plan(
+      view,
+      {{effect->source_collection, effect->source_key, *source}, Change::After::same_version, true},
+      actions);
+}
+
+Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
+  if (with_position)
+    actions.push_back(
+        put_export_position(tenure_.adapter, cursor_, port_.wall(), definition_.exports));
+  if (actions.empty()) return Step::idle;
+  // One commit of records may make more intents than one commit can hold. The position goes with
+  // the last: intents that are there already are not made again.
+  ActionGroups groups;
+  for (Action& action : actions) groups.push_back({std::move(action)});
+  for (std::vector<Action>& some : packed(std::move(groups))) {
+    record::Command command;
+    command.checks.push_back(check_of(tenure_));
+    for (const Action& action : some) {
+      if (action.collection != hub::effects || action.kind != record::ActionKind::put ||
+          MUTANT(intent_made_again))
+        continue;
+      record::RecordCheck once{hub::effects, action.key, {}};
+      once.condition.must_be_absent = true;
+      command.checks.push_back(std::move(once));
+    }
+    command.actions = std::move(some);
+    TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
+    if (!outcome.refused) continue;
+    if (is_over(outcome, command)) return Step::ended;
+    if (outcome.part != record::Part::check)
+      return fail(Errc::internal,
+                  "the integration hub cannot save its changes, because the record store rejected "
+                  "the write: " +
+                      outcome.detail);
+    // A commit of an earlier worker, whose outcome nobody knew, came through since this was
+    // planned: it is planned anew, from what is committed.
+    loaded_ = false;
+    return Step::worked;
+  }
+  if (with_position) committed_ = cursor_;
+  return Step::worked;
+}
+
+Result<Step> Exporter::step() {
+  if (!loaded_) TRY(load());
+  if (port_.monotonic() >= next_look_) {
+    TRY_ASSIGN(const Step tried, try_again());
+    if (tried != Step::idle) return tried;
+    next_look_ = port_.monotonic() + look_every;
+  }
+  if (catching_up_) return catch_up();
+  if (port_.monotonic() >= next_heartbeat_) return send_heartbeat();
+  return follow();
+}
+
+// A commit like anybody's: follow() meets it in the feed, behind all changes before it.
+Result<Step> Exporter::send_heartbeat() {
+  next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
+  path_.next = time_text(port_.wall());
+  return commit_actions(port_, tenure_, {put_path(path_)});
+}
+
+Result<Step> Exporter::follow() {
+  std::vector<Action> actions;
+  Followers followers;
+  bool beats = false;
+  const std::string own_path = path_key(tenure_.adapter, export_path);
+  ExportPosition reached = cursor_;
+  std::size_t looked_at = 0;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    const placement::RegionRole role = placement::region_role(*view);
+    // A commit is planned whole or not at all; its revision is the position behind it.
+    const auto scanned =
+        record::scan_changes(*view, cursor_.revision, 0, [&](const record::ChangeView& seen) {
+          const bool begins = seen.position == 0;
+          if (begins && (actions.size() >= commit_actions_max / 2 || looked_at >= changes_max))
+            return false;
+          ++looked_at;
+          reached.revision = seen.commit->revision;
+          beats = beats || (seen.change->collection == hub::paths && seen.change->key == own_path);
+          if (std::find(read_.begin(), read_.end(), seen.change->collection) != read_.end())
+            take(*view,
+                 {{seen.change->collection, seen.change->key, seen.record},
+                  Change::After::previous_version,
+                  role.moved_at != 0},
+                 actions, followers);
+          if (role.take_over && seen.record.origin_region != role.number &&
+              seen.record.origin_region != 0)
+            check_late_effect(*view, seen, actions);
+          return true;
+        });
+    if (!scanned && scanned.error().code == Errc::compacted) {
+      log_warn("adapter",
+               "{}: the change history no longer goes back to revision {}, where the export "
+               "stopped. The export now reads all records to catch up",
+               tenure_.adapter, cursor_.revision);
+      catching_up_ = true;
+      catch_up_at_ = 0;
+      catch_up_key_.clear();
+      cursor_ = position_at(*view, view->counters().revision);
+      return Step::worked;
+    }
+    if (!scanned) return Failure{scanned.error()};
+    if (reached == cursor_) return Step::idle;
+    reached = position_at(*view, reached.revision);
+  }
+  // Before the position moves over the facts.
+  TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
+  if (filled != Step::idle) return filled;
+  cursor_ = reached;
+  // The lanes take it from here.
+  if (beats && !path_.next.empty()) {
+    path_.sent = std::exchange(path_.next, "");
+    path_.arrived = time_text(port_.wall());
+    actions.push_back(put_path(path_));
+  }
+  const bool due = !actions.empty() || cursor_.revision - committed_.revision >= lag_max;
+  if (!due) return looked_at >= changes_max ? Step::worked : Step::idle;
+  return write(std::move(actions), true);
+}
+
+Result<Step> Exporter::catch_up() {
+  if (catch_up_at_ >= read_.size()) {
+    catching_up_ = false;
+    added_.clear();
+    return write({}, true);
+  }
+  const std::string& collection = read_[catch_up_at_];
+  const std::string from = catch_up_key_;
+  std::vector<Action> actions;
+  Followers followers;
+  std::size_t looked_at = 0;
+  bool whole = true;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    const bool has_moved = placement::region_role(*view).moved_at != 0;
+    view->scan_records(
+        collection, "", catch_up_key_, [&](std::string_view key, const record::Record& record) {
+          if (actions.size() >= commit_actions_max / 2 || looked_at >= changes_max) {
+            whole = false;
+            return false;
+          }
+          ++looked_at;
+          catch_up_key_ = key;
+          const bool is_passed = record.revision <= committed_.revision;
+          const bool only_added = !added_.empty();
+          // An added export gets the later versions from the feed, and needs no old deletions.
+          if (only_added && (!is_passed || record.tombstone)) return true;
+          const auto after = is_passed && !only_added ? Change::After::same_version
+                                                      : Change::After::unknown_version;
+          take(*view,
+               {{collection, std::string{key}, record}, after, has_moved || is_passed, only_added},
+               actions, followers);
+          return true;
+        });
+  }
+  TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
+  if (filled != Step::idle) {
+    catch_up_key_ = from;
+    return filled;
+  }
+  if (whole) {
+    ++catch_up_at_;
+    catch_up_key_.clear();
+  }
+  if (actions.empty()) return Step::worked;
+  return write(std::move(actions), false);
+}
+
+}  // namespace mainstay::integration

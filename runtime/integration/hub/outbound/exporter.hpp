@@ -1,0 +1,102 @@
+// The worker that turns changes of records into effects: reads the change feed behind its position
+// and commits the intents together with the position, so that each change is exported once.
+// Passive; one thread.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "runtime/cluster/port.hpp"
+#include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/heartbeat.hpp"
+#include "runtime/integration/hub/outbound/export_plan.hpp"
+#include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/row_feed.hpp"
+#include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/tenure.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::integration {
+
+struct ExporterCounts {
+  std::uint64_t changes = 0;  // of exported collections
+  std::uint64_t intents = 0;
+  std::uint64_t parked = 0;  // changes that the mapping could not take
+};
+
+class Exporter {
+ public:
+  // All must outlive it. REQUIRES: the definition has exports. `is_idempotent`: of its adapter.
+  Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
+           bool is_idempotent = false);
+
+  // Errors: as of Source::step.
+  Result<Step> step();
+  const ExporterCounts& counts() const { return counts_; }
+  // The revision up to which everything is exported.
+  record::Revision seen() const { return cursor_.revision; }
+  // The rows of the effects and dead letters that this version of a record would cause.
+  std::vector<record::Action> preview(const record::StateReader& view,
+                                      const std::string& collection, const std::string& key,
+                                      const record::Record& record) {
+    std::vector<record::Action> actions;
+    plan(view, {{collection, key, record}}, actions);
+    return actions;
+  }
+
+ private:
+  struct Change {
+    // What the export knows about the record's last version.
+    enum class After : std::uint8_t { previous_version, same_version, unknown_version };
+
+    RecordVersion version;
+    After after = After::previous_version;
+    bool may_be_known = false;  // The other region may have handled it already.
+    bool only_added = false;    // It is only for the exports that were added.
+  };
+
+  Result<void> load();
+  // Takes the place of the feed when its position is gone or an export was added: every record
+  // there is.
+  Result<Step> catch_up();
+  Result<Step> try_again();
+  void see_letter(std::string_view key, const json::Value& value);
+  void park(const ExportPlan& plan, const Error& why, bool may_be_known);
+  void plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known);
+  Result<Step> follow();
+  Result<Step> send_heartbeat();
+  void plan(const record::StateReader& view, const Change& change,
+            std::vector<record::Action>& actions);
+  bool exports(std::string_view collection) const;
+  // Plans its effects, and finds what follows from it in the records that are exported.
+  void take(const record::StateReader& view, const Change& change,
+            std::vector<record::Action>& actions, Followers& followers);
+  void check_late_effect(const record::StateReader& view, const record::ChangeView& seen,
+                         std::vector<record::Action>& actions);
+  Result<Step> write(std::vector<record::Action> actions, bool with_position);
+
+  const AdapterDefinition& definition_;
+  const Tenure tenure_;
+  cluster::Port& port_;
+  const bool is_blind_;  // see revisions.hpp
+  ExporterCounts counts_;
+  bool loaded_ = false;
+  ExportPosition cursor_;                // everything up to here is planned and committed
+  ExportPosition committed_;             // the cursor as the row has it
+  const std::vector<std::string> read_;  // collections: exported ones, and the facts behind them
+  RowFeed letters_;
+  std::set<std::string> asked_;  // letters that people want to have tried again
+  MonotonicTime next_look_{};
+  MonotonicTime next_heartbeat_{};
+  PathRow path_;  // as committed
+  bool catching_up_ = false;
+  std::size_t catch_up_at_ = 0;  // in read_
+  std::string catch_up_key_;
+  std::vector<const ExportDefinition*> added_;  // They have yet to see the existing records.
+  ReturnWatch return_watch_;
+};
+
+}  // namespace mainstay::integration

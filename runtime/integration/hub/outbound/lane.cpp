@@ -1,0 +1,407 @@
+#include "runtime/integration/hub/outbound/lane.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "runtime/base/log.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/exchange_files.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/regions.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Value;
+using record::Action;
+
+// Subjects that are worked on between two commits; what takes longer is put back.
+constexpr std::size_t batch_max = 32;
+constexpr Millis batch_time{500};
+constexpr std::size_t released_max = 50;  // letters, in one step
+constexpr Millis idle_pause{500};
+
+}  // namespace
+
+bool is_parkable(const Value& document, std::size_t bytes) {
+  // As a text within a text it is at most twice as long.
+  if (3 * bytes <= effect_bytes_max) return true;
+  std::string text;
+  json::append_string(text, json::to_text(document));
+  return bytes + text.size() <= effect_bytes_max;
+}
+
+Lane::Lane(const AdapterDefinition& definition, Tenure tenure, std::size_t number, Adapter& adapter,
+           cluster::Port& port, Random& random)
+    : definition_{definition},
+      tenure_{std::move(tenure)},
+      number_{number},
+      adapter_{adapter},
+      port_{port},
+      feed_{tenure_.adapter, {hub::effects, hub::letters, hub::paths}},
+      backoff_{definition.effects.backoff_min, definition.effects.backoff_max, random},
+      breaker_{definition.effects.breaker_failures, definition.effects.breaker_pause},
+      rate_{static_cast<double>(definition.effects.rate_per_second) /
+            static_cast<double>(definition.effects.lanes)} {}
+
+bool Lane::is_ours(const std::string& subject) const {
+  return xxh3_128(subject)[1] % definition_.effects.lanes == number_;
+}
+
+std::string Lane::key_of(const Waiting& waiting) const {
+  return effect_key(tenure_.adapter, waiting.row.key);
+}
+
+Millis Lane::oldest_age() const {
+  if (effects_.empty()) return Millis{0};
+  const auto created = time_of(effects_.begin()->second.row.created);
+  const auto now = port_.wall();
+  return created && *created < now ? std::chrono::duration_cast<Millis>(now - *created) : Millis{0};
+}
+
+Millis Lane::call_lasts_at_most() const {
+  const int times = adapter_.traits().several_calls ? 2 : 1;
+  return call_begins_within + times * definition_.effects.call_timeout + definition_.effects.settle;
+}
+
+Millis Lane::left_of_call(const record::StateReader& view, const std::string& key,
+                          const EffectRow& row) const {
+  const Millis most = call_lasts_at_most();
+  // The other region's clock may be far from ours.
+  if (role_.moved_at != 0)
+    if (const auto stored = view.find_record(hub::effects, key))
+      if (stored->origin_region != role_.number) return most;
+  const auto safe = time_of(row.sent).value_or(port_.wall()) + most;
+  return std::clamp(std::chrono::duration_cast<Millis>(safe - port_.wall()), Millis{0}, most);
+}
+
+// Whether a cluster or a region that was lost may have sent an effect whose row shows no call.
+bool Lane::may_have_been_sent(const record::StateReader& view, const EffectRow& row) const {
+  if (row.source_revision < restored_) return !MUTANT(effects_not_looked_up_in_doubt);
+  if (!role_.take_over || MUTANT(region_old_intent_not_looked_up)) return false;
+  return precedes(row.source_order(), *role_.take_over) ||
+         doubt_of(view, tenure_.adapter).has_value();
+}
+
+void Lane::take_in(const record::StateReader& view, const std::string& key, const Value& value) {
+  auto row = effect_row(value);
+  if (!row || row->adapter != tenure_.adapter || !is_ours(row->subject)) return;
+  const Place place{row->source_order(), row->position, key};
+  const auto known = places_.find(key);
+  if (!is_open(row->state)) {
+    if (known == places_.end()) return;
+    const Place old = known->second;
+    subjects_[row->subject].erase(old);
+    if (subjects_[row->subject].empty()) subjects_.erase(row->subject);
+    effects_.erase(old);
+    places_.erase(known);
+    return;
+  }
+  if (known != places_.end()) return;  // what it became is known here first
+  Waiting waiting;
+  waiting.row = *std::move(row);
+  // Somebody began a call and did not come back: until it can come true no more, nobody knows.
+  if (waiting.row.state != EffectState::intent) {
+    waiting.look = !MUTANT(unknown_repeated_blindly);
+    if (!adapter_.traits().idempotent && !waiting.row.sent.empty())
+      waiting.due = port_.monotonic() + left_of_call(view, key, waiting.row);
+  } else {
+    waiting.look = may_have_been_sent(view, waiting.row);
+  }
+  waiting.due = std::max(waiting.due, quiet_at_);
+  subjects_[waiting.row.subject].insert(place);
+  places_.emplace(key, place);
+  effects_.emplace(place, std::move(waiting));
+}
+
+// A letter of an effect blocks its subject until it is released; then it is the effect again, and
+// the letter is kept until there is a receipt.
+void Lane::take_letter(const std::string& key, const LetterRow& letter) {
+  if (letter.adapter != tenure_.adapter || letter.direction != "out" || !is_ours(letter.subject))
+    return;
+  if (letter.state == LetterState::released)
+    released_.insert(key);
+  else
+    released_.erase(key);
+  if (letter.state == LetterState::replay)
+    asked_.insert(key);
+  else
+    asked_.erase(key);
+  auto& letters = blocked_[letter.subject];
+  if (holds_up(letter.state))
+    letters.insert(key);
+  else
+    letters.erase(key);
+  if (letters.empty()) blocked_.erase(letter.subject);
+}
+
+Result<void> Lane::load() {
+  TRY_ASSIGN(const auto view, port_.view());
+  feed_.begin(*view);
+  role_ = placement::region_role(*view);
+  restored_ = restored_at(*view, role_);
+  if (role_.take_over && role_.take_over->at) {
+    const Millis most = call_lasts_at_most();
+    const auto left = std::chrono::ceil<Millis>(*role_.take_over->at + most - port_.wall());
+    quiet_at_ = port_.monotonic() + std::clamp(left, Millis{0}, most);
+  }
+  path_ = path_of(*view, definition_, lane_path(number_), port_.wall());
+  scan_open(*view, hub::effects, tenure_.adapter,
+            [&](std::string_view key, const Value& value, const record::Record&) {
+              take_in(*view, std::string{key}, value);
+              return true;
+            });
+  scan_open(*view, hub::letters, tenure_.adapter,
+            [this](std::string_view key, const Value& value, const record::Record&) {
+              if (const auto letter = letter_row(value)) take_letter(std::string{key}, *letter);
+              return true;
+            });
+  take_heartbeat(*view);
+  loaded_ = true;
+  return {};
+}
+
+Result<void> Lane::follow() {
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    // What is in memory is out of date if the other region has worked on the effects meanwhile.
+    const bool followed = placement::region_role(*view).term == role_.term &&
+                          feed_.follow(*view, [&](const std::string& collection,
+                                                  const std::string& key, const Value& value) {
+                            if (collection == hub::effects) take_in(*view, key, value);
+                            if (collection == hub::letters)
+                              if (const auto letter = letter_row(value)) take_letter(key, *letter);
+                            if (key == path_key(tenure_.adapter, export_path))
+                              take_heartbeat(*view);
+                          });
+    if (followed) return {};
+  }
+  effects_.clear(), subjects_.clear(), places_.clear();
+  blocked_.clear(), released_.clear(), asked_.clear();
+  return load();
+}
+
+// The export passes it on with its own row.
+void Lane::take_heartbeat(const record::StateReader& view) {
+  const auto record = view.find_record(hub::paths, path_key(tenure_.adapter, export_path));
+  const auto value = record && !record->tombstone ? json::parse(record->value.view())
+                                                  : Result<Value>{fail(Errc::not_found, "")};
+  const auto row = value ? path_row(*value) : Result<PathRow>{Failure{value.error()}};
+  // One that is on its way arrives first: under load a newer one would never get its turn.
+  if (!row || row->sent.empty() || row->sent <= path_.sent || heartbeat_) return;
+  SourceOrder source = order_of(role_, *record);
+  // The peer's clock can put the timestamps of earlier changes ahead of ours.
+  if (role_.is_paired() && !effects_.empty())
+    source = std::max(source, effects_.rbegin()->first.source);
+  heartbeat_ = Heartbeat{row->sent, source, {}, 0};
+}
+
+bool Lane::heartbeat_is_next(const std::vector<Place>& places) const {
+  if (!heartbeat_ || heartbeat_->due > port_.monotonic()) return false;
+  if (places.empty()) return true;
+  // Whether effects go through again is told best by an effect.
+  return breaker_.state(port_.monotonic()) == Breaker::State::closed &&
+         (heartbeat_->source < places.front().source || MUTANT(heartbeat_overtakes_effects));
+}
+
+Result<Step> Lane::pass_heartbeat() {
+  const MonotonicTime now = port_.monotonic();
+  if (!rate_.take(now)) {
+    pause_ = rate_.wait();
+    return Step::idle;
+  }
+  const auto answered = adapter_.probe();
+  const bool can_ask = answered || answered.error().code != Errc::unsupported;
+  if (!answered && can_ask) {
+    breaker_.failed(port_.monotonic());
+    trouble_ = to_string(answered.error());
+  } else if (can_ask && breaker_.state(now) != Breaker::State::closed) {
+    breaker_.succeeded();
+    trouble_.clear();
+  }
+  // Without a question only calls can tell that the counterpart is there again.
+  if (breaker_.state(now) != Breaker::State::closed || (!answered && can_ask)) {
+    heartbeat_->due = port_.monotonic() + backoff_.after(heartbeat_->failures++);
+    return Step::worked;
+  }
+  if (ExchangeFiles* files = number_ == 0 ? exchange_files_of(adapter_) : nullptr)
+    path_.files = files->uncollected().value_or(path_.files);
+  path_.sent = heartbeat_->sent;
+  path_.arrived = time_text(port_.wall());
+  path_.reached = can_ask ? "counterpart" : "lane";
+  path_.breaker = "closed";
+  path_.trouble.clear();
+  heartbeat_.reset();
+  TRY_ASSIGN(const Step step, commit_actions(port_, tenure_, {put_path(path_)}));
+  if (step == Step::ended) return step;
+  TRY_ASSIGN(const auto view, port_.view());
+  take_heartbeat(*view);
+  return step;
+}
+
+// For every node to see.
+Result<Step> Lane::tell_breaker(bool open) {
+  path_.breaker = open ? "open" : "closed";
+  path_.trouble = open ? trouble_ : "";
+  log_at(open ? LogLevel::warn : LogLevel::info, "adapter", "{}/{}: {}{}", tenure_.adapter,
+         path_.path,
+         open ? "the circuit breaker is open, so calls to the external system are paused: "
+              : "the circuit breaker is closed, so calls to the external system resume",
+         path_.trouble);
+  return commit_actions(port_, tenure_, {put_path(path_)});
+}
+
+// The first effect of each subject that waits for nothing.
+std::vector<Lane::Place> Lane::ready() const {
+  std::vector<Place> places;
+  const MonotonicTime now = port_.monotonic();
+  for (const auto& [subject, of_subject] : subjects_) {
+    if (blocked_.contains(subject) && !MUTANT(parked_effect_overtaken)) continue;
+    const Place& first = *of_subject.begin();
+    if (effects_.at(first).due <= now) places.push_back(first);
+  }
+  std::sort(places.begin(), places.end());
+  if (places.size() > batch_) places.resize(batch_);
+  return places;
+}
+
+// Letters that people release: the effect takes its place again, with the body as it is now.
+Result<ActionGroups> Lane::release_asked() {
+  ActionGroups released;
+  if (asked_.empty()) return released;
+  TRY_ASSIGN(const auto view, port_.view());
+  for (auto at = asked_.begin(); at != asked_.end() && released.size() < released_max;) {
+    const std::string key = *at;
+    at = asked_.erase(at);
+    const auto letter = find_letter(*view, key);
+    if (!letter || letter->state != LetterState::replay) continue;
+    const std::string effect = effect_key(tenure_.adapter, letter->id);
+    const auto stored = find_value(*view, hub::effects, effect);
+    auto row = stored ? effect_row(*stored) : Result<EffectRow>{fail(Errc::not_found, "")};
+    if (!row) continue;
+    const std::string now = time_text(port_.wall());
+    const auto document = json::parse(letter->body);
+    if (!document) {
+      Value parked = letter_patch(LetterState::parked, now);
+      parked.set("reason",
+                 Value::string("the edited body is not valid JSON: " + document.error().message));
+      released.push_back({patch_action(hub::letters, key, parked)});
+      continue;
+    }
+    // It may have happened before it was parked: the counterpart is asked first.
+    row->document = *document;
+    row->state = row->attempt == 0 ? EffectState::intent : EffectState::unknown;
+    row->detail.clear();
+    // Nothing leaves the dead letters before its receipt.
+    const LetterState next =
+        MUTANT(letter_gone_before_receipt) ? LetterState::resolved : LetterState::released;
+    released.push_back({put_action(hub::effects, effect, to_value(*row)),
+                        patch_action(hub::letters, key, letter_patch(next, now))});
+  }
+  return released;
+}
+
+Result<Step> Lane::step() {
+  if (!loaded_)
+    TRY(load());
+  else
+    TRY(follow());
+  TRY_ASSIGN(ActionGroups released, release_asked());
+  if (!released.empty()) return commit_groups(port_, tenure_, std::move(released));
+  const MonotonicTime now = port_.monotonic();
+  const bool open = breaker_.state(now) != Breaker::State::closed;
+  if (open != (path_.breaker == "open")) return tell_breaker(open);
+  if (!breaker_.allows(now)) {
+    pause_ = std::clamp(std::chrono::ceil<Millis>(breaker_.until() - now), Millis{1}, idle_pause);
+    return Step::idle;
+  }
+  auto places = ready();
+  if (heartbeat_is_next(places)) return pass_heartbeat();
+  // Half-open: one call tries.
+  if (breaker_.state(now) == Breaker::State::half_open && places.size() > 1) places.resize(1);
+  if (!places.empty()) return work(places);
+  pause_ = idle_pause;
+  if (heartbeat_)
+    pause_ = std::clamp(std::chrono::ceil<Millis>(heartbeat_->due - now), Millis{1}, pause_);
+  for (const auto& [subject, of_subject] : subjects_) {
+    if (blocked_.contains(subject)) continue;
+    const Millis left = std::chrono::ceil<Millis>(effects_.at(*of_subject.begin()).due - now);
+    pause_ = std::clamp(left, Millis{1}, pause_);
+  }
+  return Step::idle;
+}
+
+// The commit that must succeed before any call.
+Result<Step> Lane::note_calls(std::vector<Action> actions) {
+  std::vector<record::RecordCheck> checks;
+  if (role_.term != 0) checks.push_back(placement::check_of_term(role_.term));
+  return commit_actions(port_, tenure_, std::move(actions), std::move(checks));
+}
+
+Result<Step> Lane::work(const std::vector<Place>& places) {
+  // First what is going to be called is written down, with one commit: its time is short.
+  std::vector<Action> before;
+  std::size_t bytes = 0;
+  std::vector<Waiting*> chosen;
+  const MonotonicTime begun = port_.monotonic();
+  const std::string now = time_text(port_.wall());
+  for (const Place& place : places) {
+    Waiting& waiting = effects_.at(place);
+    if (!waiting.look || adapter_.traits().idempotent) {  // a look changes nothing
+      EffectRow row = waiting.row;
+      row.state = EffectState::sent;
+      row.attempt += 1;
+      row.sent = now;
+      Action action = put_action(hub::effects, place.key, to_value(row));
+      bytes += bytes_of(action);
+      if (!before.empty() && bytes > commit_bytes_max) break;
+      waiting.row = std::move(row);
+      if (!MUTANT(sent_not_written)) before.push_back(std::move(action));
+    }
+    chosen.push_back(&waiting);
+  }
+  if (!before.empty()) {
+    TRY_ASSIGN(const Step step, note_calls(std::move(before)));
+    if (step == Step::ended) return step;
+  }
+  ActionGroups after;  // of each effect
+  // The answer to the commit may have taken so long that somebody else has taken over.
+  const MonotonicTime until = std::min(port_.monotonic() + batch_time, begun + call_begins_within);
+  bool paced = false;
+  std::size_t called = 0;
+  for (Waiting* waiting : chosen) {
+    const bool looks = waiting->look && !adapter_.traits().idempotent;
+    const bool stop = port_.monotonic() >= until || !breaker_.allows(port_.monotonic());
+    paced = paced || (!stop && !rate_.take(port_.monotonic()));
+    if (stop || paced) {
+      // Not called: back to where it was. An earlier call stays known until it is looked at.
+      if (looks) continue;
+      waiting->row.state = EffectState::intent;
+      waiting->row.attempt -= 1;
+      after.push_back({put_action(hub::effects, key_of(*waiting), to_value(waiting->row))});
+      continue;
+    }
+    ++called;
+    std::vector<Action> own;
+    if (looks)
+      look_first(*waiting, own);
+    else
+      call(*waiting, own);
+    if (!own.empty()) after.push_back(std::move(own));
+  }
+  if (called == chosen.size())
+    batch_ = std::max(batch_, std::min(2 * called, batch_max));
+  else
+    batch_ = std::max<std::size_t>(called, 1);
+  pause_ = paced ? rate_.wait() : Millis{0};
+  if (after.empty()) return paced ? Step::idle : Step::worked;
+  TRY_ASSIGN(const Step step, commit_groups(port_, tenure_, std::move(after)));
+  if (step == Step::ended) return step;
+  TRY(follow());
+  return paced ? Step::idle : Step::worked;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,236 @@
+// The part of Lane that calls the external system for one effect and records the result.
+#include "runtime/base/limits.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/reused_keys.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Value;
+using record::Action;
+
+constexpr Millis conflict_pause{500};
+constexpr std::uint32_t conflicts_max = 20;  // then somebody must look
+constexpr std::size_t receipt_bytes_max = 60 * limits::kib;
+constexpr std::size_t detail_bytes_max = 4 * limits::kib;
+// One that was acknowledged and is repeated for a repair may be refused then: it has a receipt, and
+// as its letter a reason, of which each byte may take six (\u001f).
+static_assert(effect_bytes_max + receipt_bytes_max + 2 * 6 * detail_bytes_max + 16 * limits::kib <=
+              limits::record_value_bytes_max);
+
+// Whatever the counterpart answers: of a whole page the beginning must do.
+Value kept_receipt(Value receipt) {
+  const std::string text = json::to_text(receipt);
+  if (text.size() <= receipt_bytes_max) return receipt;
+  return Value::object({{"beginning", Value::string(beginning_of(text, detail_bytes_max))},
+                        {"bytes", Value::number(text.size())}});
+}
+
+}  // namespace
+
+void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
+  ++counts_.lookups;
+  const Effect effect{waiting.row.key, waiting.row.type, waiting.row.subject, waiting.row.document,
+                      waiting.row.attempt};
+  auto found = adapter_.lookup(effect);
+  const bool was_called = waiting.row.attempt > 0 && waiting.row.state != EffectState::intent;
+  if (!found && !was_called) {
+    const Errc why = found.error().code;
+    if (why == Errc::invalid_argument)
+      return park(waiting, LetterClass::refused, found.error().message, after);
+    // Where nobody can ask, people end the doubt.
+    const auto view = port_.view();
+    if (why == Errc::unsupported && view && !doubt_of(**view, tenure_.adapter))
+      found = std::optional<Value>{};
+  }
+  if (!found) {
+    breaker_.failed(port_.monotonic());
+    trouble_ = to_string(found.error());
+    waiting.due = port_.monotonic() + backoff_.after(waiting.failures++);
+    return;
+  }
+  if (*found) {
+    ++counts_.found;
+    call_succeeded();
+    const auto view = port_.view();
+    if (!was_called && view && is_news(**view, waiting.row))
+      return number_on(waiting, **found, after);
+    return acknowledge(waiting, **found, after);
+  }
+  waiting.look = false;
+  // That it answers questions does not say that it carries anything out.
+  if (waiting.failures > 0) waiting.due = port_.monotonic() + backoff_.after(waiting.failures - 1);
+  waiting.row.state = EffectState::intent;
+  waiting.row.detail =
+      "the adapter checked the external system and found that this operation has not been carried "
+      "out";
+  after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
+}
+
+void Lane::call(Waiting& waiting, std::vector<Action>& after) {
+  ++counts_.calls;
+  const Effect effect{waiting.row.key, waiting.row.type, waiting.row.subject, waiting.row.document,
+                      waiting.row.attempt};
+  settle(waiting, adapter_.apply(effect), after);
+}
+
+void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& after) {
+  ++counts_.acknowledged;
+  waiting.row.state = EffectState::acknowledged;
+  waiting.row.finished = time_text(port_.wall());
+  waiting.row.receipt = kept_receipt(std::move(receipt));
+  waiting.row.detail.clear();
+  after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
+  const std::string letter = letter_key(tenure_.adapter, "out", waiting.row.key);
+  if (!released_.contains(letter)) return;
+  after.push_back(patch_action(hub::letters, letter,
+                               letter_patch(LetterState::resolved, waiting.row.finished)));
+}
+
+// The counterpart knows this number from the lost time, for another state of the thing: the export
+// makes the next one of the record as it is.
+void Lane::number_on(Waiting& waiting, Value receipt, std::vector<Action>& after) {
+  EffectRow& row = waiting.row;
+  LetterRow letter =
+      letter_about_key(row,
+                       "the external system already received " + row.key +
+                           (role_.take_over ? " from the other region"
+                                            : " before the cluster was restored from a backup") +
+                           ". The hub now sends the record's current content as a new revision",
+                       port_.wall());
+  letter.state = LetterState::replay;
+  row.content = other_content;
+  row.set_source_order({});  // nothing that the record says now is told by it
+  acknowledge(waiting, std::move(receipt), after);
+  after.push_back(
+      put_action(hub::letters, letter_key(tenure_.adapter, "export", row.key), to_value(letter)));
+}
+
+void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
+                std::vector<Action>& after) {
+  ++counts_.parked;
+  waiting.row.state = EffectState::parked;
+  waiting.row.detail = reason;
+  LetterRow letter;
+  letter.adapter = tenure_.adapter;
+  letter.direction = "out";
+  letter.id = waiting.row.key;
+  letter.type = waiting.row.type;
+  letter.subject = waiting.row.subject;
+  letter.trace = waiting.row.trace;
+  letter.kind = to_string(kind);
+  letter.reason = reason;
+  letter.body = json::to_text(waiting.row.document);
+  letter.content_type = "application/json";
+  letter.mapping = waiting.row.mapping;
+  letter.attempts = waiting.row.attempt;
+  letter.first = letter.last = time_text(port_.wall());
+  const std::string key = letter_key(tenure_.adapter, "out", letter.id);
+  blocked_[letter.subject].insert(key);
+  after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
+  if (!released_.contains(key)) {
+    after.push_back(put_action(hub::letters, key, to_value(letter)));
+    return;
+  }
+  // The same letter again, with what people made of it.
+  Value again = letter_patch(LetterState::parked, letter.last);
+  again.set("class", Value::string(letter.kind));
+  again.set("reason", Value::string(reason));
+  again.set("attempts", Value::number(letter.attempts));
+  after.push_back(patch_action(hub::letters, key, again));
+}
+
+void Lane::call_succeeded() {
+  breaker_.succeeded();
+  trouble_.clear();
+}
+
+// What surely did not happen waits for as long as it takes, unless the definition bounds it.
+bool Lane::fails_too_often(const Waiting& waiting, std::uint32_t otherwise) const {
+  const std::uint32_t most = definition_.effects.attempts_max;
+  return waiting.failures > (most != 0 ? most : otherwise);
+}
+
+// A new revision can equal the lost one of the same number, although later ones were sent too.
+bool Lane::is_overtaken(const Waiting& waiting) {
+  const EffectRow& row = waiting.row;
+  if (!waiting.look || !compares_content(definition_)) return false;
+  if (const auto view = port_.view(); !view || !is_news(**view, row)) return false;
+  const std::size_t digits = row.key.rfind('/') + 1;
+  const std::string next =
+      row.key.substr(0, digits) + std::to_string(std::stoull(row.key.substr(digits)) + 1);
+  const auto found = adapter_.lookup({next, row.type, row.subject, row.document});
+  return found && *found;
+}
+
+// The document of a repeated change differs at most in the version and time of the write.
+bool Lane::is_repetition(const Waiting& waiting) const {
+  const auto view = port_.view();
+  if (!view) return false;
+  // An old record can get its first operation long after the restore, such as from an added export.
+  if (waiting.row.source_revision < restored_ && !doubt_of(**view, tenure_.adapter)) return false;
+  return novelty_of(**view, waiting.row) == Novelty::repeated;
+}
+
+void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Action>& after) {
+  const MonotonicTime now = port_.monotonic();
+  const std::string detail = beginning_of(result.detail, detail_bytes_max);
+  const bool failed = result.verdict == Verdict::transient || result.verdict == Verdict::unknown;
+  if (!failed) call_succeeded();
+  if (failed) {
+    breaker_.failed(now);
+    trouble_ = detail;
+    if (const auto pause = wait_asked_by(result)) breaker_.rest_until(now + *pause);
+  }
+  const bool is_done = result.verdict == Verdict::done;
+  const bool has_lost_time = restored_ != 0 || role_.take_over;
+  if (has_lost_time && !waiting.row.content.empty() &&
+      (is_known_otherwise(result) || (is_done && is_overtaken(waiting))))
+    return number_on(waiting, result.receipt, after);
+  if (is_done && is_known_otherwise(result) && !is_repetition(waiting))
+    return park(waiting, LetterClass::conflict,
+                "the external system already has different content under this operation's key. "
+                "Remove that content and replay the dead letter, or discard the dead letter",
+                after);
+  if (result.verdict != Verdict::done) ++waiting.failures;
+  switch (result.verdict) {
+    case Verdict::done:
+      return acknowledge(waiting, result.receipt, after);
+    case Verdict::refused:
+      return park(waiting, LetterClass::refused, detail, after);
+    case Verdict::unparsable:
+      return park(waiting, LetterClass::unparsable, detail, after);
+    case Verdict::transient:
+      ++counts_.transient;
+      if (fails_too_often(waiting, UINT32_MAX))
+        return park(waiting, LetterClass::transient, detail, after);
+      waiting.row.state = EffectState::intent;
+      waiting.due = now + backoff_.after(waiting.failures - 1);
+      break;
+    case Verdict::conflict:
+      if (fails_too_often(waiting, conflicts_max))
+        return park(waiting, LetterClass::conflict, detail, after);
+      waiting.row.state = EffectState::unknown;
+      waiting.look = true;
+      waiting.due = now + conflict_pause;
+      break;
+    case Verdict::unknown:
+      ++counts_.unknown;
+      waiting.row.state = EffectState::unknown;
+      waiting.look = !MUTANT(unknown_repeated_blindly);
+      // The call is over for us, but what it set off may still be under way.
+      waiting.due = now + (adapter_.traits().idempotent ? backoff_.after(waiting.failures - 1)
+                                                        : definition_.effects.settle);
+      break;
+  }
+  waiting.row.detail = detail;
+  after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,126 @@
+#include "runtime/integration/hub/outbound/numbers.hpp"
+
+#include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+constexpr std::size_t tries_max = 100;  // against other workers that count the same series
+// Left out after a restore or a take-over: those of the lost time were used, and nobody knows how
+// many.
+constexpr std::uint64_t lost_numbers_max = 100'000;
+
+// What the records say of a series; `version` 0: nothing yet.
+struct Series {
+  std::string key;
+  std::uint64_t last = 0;
+  std::string since;
+  record::Version version = 0;
+};
+
+Series series_of(const record::StateReader& view, std::string key, std::string now) {
+  Series series{std::move(key), 0, std::move(now)};
+  const auto record = view.find_record(hub::numbers, series.key);
+  const auto value = find_value(view, hub::numbers, series.key);
+  if (!record || !value) return series;
+  series.version = record->version;
+  series.since = text_of(*value, "since");
+  if (const Value* last = value->find("last")) series.last = std::stoull(last->text());
+  const placement::RegionRole role = placement::region_role(view);
+  if (record->revision < restored_at(view, role) ||
+      (role.take_over && precedes(order_of(role, *record), *role.take_over)))
+    series.last += lost_numbers_max;
+  return series;
+}
+
+void add(const Series& series, record::Command& command) {
+  record::RecordCheck check{hub::numbers, series.key, {}};
+  if (series.version == 0)
+    check.condition.must_be_absent = true;
+  else
+    check.condition.version_is = series.version;
+  command.checks.push_back(std::move(check));
+  command.actions.push_back(put_action(hub::numbers, series.key,
+                                       Value::object({{"last", Value::number(series.last)},
+                                                      {"since", Value::string(series.since)}})));
+}
+
+// An effect that was called before its series began, by a release that did not count: it keeps the
+// number that it may have gone out with.
+bool is_older(const record::StateReader& view, const std::string& adapter, const std::string& name,
+              const Series& series) {
+  const auto stored = find_value(view, hub::effects, effect_key(adapter, name));
+  const auto row = stored ? effect_row(*stored) : Result<EffectRow>{fail(Errc::not_found, "")};
+  return row && row->attempt > 1 && row->created < series.since;
+}
+
+}  // namespace
+
+Result<bool> HubNumbers::commit(record::Command command) {
+  command.checks.push_back(check_of(tenure_));
+  TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
+  if (!outcome.refused) return true;
+  if (is_over(outcome, command))
+    return fail(Errc::unavailable, "another node now runs the adapter " + tenure_.adapter);
+  if (outcome.part == record::Part::check) return false;
+  return fail(
+      Errc::internal,
+      "the integration hub cannot save its changes, because the record store rejected the write: " +
+          outcome.detail);
+}
+
+Result<void> HubNumbers::begin(const std::string& series) {
+  record::Command command;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    const Series known = series_of(*view, key_part(series), time_text(port_.wall()));
+    if (known.version != 0 || !view->find_collection(hub::numbers)) return {};
+    add(known, command);
+  }
+  TRY_ASSIGN(const bool unused, commit(std::move(command)));
+  static_cast<void>(unused);  // it has begun either way
+  return {};
+}
+
+Result<bool> HubNumbers::has_begun(const std::string& series) {
+  TRY_ASSIGN(const auto view, port_.view());
+  return find_value(*view, hub::numbers, key_part(series)).has_value();
+}
+
+Result<std::optional<std::uint64_t>> HubNumbers::number_of(const std::string& series,
+                                                           const std::string& name) {
+  const std::string key = key_part(series) + "/" + tenure_.adapter + "/" + key_part(name);
+  for (std::size_t tried = 0; tried < tries_max; ++tried) {
+    record::Command command;
+    std::uint64_t number = 0;
+    {
+      TRY_ASSIGN(const auto view, port_.view());
+      if (const auto known = find_value(*view, hub::numbers, key))
+        return std::optional<std::uint64_t>{std::stoull(known->find("number")->text())};
+      Series counted = series_of(*view, key_part(series), time_text(port_.wall()));
+      // Without the collection the cluster is still led by a release that does not count.
+      if (!view->find_collection(hub::numbers) || is_older(*view, tenure_.adapter, name, counted))
+        return std::optional<std::uint64_t>{};
+      number = ++counted.last;
+      add(counted, command);
+    }
+    record::RecordCheck once{hub::numbers, key, {}};
+    once.condition.must_be_absent = true;
+    command.checks.push_back(std::move(once));
+    command.actions.push_back(
+        put_action(hub::numbers, key,
+                   Value::object({{"number", Value::number(number)},
+                                  {"at", Value::string(time_text(port_.wall()))}})));
+    TRY_ASSIGN(const bool done, commit(std::move(command)));
+    if (done) return std::optional<std::uint64_t>{number};
+  }
+  return fail(Errc::busy, "cannot allocate the next sequence number from the counter '" + series +
+                              "' because of repeated conflicts with other writers");
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,225 @@
+#include "runtime/integration/hub/outbound/reused_keys.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/regions.hpp"
+#include "runtime/record/regions/conflicts.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+namespace {
+
+constexpr std::size_t reported_keys_max = 200;  // in one letter
+
+const MappedEffect* effect_named(const Mapped& mapped, const std::string& key) {
+  const auto found = std::find_if(mapped.effects.begin(), mapped.effects.end(),
+                                  [&key](const MappedEffect& one) { return one.key == key; });
+  return found == mapped.effects.end() ? nullptr : &*found;
+}
+
+// Compares `sent` with `now`, except where `now` differs from `later`.
+bool agrees_where_stable(const Value& sent, const Value& now, const Value& later) {
+  if (now == later || now.type() != later.type()) return sent == now;
+  if (sent.type() != now.type()) return false;
+  if (now.is(Type::array)) {
+    bool agrees = sent.items().size() == now.items().size();
+    for (std::size_t i = 0; agrees && i < std::min(now.items().size(), later.items().size()); ++i)
+      agrees = agrees_where_stable(sent.items()[i], now.items()[i], later.items()[i]);
+    return agrees;
+  }
+  if (!now.is(Type::object)) return true;
+  return sent.members().size() == now.members().size() &&
+         std::all_of(now.members().begin(), now.members().end(), [&](const json::Member& member) {
+           const Value* old = sent.find(member.first);
+           const Value* next = later.find(member.first);
+           return old != nullptr && next != nullptr &&
+                  agrees_where_stable(*old, member.second, *next);
+         });
+}
+
+// A document may carry the version or time of the write, which is not content. Mapping the same
+// value as a much later write shows these fields.
+bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const EffectRow& sent) {
+  if (effect.type != sent.type) return false;
+  if (effect.document == sent.document) return true;
+  using namespace std::chrono_literals;
+  RecordVersion rewritten = plan.version;
+  rewritten.record.version += 1;
+  rewritten.record.revision += 1;
+  rewritten.record.stamp.millis += Millis{400 * 24h + 3h + 1min + 1s + 1ms}.count();
+  const Mapped again = plan.map(rewritten).value_or(Mapped{});
+  const MappedEffect* later = effect_named(again, effect.key);
+  return later != nullptr && agrees_where_stable(sent.document, effect.document, later->document);
+}
+
+bool is_of_export(const ExportPlan& plan, const EffectRow& effect) {
+  return effect.source_collection == plan.version.collection &&
+         effect.source_key == plan.version.key &&
+         (effect.mapping.empty() || effect.mapping.starts_with(plan.mapping.name() + "@"));
+}
+
+// A record can return to the content of an earlier operation. Returns the key of an operation that
+// has told the external system something else since, or "".
+std::string overriding_key(const ExportPlan& plan, const Mapped& mapped, const EffectRow& sent,
+                           const std::vector<std::string>& candidates) {
+  SourceOrder newest;
+  for (const MappedEffect& effect : mapped.effects)
+    if (const auto known = plan.effect(effect.key))
+      newest = std::max(newest, known->source_order());
+  std::string found;
+  const auto look_at = [&](const EffectRow& other) {
+    if (other.adapter == plan.adapter && is_of_export(plan, other) && other.content.empty() &&
+        other.state != EffectState::refused && other.source_order() > newest &&
+        !covers(plan.view, other, plan.version.record))
+      found = other.key;
+    return found.empty();
+  };
+  for (const std::string& key : candidates)
+    if (const auto other = plan.effect(key); other && !look_at(*other)) return found;
+  scan_by(plan.view, hub::effects, "subject", sent.subject, plan.adapter + "/",
+          [&look_at](std::string_view, const Value& row, const record::Record&) {
+            return look_at(effect_row(row).value_or(EffectRow{}));
+          });
+  return found;
+}
+
+// Maps the earlier value with the metadata of the current version.
+Mapped map_earlier(const ExportPlan& plan, const std::optional<RecordVersion>& before) {
+  if (!before) return {};
+  RecordVersion earlier = plan.version;
+  earlier.record.value = before->record.value;
+  earlier.record.tombstone = before->record.tombstone;
+  return plan.map(earlier).value_or(Mapped{});
+}
+
+// Returns the keys that cannot be sent, each with its overriding key or "". `reported` is the last
+// such result.
+Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
+                  const std::optional<RecordVersion>& before, const Value& reported) {
+  Value unsent = Value::object();
+  std::optional<Mapped> earlier;
+  for (const MappedEffect& effect : mapped.effects) {
+    const auto sent = effect.revisions ? std::nullopt : plan.effect(effect.key);
+    if (!sent || unsent.members().size() == reported_keys_max) continue;
+    const bool is_own = is_of_export(plan, *sent);
+    if (is_own && covers(plan.view, *sent, plan.version.record)) continue;
+    if (!earlier) earlier = map_earlier(plan, before);
+    const MappedEffect* last = effect_named(*earlier, effect.key);
+    if (last != nullptr && last->type == effect.type && last->document == effect.document &&
+        reported.find(effect.key) == nullptr)
+      continue;
+    std::vector<std::string> candidates{text_of(reported, effect.key)};
+    for (const MappedEffect& one : earlier->effects) candidates.push_back(one.key);
+    const std::string overriding = is_own ? overriding_key(plan, mapped, *sent, candidates) : "";
+    if (!overriding.empty() || !has_same_content(plan, effect, *sent))
+      unsent.set(effect.key, Value::string(overriding));
+  }
+  return unsent;
+}
+
+}  // namespace
+
+bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
+                        const std::optional<RecordVersion>& before, bool may_be_known) {
+  if (mapped.effects.empty() || plan.is_ignored_deletion()) return false;
+  const RecordVersion& version = plan.version;
+  const std::string key =
+      letter_key(plan.adapter, "export",
+                 version.collection + "/" + version.key + "@unsent/" + plan.mapping.name());
+  Value row = plan.row(hub::letters, key).value_or(Value{});
+  const std::string stamp =
+      fmt::format("{:016}.{:010}", version.record.stamp.millis, version.record.stamp.counter);
+  if (may_be_known && text_of(row, "stamp") >= stamp) return false;
+  const bool was_open = is_open(letter_state_of(row).value_or(LetterState::resolved));
+  const Value* reported = was_open ? row.find("keys") : nullptr;
+  Value unsent = unsent_keys(plan, mapped, before, reported != nullptr ? *reported : Value{});
+  const bool is_unsent = !unsent.members().empty();
+  if (!is_unsent && !was_open) return false;
+  if (is_unsent) {
+    LetterRow letter = plan.letter(
+        LetterClass::conflict,
+        fmt::format("the change was not sent, because the mapping gives it the operation key '{}', "
+                    "which is already used. Change the record so that it gets a new key, or set "
+                    "\"revisions\": true in the mapping and replay this dead letter. If the "
+                    "external system does not need the change, discard the dead letter",
+                    unsent.members().front().first));
+    if (was_open) {
+      letter.first = text_of(row, "first");
+      letter.attempts += json::number_at(row, "attempts");
+    }
+    row = to_value(letter);
+    row.set("keys", std::move(unsent));
+  } else {
+    json::merge(row, letter_patch(LetterState::resolved, time_text(plan.now)));
+  }
+  row.set("stamp", Value::string(stamp));
+  plan.add(put_action(hub::letters, key, row));
+  return is_unsent;
+}
+
+std::string outdated_operation(const ExportPlan& plan) {
+  if (plan.version.record.tombstone) return "";
+  const Mapped mapped = plan.map(plan.version).value_or(Mapped{});
+  for (const MappedEffect& effect : mapped.effects) {
+    const auto sent = effect.revisions ? std::nullopt : plan.effect(effect.key);
+    if (!sent || sent->mapping != plan.mapping.label() ||
+        covers(plan.view, *sent, plan.version.record) || has_same_content(plan, effect, *sent))
+      continue;
+    const auto letter = find_letter(plan.view, letter_key(plan.adapter, "out", effect.key));
+    if (!letter || !letter->edited) return effect.key;
+  }
+  return "";
+}
+
+std::vector<record::Action> report_keys_of_both_regions(const record::StateReader& view,
+                                                        const std::string& adapter, WallTime now) {
+  std::vector<record::Action> actions;
+  record::scan_conflicts(view, "", [&](const record::Conflict& conflict) {
+    if (conflict.collection != hub::effects || !conflict.key.starts_with(adapter + "/"))
+      return true;
+    const auto lost =
+        effect_row(json::parse(record::losing_value(view, conflict.id).view()).value_or(Value{}));
+    const auto kept = effect_row(find_value(view, hub::effects, conflict.key).value_or(Value{}));
+    if (!lost || !kept || lost->attempt == 0 || !lost->content.empty() ||
+        lost->document == kept->document || kept->state != EffectState::acknowledged ||
+        novelty_of(view, *kept) == Novelty::repeated)
+      return true;
+    const std::string key = letter_key(adapter, "export", kept->key);
+    if (view.find_record(hub::letters, key) || find_action(actions, hub::letters, key) != nullptr)
+      return true;
+    const std::string reason = fmt::format(
+        "the two regions sent different content under the operation key '{}', so the external "
+        "system may have ignored the later one. Compare its data with the record, and then discard "
+        "this dead letter",
+        kept->key);
+    actions.push_back(
+        put_action(hub::letters, key, to_value(letter_about_key(*kept, reason, now))));
+    return true;
+  });
+  return actions;
+}
+
+LetterRow letter_about_key(const EffectRow& effect, std::string reason, WallTime now) {
+  LetterRow letter;
+  letter.adapter = effect.adapter;
+  letter.direction = "export";
+  letter.id = effect.key;
+  letter.type = effect.source_collection;
+  letter.subject = effect.source_key;
+  letter.trace = effect.trace;
+  letter.kind = to_string(LetterClass::conflict);
+  letter.reason = std::move(reason);
+  letter.mapping = effect.mapping;
+  letter.first = letter.last = time_text(now);
+  return letter;
+}
+
+}  // namespace mainstay::integration

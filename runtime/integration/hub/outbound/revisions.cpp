@@ -1,0 +1,169 @@
+#include "runtime/integration/hub/outbound/revisions.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+namespace {
+
+constexpr std::chrono::sys_days revision_epoch{std::chrono::year{2020} / 1 / 1};
+
+std::string revision_key(const std::string& key, std::uint64_t number) {
+  return key + "/" + std::to_string(number);
+}
+
+std::string revision_series_key(const ExportPlan& plan, const std::string& key) {
+  return "%revision/" + effect_key(plan.adapter, key);
+}
+
+// The highest number that follows `key` in the keys of an adapter's effects, looked for one by one:
+// as texts 10 stands before 2, and long keys end with a hash.
+std::uint64_t highest_number(const record::StateReader& view, const std::string& adapter,
+                             const std::string& key) {
+  const std::string low = effect_key(adapter, key + "/2");
+  const std::string high = effect_key(adapter, key + "/" + std::to_string(UINT64_MAX));
+  const auto same = std::mismatch(low.begin(), low.end(), high.begin(), high.end()).first;
+  std::string prefix{low.begin(), same};
+  prefix.resize(std::min(prefix.size(), prefix.find("%~")));
+  std::uint64_t highest = 0;
+  scan_rows(view, hub::effects, prefix, [&](std::string_view, const Value& value) {
+    const std::string name = text_of(value, "key");
+    if (name.size() <= key.size() || name[key.size()] != '/' || !name.starts_with(key)) return true;
+    const char* end = name.data() + name.size();
+    std::uint64_t number = 0;
+    const auto read = std::from_chars(name.data() + key.size() + 1, end, number);
+    if (read.ec == std::errc{} && read.ptr == end) highest = std::max(highest, number);
+    return true;
+  });
+  return highest;
+}
+
+// The newest revision, planned or committed, or 0. A series has no gaps and is never trimmed, so a
+// binary search finds its end. Effects that were numbered in another way, such as by the record's
+// version, have no `content`, and the revisions begin above them.
+std::uint64_t newest_revision(const ExportPlan& plan, const std::string& key, std::uint64_t start) {
+  const auto first = plan.effect(revision_key(key, start));
+  const std::uint64_t base =
+      first && !first->content.empty() ? start - 1 : highest_number(plan.view, plan.adapter, key);
+  const auto is_there = [&](std::uint64_t more) {
+    const std::string row = effect_key(plan.adapter, revision_key(key, base + more));
+    return find_action(plan.actions, hub::effects, row) != nullptr ||
+           plan.view.find_record(hub::effects, row).has_value();
+  };
+  std::uint64_t there = 0, beyond = 1;
+  while (is_there(beyond)) there = std::exchange(beyond, beyond * 2);
+  while (beyond - there > 1) {
+    const std::uint64_t middle = there + (beyond - there) / 2;
+    (is_there(middle) ? there : beyond) = middle;
+  }
+  return base + there;
+}
+
+MappedEffect numbered(const ExportPlan& plan, std::uint64_t number, MappedEffect effect) {
+  if (const auto again = plan.map(plan.version, number))
+    for (const MappedEffect& one : again->effects)
+      if (one.key == effect.key) effect = one;
+  effect.key = revision_key(effect.key, number);
+  return effect;
+}
+
+// What makes a revision: type and document, but for its number.
+std::string content_of(const std::string& type, Value document) {
+  // A mapping may send the record as it is.
+  if (document.is(Type::object)) document.erase("_record");
+  return hex_of(xxh3_128(type + "\n" + json::canonical_text(document)));
+}
+
+// Whether the external system has this content, or something newer if the change is read again.
+bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std::string& content,
+                  std::uint64_t number, const EffectRow& newest) {
+  const bool same = newest.content.empty()
+                        ? content_of(newest.type, newest.document) ==
+                              content_of(effect.type, numbered(plan, number, effect).document)
+                        : newest.content == content;
+  // An operator discarded it, and then somebody wrote the record again.
+  const bool given_up =
+      newest.state == EffectState::refused &&
+      plan.view.find_record(hub::effects, effect_key(plan.adapter, newest.key))->revision <
+          plan.version.record.revision;
+  return (same && !given_up) || covers(plan.view, newest, plan.version.record);
+}
+
+// Releases before 0.7.0 look beyond a gap only if the first revision has no `content`.
+void show_gap(const ExportPlan& plan, const std::string& key) {
+  const auto first = plan.effect(revision_key(key, 1));
+  if (first && !first->content.empty() && !is_open(first->state))
+    plan.add(patch_action(hub::effects, effect_key(plan.adapter, first->key),
+                          Value::object({{"content", Value{}}})));
+}
+
+bool is_written_since_loss(const ExportPlan& plan, const char* collection, const std::string& key) {
+  if (find_action(plan.actions, collection, key) != nullptr) return true;
+  const auto stored = plan.view.find_record(collection, key);
+  return stored && !precedes_loss(plan.view, *stored);
+}
+
+// When the verification has ended, every object that a lost message created is known again.
+bool may_have_lost_revisions(const ExportPlan& plan, std::uint64_t newest) {
+  return newest != 0 || doubt_of(plan.view, plan.adapter) ||
+         author_of(plan.view, plan.version) == Author::client;
+}
+
+// Returns the first number of a new series.
+std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::uint64_t newest) {
+  std::uint64_t start = newest + 1;
+  if (may_have_lost_revisions(plan, newest) && plan.now > revision_epoch) {
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(plan.now - revision_epoch);
+    start = std::max(start, static_cast<std::uint64_t>(seconds.count()));
+    show_gap(plan, key);
+  }
+  plan.add(put_action(hub::states, revision_series_key(plan, key),
+                      Value::object({{"start", Value::number(start)}})));
+  return start;
+}
+
+}  // namespace
+
+bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row) {
+  row.content = content_of(effect.type, effect.document);
+  const std::string series_key = revision_series_key(plan, effect.key);
+  const auto series = plan.row(hub::states, series_key);
+  const std::uint64_t start = series ? json::number_at(*series, "start") : 1;
+  const std::uint64_t number = newest_revision(plan, effect.key, start);
+  if (start > 1 && number >= start) show_gap(plan, effect.key);
+  const auto newest = plan.effect(revision_key(effect.key, number));
+  if (number != 0 && newest && !MUTANT(revision_made_again) &&
+      is_delivered(plan, effect, row.content, number, *newest))
+    return false;
+  // The series row may have been committed without its first effect.
+  std::uint64_t next = std::max(number + 1, start);
+  if (has_lost_operations(plan.view, plan.adapter) &&
+      novelty_of(plan.view, plan.version) != Novelty::repeated) {
+    if (is_blind && !is_written_since_loss(plan, hub::states, series_key))
+      next = begin_series(plan, effect.key, number);
+    // The lanes ask the external system until one revision has really been sent since the loss.
+    const bool is_ahead =
+        newest && newest->attempt > 0 && newest->content != other_content &&
+        is_written_since_loss(plan, hub::effects, effect_key(plan.adapter, newest->key));
+    if (!is_blind && !is_ahead && may_have_lost_revisions(plan, number))
+      row.state = EffectState::unknown;
+  }
+  effect = numbered(plan, next, std::move(effect));
+  return true;
+}
+
+}  // namespace mainstay::integration

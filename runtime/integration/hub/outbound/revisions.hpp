@@ -1,0 +1,18 @@
+// Numbers the revisions of an exported object: "<key>/1", "<key>/2" and so on.
+//
+// A lost cluster or region may have used the next numbers. Most adapters notice that when they
+// deliver (lane.hpp). A blind adapter does not, because its external system silently drops a known
+// key. For such an adapter, an object's first new revision jumps to the number of seconds since
+// 2020. Unlike a fixed step, that also separates two restores of the same backup. The row
+// hub-states/%revision/<adapter>/<key> has the number at which the current series begins. Pure.
+#pragma once
+
+#include "runtime/integration/hub/outbound/export_plan.hpp"
+
+namespace mainstay::integration {
+
+// Gives the effect its number, and sets the row's content and state. Returns false if the external
+// system needs no new revision.
+bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row);
+
+}  // namespace mainstay::integration

@@ -1,0 +1,228 @@
+#include "runtime/integration/hub/reconcile/comparison.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_pointer.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+namespace {
+
+constexpr std::string_view kinds[] = {"missing_here", "missing_there", "differs", "unexpected"};
+
+Value text(std::string_view value) {
+  return Value::string(std::string{value});
+}
+
+void leaves(const Value& value, const std::string& pointer, std::vector<std::string>& found) {
+  if (!value.is(Type::object)) {
+    found.push_back(pointer);
+    return;
+  }
+  for (const auto& [name, member] : value.members())
+    leaves(member, pointer + json::step_to(name), found);
+}
+
+Value at(const Value& value, const std::string& pointer) {
+  const Value* found = json::find(value, pointer);
+  return found != nullptr ? *found : Value{};
+}
+
+// What is told of a value in a row: short, whatever it is.
+Value told(const Value& value) {
+  std::string whole = json::to_text(value);
+  if (whole.size() <= limits::discrepancy_value_bytes_max) return value;
+  std::size_t end = limits::discrepancy_value_bytes_max;
+  while (end > 0 && (static_cast<unsigned char>(whole[end]) & 0xc0) == 0x80) --end;
+  return Value::string(whole.substr(0, end) + "…");
+}
+
+}  // namespace
+
+bool same_value(const Value& here, const Value& there) {
+  const auto is_amount = [](const Value& a, const Value& b) {
+    return a.is(Type::number) && b.is(Type::string) && json::is_number(b.text());
+  };
+  if (is_amount(here, there) || is_amount(there, here))
+    return json::number_of(here.text()) == json::number_of(there.text());
+  return here == there;
+}
+
+namespace {
+
+// Whether a record's list has the same things, of which the counterpart may say less.
+bool is_said_by(const Value& here, const Value& there) {
+  if (here.is(Type::array) && there.is(Type::array))
+    return std::equal(here.items().begin(), here.items().end(), there.items().begin(),
+                      there.items().end(), [](const Value& mine, const Value& theirs) {
+                        if (!mine.is(Type::object) || !theirs.is(Type::object))
+                          return is_said_by(mine, theirs);
+                        return std::all_of(theirs.members().begin(), theirs.members().end(),
+                                           [&mine](const auto& member) {
+                                             const Value* found = mine.find(member.first);
+                                             return found != nullptr &&
+                                                    is_said_by(*found, member.second);
+                                           });
+                      });
+  return same_value(here, there);
+}
+
+}  // namespace
+
+std::vector<FieldDifference> differences(const Value& here, const Value& there,
+                                         const std::vector<std::string>& fields,
+                                         const std::vector<std::string>& also) {
+  std::vector<std::string> pointers = fields;
+  if (pointers.empty()) leaves(there, "", pointers);
+  for (const std::string& pointer : also)
+    if (std::find(pointers.begin(), pointers.end(), pointer) == pointers.end())
+      pointers.push_back(pointer);
+  std::vector<FieldDifference> found;
+  for (const std::string& pointer : pointers) {
+    const Value mine = at(here, pointer), theirs = at(there, pointer);
+    if (is_said_by(mine, theirs)) continue;
+    found.push_back({pointer, told(mine), told(theirs)});
+    if (found.size() == limits::discrepancy_fields_max) break;
+  }
+  return found;
+}
+
+bool takes_part(const Value& value, const Where& where, const Where& except) {
+  const auto holds = [&value](const std::pair<std::string, std::string>& wanted) {
+    const Value* found = json::find(value, wanted.first);
+    if (found == nullptr) return false;
+    if (found->is(Type::boolean)) return wanted.second == (found->as_boolean() ? "true" : "false");
+    return (found->is(Type::string) || found->is(Type::number)) &&
+           same_value(*found, Value::string(wanted.second));
+  };
+  return std::none_of(except.begin(), except.end(), holds) &&
+         std::all_of(where.begin(), where.end(), [&](const auto& one) {
+           return std::any_of(where.begin(), where.end(), [&](const auto& other) {
+             return other.first == one.first && holds(other);
+           });
+         });
+}
+
+std::string_view to_string(DifferenceKind kind) {
+  return kinds[static_cast<std::size_t>(kind)];
+}
+
+std::optional<DifferenceKind> difference_kind_of(std::string_view name) {
+  for (std::size_t i = 0; i < std::size(kinds); ++i)
+    if (kinds[i] == name) return static_cast<DifferenceKind>(i);
+  return std::nullopt;
+}
+
+Value to_value(const DiscrepancyRow& row) {
+  Value value = Value::object();
+  value.set("adapter", text(row.adapter));
+  value.set("name", text(row.name));
+  value.set("key", text(row.difference.key));
+  value.set("kind", text(to_string(row.difference.kind)));
+  if (!row.difference.id.empty()) value.set("id", text(row.difference.id));
+  json::Array fields;
+  for (const FieldDifference& field : row.difference.fields)
+    fields.push_back(Value::object(
+        {{"pointer", text(field.pointer)}, {"here", field.here}, {"there", field.there}}));
+  value.set("fields", Value::array(std::move(fields)));
+  value.set("first", text(row.first));
+  value.set("last", text(row.last));
+  value.set("state", text(row.state));
+  if (!row.explanation.empty()) {
+    value.set("explained_by", text(row.explained_by));
+    value.set("explained_at", text(row.explained_at));
+    value.set("explanation", text(row.explanation));
+  }
+  if (row.state == "open") value.set("open", text(row.adapter));
+  return value;
+}
+
+Result<DiscrepancyRow> discrepancy_row(const Value& value) {
+  DiscrepancyRow row;
+  row.adapter = text_of(value, "adapter");
+  row.name = text_of(value, "name");
+  row.difference.key = text_of(value, "key");
+  row.difference.id = text_of(value, "id");
+  row.first = text_of(value, "first");
+  row.last = text_of(value, "last");
+  row.state = text_of(value, "state");
+  row.explained_by = text_of(value, "explained_by");
+  row.explained_at = text_of(value, "explained_at");
+  row.explanation = text_of(value, "explanation");
+  const auto kind = difference_kind_of(text_of(value, "kind"));
+  if (!kind || row.adapter.empty() || row.state.empty())
+    return fail(Errc::corrupt,
+                "cannot read a discrepancy that a reconciliation found, because its stored record "
+                "is invalid");
+  row.difference.kind = *kind;
+  const Value* fields = value.find("fields");
+  if (fields != nullptr && fields->is(Type::array))
+    for (const Value& field : fields->items())
+      row.difference.fields.push_back(
+          {text_of(field, "pointer"), at(field, "/here"), at(field, "/there")});
+  return row;
+}
+
+std::string discrepancy_key(std::string_view adapter, std::string_view name, std::string_view key) {
+  return reconciliation_key(adapter, name) + '/' + key_part(key);
+}
+
+Value to_value(const ReconciliationRow& row) {
+  Value value = Value::object({{"adapter", text(row.adapter)}, {"name", text(row.name)}});
+  if (!row.cut.empty()) value.set("cut", text(row.cut));
+  if (!row.verified_through.empty()) value.set("verified_through", text(row.verified_through));
+  value.set("compared", Value::number(row.compared));
+  value.set("equal", Value::number(row.equal));
+  value.set("pending", Value::number(row.pending));
+  value.set("open", Value::number(row.open));
+  value.set("explained", Value::number(row.explained));
+  if (!row.accuracy.empty()) value.set("accuracy", text(row.accuracy));
+  if (!row.last_run.empty()) value.set("last_run", text(row.last_run));
+  value.set("passed", Value::boolean(row.passed));
+  if (!row.every.empty()) value.set("every_ms", Value::number(row.every));
+  if (!row.detail.empty()) value.set("detail", text(row.detail));
+  return value;
+}
+
+Result<ReconciliationRow> reconciliation_row(const Value& value) {
+  ReconciliationRow row;
+  row.adapter = text_of(value, "adapter");
+  row.name = text_of(value, "name");
+  if (row.adapter.empty() || row.name.empty())
+    return fail(Errc::corrupt, "a stored reconciliation result is invalid");
+  row.cut = text_of(value, "cut");
+  row.verified_through = text_of(value, "verified_through");
+  row.compared = number_at(value, "compared");
+  row.equal = number_at(value, "equal");
+  row.pending = number_at(value, "pending");
+  row.open = number_at(value, "open");
+  row.explained = number_at(value, "explained");
+  row.accuracy = text_of(value, "accuracy");
+  row.last_run = text_of(value, "last_run");
+  row.passed = flag_at(value, "passed");
+  if (value.find("every_ms") != nullptr) row.every = std::to_string(number_at(value, "every_ms"));
+  row.detail = text_of(value, "detail");
+  return row;
+}
+
+std::string reconciliation_key(std::string_view adapter, std::string_view name) {
+  return std::string{adapter} + '/' + key_part(name);
+}
+
+std::string accuracy_text(std::uint64_t equal, std::uint64_t all) {
+  constexpr std::uint64_t scale = 1'000'000;
+  if (equal >= all) return "1";
+  std::string digits = std::to_string(equal * scale / all);
+  digits.insert(0, 6 - digits.size(), '0');
+  while (digits.size() > 1 && digits.back() == '0') digits.pop_back();
+  return "0." + digits;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,402 @@
+#include "runtime/integration/hub/trace/story.hpp"
+
+#include <algorithm>
+#include <compare>
+#include <deque>
+#include <set>
+#include <utility>
+
+#include "runtime/integration/canonical/relations.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/usable_index.hpp"
+#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/index_key.hpp"
+#include "runtime/record/state_machine.hpp"
+#include "runtime/record/time_state.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Type;
+using json::Value;
+
+constexpr std::size_t names_max = 500;     // numbers that belong to one story
+constexpr std::size_t rows_max = 1000;     // with one number, of each collection
+constexpr std::size_t told_max = 5000;     // events
+constexpr std::size_t versions_max = 100;  // of each record
+constexpr std::size_t read_max = 30'000;   // values, to find out what belongs to the story
+// No index covers arrays. Their collections are searched, at a cost that is counted in bytes.
+constexpr std::size_t array_search_cost_max = 256U << 20U;
+constexpr std::size_t array_search_record_cost = 512;
+
+// What is called so at a place: SO-1, which is /order of orders.
+struct Name {
+  NamePlace place;
+  std::string text;
+
+  auto operator<=>(const Name&) const = default;
+};
+using RecordName = std::pair<std::string, std::string>;  // collection, key
+
+Value text(std::string_view value) {
+  return Value::string(std::string{value});
+}
+
+bool has_text(const Value& record, const NamePlace& place, const std::string& wanted) {
+  const auto texts = texts_at(record, place.pointer);
+  return std::find(texts.begin(), texts.end(), wanted) != texts.end();
+}
+
+class Story {
+ public:
+  Story(const record::StateReader& view, const MaySee& may_see, std::string key)
+      : view_{view}, may_see_{may_see}, key_{std::move(key)} {}
+
+  StoryParts parts() && {
+    gather();
+    return {std::move(records_), std::move(found_), complete_};
+  }
+
+  Value tell() {
+    gather();
+    // Of each record at least the newest version.
+    for (const RecordName& record : records_)
+      if (const auto newest = view_.find_record(record.first, record.second))
+        tell_version(record, *newest);
+    for (const RecordName& record : records_) tell_history(record);
+    std::stable_sort(events_.begin(), events_.end(), [](const Value& a, const Value& b) {
+      return text_of(a, "time") < text_of(b, "time");
+    });
+    return Value::object({{"key", text(key_)},
+                          {"complete", Value::boolean(complete_)},
+                          {"events", Value::array(std::move(events_))}});
+  }
+
+ private:
+  // --- which records and rows belong to it ---
+
+  void gather() {
+    begin();
+    for (std::size_t i = 0; i < names_.size() && !is_full(); ++i) follow(names_[i]);
+  }
+
+  void begin() {
+    std::set<NamePlace> places;
+    for (const Relation& relation : canonical_relations()) places.insert(relation.to);
+    for (const NamePlace& place : places)
+      if (!keys_at(place, key_).empty()) climb({place, key_});
+    for (const RecordName& record : namesakes()) {
+      climb_from(record);
+      take(record);
+    }
+    const bool is_name = !names_.empty();
+    take_rows(key_);
+    // Nothing is called so; but messages may be followed by it.
+    if (!is_name)
+      for (const RecordName& record : std::set<RecordName>{records_}) climb_from(record);
+    if (!is_name || named_.contains({lot_place(), key_})) follow_lot();
+  }
+
+  static const NamePlace& lot_place() {
+    static const NamePlace place{"production_orders", "/lot", "lot"};
+    return place;
+  }
+
+  // A recall needs every use of the lot that was asked for, and of the lots that were made of it.
+  // Other lots in the same shipments do not belong to it.
+  void follow_lot() {
+    std::vector<NamePlace> places{{"receipts", "/lines/*/lot", ""}};
+    for (const Relation& relation : canonical_relations())
+      if (relation.uses && relation.to == lot_place()) places.push_back(relation.from);
+    std::vector<std::string> lots{key_};
+    for (std::size_t i = 0; i < lots.size() && !is_full(); ++i)
+      for (const NamePlace& place : places) {
+        if (!may_see_(place.collection) && named_.contains({lot_place(), key_})) complete_ = false;
+        for (const std::string& key : keys_at(place, lots[i])) {
+          take({place.collection, key}, false);
+          for (const std::string& lot : lots_made_by({place.collection, key})) {
+            add_name({lot_place(), lot});
+            if (std::find(lots.begin(), lots.end(), lot) == lots.end()) lots.push_back(lot);
+          }
+        }
+      }
+  }
+
+  std::vector<std::string> lots_made_by(const RecordName& record) {
+    if (record.first != "production_reports") return {};
+    const Value report = value_of(record.first, record.second).value_or(Value{});
+    std::vector<std::string> lots = texts_at(report, "/lot");
+    if (!lots.empty()) return lots;
+    const std::string& orders = lot_place().collection;
+    for (const std::string& key : keys_at({orders, "/order", "order"}, text_of(report, "order")))
+      for (std::string& lot : texts_at(value_of(orders, key).value_or(Value{}), "/lot"))
+        lots.push_back(std::move(lot));
+    return lots;
+  }
+
+  // False: known already.
+  bool add_name(Name name) {
+    if (named_.contains(name)) return false;
+    if (named_.size() == names_max) return complete_ = false;
+    named_.insert(name);
+    names_.push_back(std::move(name));
+    return true;
+  }
+
+  void climb(const Name& name) {
+    if (!add_name(name)) return;
+    for (const std::string& key : keys_at(name.place, name.text))
+      climb_from({name.place.collection, key});
+  }
+  void climb_from(const RecordName& record) {
+    const auto value = value_of(record.first, record.second);
+    for (const Relation& relation : canonical_relations())
+      if (value && relation.from.collection == record.first && !relation.uses)
+        for (std::string& name : texts_at(*value, relation.from.pointer))
+          climb({relation.to, std::move(name)});
+  }
+
+  // Takes what is called so and what says that it is a part of it.
+  void follow(const Name& name) {
+    for (const std::string& key : keys_at(name.place, name.text))
+      take({name.place.collection, key});
+    for (const Relation& relation : canonical_relations())
+      if (relation.to == name.place && !relation.uses)
+        for (const std::string& key : parts_of(relation, name.text))
+          take({relation.from.collection, key});
+    take_rows(name.text);
+  }
+
+  // While a collection is exported, the hub lists the facts that name its records in an array.
+  std::vector<std::string> parts_of(const Relation& relation, const std::string& name) {
+    if (!relation.from.index.empty()) return keys_at(relation.from, name);
+    if (facts_of(relation.to.collection) != relation.from.collection) return {};
+    if (!is_exported(view_, relation.to.collection)) return keys_at(relation.from, name);
+    std::vector<std::string> keys;
+    scan_rows(view_, hub::references, relation.from.collection + "/" + key_part(name) + "/",
+              [&keys](std::string_view, const Value& row) {
+                keys.push_back(text_of(row, "key"));
+                return keys.size() <= told_max;
+              });
+    return keys;
+  }
+
+  void take(const RecordName& record, bool follows_uses = true) {
+    if (!may_see_(record.first) || is_full() || !records_.insert(record).second) return;
+    const auto value = value_of(record.first, record.second);
+    if (!value) return;
+    for (const Relation& relation : canonical_relations()) {
+      const bool uses = follows_uses && relation.uses && relation.from.collection == record.first;
+      if (!uses && relation.to.collection != record.first) continue;
+      const std::string& pointer = uses ? relation.from.pointer : relation.to.pointer;
+      for (std::string& name : texts_at(*value, pointer)) add_name({relation.to, std::move(name)});
+    }
+  }
+
+  std::optional<Value> value_of(const std::string& collection, std::string_view key) {
+    if (read_ == read_max) {
+      complete_ = false;
+      return std::nullopt;
+    }
+    ++read_;
+    return find_value(view_, collection, key);
+  }
+
+  bool is_full() {
+    const bool full = records_.size() + events_.size() >= told_max || read_ == read_max;
+    if (full) complete_ = false;
+    return full;
+  }
+
+  // Rows of the hub that are followed by this.
+  void take_rows(const std::string& name) {
+    for (const char* collection : {hub::inbox, hub::effects, hub::letters})
+      for (const char* by : {"trace", "subject"})
+        for (const std::string& key : keys_at({collection, "/" + std::string{by}, by}, name)) {
+          auto row = value_of(collection, key);
+          if (!row || means_another(*row, name) || is_full()) continue;
+          if (!rows_.emplace(collection, key).second) continue;
+          if (collection == hub::inbox) came_in(*row);
+          if (collection == hub::effects) went_out(*row);
+          if (collection == hub::letters) parked(key, *row);
+          found_.push_back({collection, key, *std::move(row)});
+        }
+  }
+
+  static std::vector<RecordName> records_of(const Value& row) {
+    std::vector<RecordName> records;
+    const auto add_place = [&records](const Value& place) {
+      records.emplace_back(text_of(place, "collection"), text_of(place, "key"));
+    };
+    if (const Value* made = row.find("records"); made != nullptr && made->is(Type::array))
+      std::for_each(made->items().begin(), made->items().end(), add_place);
+    if (const Value* source = row.find("source"); source != nullptr) add_place(*source);
+    return records;
+  }
+
+  // Systems number alike: shipment 17 is not order 17. The row's records say what they mean.
+  bool means_another(const Value& row, const std::string& name) {
+    const auto is_of_story = [&](const NamePlace& place) { return named_.contains({place, name}); };
+    bool means_something = false;
+    for (const auto& [collection, key] : records_of(row)) {
+      const auto value = value_of(collection, key);
+      if (!value) continue;
+      for (const Relation& relation : canonical_relations())
+        for (const NamePlace* place : {&relation.from, &relation.to}) {
+          if (place->collection != collection || !has_text(*value, *place, name)) continue;
+          if (is_of_story(relation.to)) return false;
+          means_something = true;
+        }
+    }
+    return means_something && !names_.empty();
+  }
+
+  // The records that have this text there, by the index or, while there is none, one by one.
+  std::vector<std::string> keys_at(const NamePlace& place, const std::string& wanted) {
+    std::vector<std::string> found;
+    const auto row = view_.find_collection(place.collection);
+    const bool own = place.collection.starts_with(hub_prefix);
+    if (!row || (!own && !may_see_(place.collection))) return found;
+    const auto look_at = [&](std::string_view key) {
+      const auto value = value_of(place.collection, key);
+      if (value && has_text(*value, place, wanted)) found.emplace_back(key);
+      if (found.size() >= rows_max) complete_ = false;
+      return found.size() < rows_max;
+    };
+    if (const auto* index =
+            usable_index(view_, place.collection, *row, place.index, place.pointer)) {
+      const auto value = record::index_key(text(wanted));
+      view_.scan_index(
+          row->id, index->id, *value, "",
+          [&](std::string_view at, std::string_view key) { return at == *value && look_at(key); });
+      return found;
+    }
+    const std::string quoted = '"' + wanted + '"';
+    view_.scan_records(place.collection, "", "",
+                       [&](std::string_view key, const record::Record& record) {
+                         const std::string_view stored = record.value.view();
+                         search_cost_ += array_search_record_cost + stored.size();
+                         if (search_cost_ > array_search_cost_max) return complete_ = false;
+                         // An escape sequence can hide the text.
+                         const bool may_match = stored.find(quoted) != std::string_view::npos ||
+                                                stored.find('\\') != std::string_view::npos;
+                         return !may_match || (!is_full() && look_at(key));
+                       });
+    return found;
+  }
+
+  // Documents that have this very key.
+  std::vector<RecordName> namesakes() const {
+    std::vector<RecordName> found;
+    if (!record::check_record_key(key_)) return found;
+    view_.scan_collections([&](std::string_view name, const record::Collection&) {
+      const bool own = name.starts_with('_') || name.starts_with(hub_prefix);
+      if (!own && may_see_(name) && view_.find_record(name, key_)) found.emplace_back(name, key_);
+      return true;
+    });
+    return found;
+  }
+
+  // --- what happened ---
+
+  void add(const std::string& time, std::string_view what, const Value& row, Value event = {}) {
+    Value whole = Value::object({{"time", text(time)}, {"what", text(what)}});
+    for (const char* name : {"adapter", "type", "subject"})
+      if (!text_of(row, name).empty()) whole.set(name, text(text_of(row, name)));
+    if (event.is(Type::object))
+      for (auto& [name, member] : event.members()) whole.set(name, std::move(member));
+    events_.push_back(std::move(whole));
+  }
+
+  void came_in(const Value& row) {
+    Value event = Value::object({{"id", text(text_of(row, "id"))},
+                                 {"version", text(text_of(row, "version"))},
+                                 {"mapping", text(text_of(row, "mapping"))}});
+    if (const Value* remark = row.find("remark")) event.set("detail", *remark);
+    add(text_of(row, "at"), "received", row, std::move(event));
+    for (const RecordName& record : records_of(row)) take(record);
+  }
+
+  void went_out(const Value& row) {
+    const std::string state = text_of(row, "state");
+    const auto event = [&](const char* member, bool last) {
+      Value value = Value::object({{"effect", text(text_of(row, "key"))}});
+      if (last && row.find("receipt") != nullptr) value.set("receipt", *row.find("receipt"));
+      if (last && !text_of(row, "detail").empty())
+        value.set("detail", text(text_of(row, "detail")));
+      if (std::string_view{member} == "sent") {
+        if (const Value* attempt = row.find("attempt")) value.set("attempt", *attempt);
+        value.set("state", text(state));
+      }
+      return value;
+    };
+    add(text_of(row, "created"), "intended", row, event("created", false));
+    if (!text_of(row, "sent").empty()) add(text_of(row, "sent"), "sent", row, event("sent", false));
+    if (!text_of(row, "finished").empty())
+      add(text_of(row, "finished"), state == "refused" ? "refused" : "acknowledged", row,
+          event("finished", true));
+    for (const RecordName& record : records_of(row)) take(record);
+  }
+
+  void parked(const std::string& row_key, const Value& row) {
+    const std::string letter = row_key.substr(std::min(row_key.find('/') + 1, row_key.size()));
+    Value event = Value::object({{"letter", text(letter)},
+                                 {"class", text(text_of(row, "class"))},
+                                 {"detail", text(text_of(row, "reason"))},
+                                 {"state", text(text_of(row, "state"))}});
+    add(text_of(row, "first"), "parked", row, event);
+    const auto state = letter_state_of(row);
+    if (state && !is_open(*state))
+      add(text_of(row, "last"), to_string(*state), row, Value::object({{"letter", text(letter)}}));
+  }
+
+  void tell_version(const RecordName& record, const record::Record& version) {
+    Value event = Value::object({{"collection", text(record.first)},
+                                 {"key", text(record.second)},
+                                 {"version", Value::number(version.version)},
+                                 {"revision", Value::number(version.revision)}});
+    add(time_text(WallTime{Millis{record::read_time_state(view_).time_of(version)}}),
+        version.tombstone ? "deleted" : "written", Value{}, std::move(event));
+  }
+  void tell_history(const RecordName& record) {
+    const auto newest = view_.find_record(record.first, record.second);
+    if (!newest) return;
+    std::size_t versions = 1;
+    view_.scan_history(record.first, record.second, newest->revision,
+                       [&](const record::Record& version) {
+                         const bool told = ++versions <= versions_max && events_.size() < told_max;
+                         if (told) tell_version(record, version);
+                         complete_ = complete_ && told;
+                         return told;
+                       });
+  }
+
+  const record::StateReader& view_;
+  const MaySee& may_see_;
+  const std::string key_;
+  bool complete_ = true;
+  std::size_t read_ = 0;
+  std::size_t search_cost_ = 0;
+  std::deque<Name> names_;  // in the order in which they were found
+  std::set<Name> named_;
+  std::set<RecordName> records_, rows_;
+  std::vector<StoryParts::Row> found_;
+  json::Array events_;
+};
+
+}  // namespace
+
+StoryParts story_parts(const record::StateReader& view, const MaySee& may_see,
+                       const std::string& key) {
+  return Story{view, may_see, key}.parts();
+}
+
+Value story_of(const record::StateReader& view, const MaySee& may_see, const std::string& key) {
+  return Story{view, may_see, key}.tell();
+}
+
+}  // namespace mainstay::integration

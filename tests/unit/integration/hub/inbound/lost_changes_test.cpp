@@ -1,0 +1,85 @@
+#include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/record/regions/conflicts.hpp"
+#include "runtime/record/version_ranges.hpp"
+#include "tests/unit/integration/hub/pair_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+// During a cut, north reads an order. South reads it again after its take-over.
+struct LostChangesTest : PairTest,
+                         testing::WithParamInterface<std::tuple<std::string, std::uint16_t>> {
+  LostChangesTest() {
+    north.version = south.version = std::get<1>(GetParam());
+    north.declare("orders", R"({"conflict":")" + std::get<0>(GetParam()) + R"("})");
+    pair();
+    counterpart.messages = {order_message("A", "1")};
+    read(north);
+  }
+  void read(LabHub& region) {
+    Source source{definition, start(region), adapter, region, random};
+    drain(source);
+  }
+  void take_over() {
+    lose_north();
+    read(south);
+  }
+  // Returns the order's state, on which the regions must agree.
+  std::string reunite() {
+    return_north();
+    read(south);
+    exchange();
+    EXPECT_EQ(north.value("orders", "A"), south.value("orders", "A"));
+    return south.text("orders", "A", "/state");
+  }
+  std::uint64_t conflicts() const {
+    const record::ConflictCounts counts = record::count_conflicts(south.state);
+    return counts.open + counts.expiring;
+  }
+};
+INSTANTIATE_TEST_SUITE_P(
+    Rules, LostChangesTest,
+    testing::Combine(testing::Values("last_writer_wins", "keep_both", "home_region"),
+                     testing::Values(record::regions_version, record::distinct_histories_version)));
+
+TEST_P(LostChangesTest, TheLastChangeAfterTheFirstReadingStays) {
+  order(north, "A", "held");
+  order(north, "A", "cancelled");
+  take_over();
+  EXPECT_EQ(reunite(), "cancelled");
+  EXPECT_EQ(conflicts(), 0u);
+}
+
+TEST_P(LostChangesTest, ADeletionStays) {
+  write(north, {record::remove_action("orders", "A")});
+  take_over();
+  EXPECT_EQ(reunite(), "");
+}
+
+TEST_P(LostChangesTest, AChangeThatWasTakenBackStaysTakenBack) {
+  const std::string first{north.state.find_record("orders", "A")->value.view()};
+  order(north, "A", "cancelled");
+  north.put("orders", "A", first);
+  take_over();
+  EXPECT_EQ(reunite(), "confirmed");
+  EXPECT_EQ(conflicts(), 0u);
+}
+
+TEST_P(LostChangesTest, ANewMessageIsARealConflict) {
+  order(north, "A", "cancelled");
+  counterpart.messages.push_back(order_message("A", "2", "new"));
+  take_over();
+  EXPECT_EQ(reunite(), "new");
+  EXPECT_EQ(conflicts(), 1u);
+}
+
+TEST_P(LostChangesTest, AChangeInTheSurvivorIsARealConflict) {
+  order(north, "A", "cancelled");
+  take_over();
+  order(south, "A", "edited");
+  EXPECT_EQ(reunite(), "edited");
+  EXPECT_EQ(conflicts(), 1u);
+}
+
+}  // namespace
+}  // namespace mainstay::integration

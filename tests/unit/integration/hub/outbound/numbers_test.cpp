@@ -1,0 +1,92 @@
+#include "runtime/integration/hub/outbound/numbers.hpp"
+
+#include <set>
+
+#include "runtime/record/restored.hpp"
+#include "tests/unit/integration/hub/hub_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+struct NumbersTest : HubLabTest {
+  std::uint64_t number(const std::string& name, const std::string& series = "x12 A B") {
+    return HubNumbers{tenure, cluster}.number_of(series, name).value().value_or(0);
+  }
+};
+
+TEST_F(NumbersTest, EachNameGetsTheNextOneAndKeepsIt) {
+  EXPECT_EQ(number("shipment/S-1"), 1u);
+  EXPECT_EQ(number("shipment/S-2"), 2u);
+  EXPECT_EQ(number("shipment/S-1"), 1u);
+  EXPECT_EQ(number("shipment/S-1", "x12 A C"), 1u);
+  tenure = cluster.begin("erp");  // another node
+  EXPECT_EQ(number("shipment/S-3"), 3u);
+}
+
+TEST_F(NumbersTest, AdaptersOfOnePartnerCountTogether) {
+  EXPECT_EQ(number("n"), 1u);
+  tenure = cluster.begin("other");
+  EXPECT_EQ(number("n"), 2u);
+}
+
+TEST_F(NumbersTest, NumbersOfTheTimeThatARestoreLostAreNotUsedAgain) {
+  EXPECT_EQ(number("S-1"), 1u);
+  record::Counters counters = cluster.state.counters();
+  counters.revision = record::restored_revisions;
+  cluster.state.set_counters(counters);
+  EXPECT_EQ(number("S-1"), 1u);
+  EXPECT_EQ(number("S-2"), 100'002u);
+  EXPECT_EQ(number("S-3"), 100'003u);
+}
+
+TEST_F(NumbersTest, WhoeverWasReplacedCountsNoMore) {
+  HubNumbers replaced{tenure, cluster};
+  EXPECT_EQ(replaced.number_of("s", "a").value(), 1u);
+  tenure = cluster.begin("erp");
+  EXPECT_EQ(replaced.number_of("s", "b").error().code, Errc::unavailable);
+  EXPECT_EQ(number("c", "s"), 2u);
+}
+
+TEST_F(NumbersTest, NoNumberIsGivenTwiceHoweverOftenWorkersAreKilled) {
+  std::map<std::string, std::uint64_t> given;
+  std::set<std::uint64_t> used;
+  for (std::uint64_t calls = 0; calls < 60; ++calls) {
+    const std::string name = "effect-" + std::to_string(calls / 4);
+    try {
+      executioner.kill_after(calls % 5);
+      const std::uint64_t one = number(name);
+      EXPECT_EQ(given.try_emplace(name, one).first->second, one);
+    } catch (const Killed&) {
+    }
+    executioner.kill_after(Executioner::spared);
+  }
+  for (int i = 0; i < 15; ++i) {
+    const std::string name = "effect-" + std::to_string(i);
+    const std::uint64_t one = number(name);
+    EXPECT_EQ(given.try_emplace(name, one).first->second, one);
+    EXPECT_TRUE(used.insert(one).second);
+  }
+  EXPECT_EQ(*used.rbegin(), 15u) << "without gaps";
+}
+
+TEST_F(NumbersTest, WhatAnEarlierReleaseMayHaveSentKeepsItsNumber) {
+  EffectRow row;
+  row.adapter = "erp", row.key = row.subject = "old", row.type = "shipment";
+  row.attempt = 2, row.state = EffectState::sent, row.created = time_text(cluster.wall());
+  cluster.put(hub::effects, effect_key("erp", "old"), json::to_text(to_value(row)));
+  row.key = "waiting", row.attempt = 1;  // its first call
+  cluster.put(hub::effects, effect_key("erp", "waiting"), json::to_text(to_value(row)));
+  cluster.advance(Millis{1'000});
+  HubNumbers numbers{tenure, cluster};
+  ASSERT_TRUE(numbers.begin("s"));
+  EXPECT_EQ(numbers.number_of("s", "old").value(), std::nullopt);
+  EXPECT_EQ(numbers.number_of("s", "waiting").value(), 1u);
+  // An effect of today that is called again is counted.
+  cluster.advance(Millis{1'000});
+  row.key = "new", row.attempt = 3, row.created = time_text(cluster.wall());
+  cluster.put(hub::effects, effect_key("erp", "new"), json::to_text(to_value(row)));
+  EXPECT_EQ(numbers.number_of("s", "new").value(), 2u);
+}
+
+}  // namespace
+}  // namespace mainstay::integration

@@ -1,0 +1,146 @@
+#include <gmock/gmock.h>
+
+#include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/record/version_ranges.hpp"
+#include "tests/unit/integration/hub/pair_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+using testing::ElementsAre;
+
+// It silently drops a known key.
+struct BlindAdapter final : Adapter {
+  AdapterTraits traits() const override { return {.has_effects = true, .idempotent = true}; }
+  Result<std::vector<json::Value>> decode(const RawMessage&) override {
+    return fail(Errc::unsupported, "");
+  }
+  EffectResult apply(const Effect& effect) override {
+    if (keys.insert(effect.key).second) states.push_back(text_of(effect.document, "state"));
+    last_key = effect.key;
+    return EffectResult::done();
+  }
+  Result<std::optional<json::Value>> lookup(const Effect& effect) override {
+    return keys.contains(effect.key) ? std::optional{json::Value{}} : std::nullopt;
+  }
+  std::set<std::string> keys;
+  std::vector<std::string> states;
+  std::string last_key;
+};
+
+struct RevisionsTest : PairTest, testing::WithParamInterface<std::uint16_t> {
+  RevisionsTest() { north.version = south.version = GetParam(); }
+  void deliver(LabHub& region, int seconds = 1) {
+    const Tenure tenure = start(region);
+    Exporter exporter{definition, tenure, region, true};
+    Lane lane{definition, tenure, 0, blind, region, random};
+    for (int second = 0; second < seconds; ++second) {
+      pass(Millis{1'000});
+      drain(exporter);
+      drain(lane);
+    }
+  }
+  // Returns the number that ends the key.
+  std::uint64_t change(LabHub& region, const std::string& state, int seconds = 1) {
+    order(region, "A", state);
+    deliver(region, seconds);
+    return std::stoull(blind.last_key.substr(blind.last_key.rfind('/') + 1));
+  }
+  void restore(const record::MemoryState& backup) {
+    north.state = backup;
+    record::Counters counters = backup.counters();
+    counters.revision = record::restored_revisions;
+    north.state.set_counters(counters);
+  }
+  BlindAdapter blind;
+};
+INSTANTIATE_TEST_SUITE_P(Versions, RevisionsTest,
+                         testing::Values(record::regions_version,
+                                         record::distinct_histories_version));
+
+TEST_P(RevisionsTest, RevisionsJumpOnceAfterATakeOver) {
+  change(north, "a");
+  pair();
+  change(north, "b");
+  lose_north();
+  const std::uint64_t jumped = change(south, "c", 16);
+  EXPECT_EQ(change(south, "d", 3), jumped + 1);
+  return_north();
+  deliver(south);
+  hand_over(south);
+  EXPECT_EQ(change(north, "e", 3), jumped + 2);
+  EXPECT_THAT(blind.states, ElementsAre("a", "b", "c", "d", "e"));
+  EXPECT_EQ(north.text(hub::effects, effect_key("erp", "ship/A/1"), "/content"), "")
+      << "so that release 0.6 finds the highest number";
+  order(north, "B", "new");
+  deliver(north);
+  EXPECT_EQ(blind.last_key, "ship/B/1") << "nothing is lost any more";
+}
+
+TEST_P(RevisionsTest, ARecoveredMessageKeepsItsNumber) {
+  pair();
+  counterpart.messages = {order_message("A", "1")};
+  for (LabHub* region : {&north, &south}) {
+    if (region == &south) lose_north();
+    Source source{definition, start(*region), adapter, *region, random};
+    drain(source);
+    deliver(*region, region == &south ? 16 : 1);
+  }
+  EXPECT_EQ(south.text(hub::effects, effect_key("erp", "ship/A/1"), "/state"), "acknowledged");
+  EXPECT_THAT(blind.states, ElementsAre("confirmed"));
+}
+
+TEST_P(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
+  const record::MemoryState backup = north.state;
+  for (const char* state : {"a", "b", "c"}) {
+    change(north, state);
+    restore(backup);
+  }
+  EXPECT_THAT(blind.states, ElementsAre("a", "b", "c"));
+}
+
+TEST_P(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
+  definition.kind = "file";
+  const record::MemoryState backup = north.state;
+  for (const char* state : {"held", "free", "held"}) change(north, state);
+  restore(backup);
+  EXPECT_EQ(change(north, "held", 5), 3u);
+}
+
+TEST_P(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
+  order(north, "A", "a");
+  work(north);
+  const record::MemoryState backup = north.state;
+  order(north, "A", "b");
+  work(north);
+  restore(backup);
+  order(north, "A", "c");
+  work(north, 3);
+  EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2", "ship/A/3"));
+}
+
+TEST_P(RevisionsTest, AKeyThatBothRegionsUsedForDifferentContentIsReported) {
+  definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
+      {"type":"t","key":{"$format":"{/id}/1"},"document":{"state":"/state"}}]})");
+  pair();
+  change(north, "a");
+  lose_north();
+  change(south, "b", 16);
+  return_north();
+  deliver(south, 3);
+  EXPECT_EQ(south.text(hub::letters, letter_key("erp", "export", "A/1"), "/state"), "parked");
+}
+
+TEST_P(RevisionsTest, AnExportedVersionCountsTheWrites) {
+  definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
+      {"type":"t","key":"/state","document":["/_record/version",{"$context":"version"}]}]})");
+  order(north, "A", "a");
+  restore(record::MemoryState{north.state});
+  order(north, "A", "b");
+  deliver(north);
+  for (const char* field : {"/document/0", "/document/1"})
+    EXPECT_EQ(north.text(hub::effects, effect_key("erp", "b"), field), "2");
+}
+
+}  // namespace
+}  // namespace mainstay::integration
