@@ -12,25 +12,18 @@ set_source_files_properties(${canonical} PROPERTIES SKIP_UNITY_BUILD_INCLUSION O
 mainstay_library(integration
   SOURCES
     ${canonical}
-    adapter.cpp
-    mapping/compiler.cpp mapping/condition.cpp mapping/date_pattern.cpp mapping/dates.cpp mapping/exact.cpp
+    adapter.cpp mapping/compiler.cpp mapping/condition.cpp mapping/date_pattern.cpp mapping/dates.cpp mapping/exact.cpp
     mapping/list_merge.cpp mapping/mapping.cpp mapping/name_id.cpp mapping/names.cpp mapping/number.cpp mapping/own_units.cpp
-    mapping/rule.cpp mapping/shape.cpp mapping/signs.cpp mapping/text.cpp mapping/units.cpp mapping/zones.cpp
-    canonical/collections.cpp canonical/from_facts.cpp canonical/item_units.cpp canonical/lattice.cpp
-    canonical/origin.cpp canonical/relations.cpp
-    hub/collections.cpp hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/doubt.cpp
-    hub/outbound/exporter.cpp hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp
-    hub/outbound/lane.cpp
+    mapping/rule.cpp mapping/shape.cpp mapping/signs.cpp mapping/text.cpp mapping/units.cpp mapping/zones.cpp canonical/collections.cpp
+    canonical/from_facts.cpp canonical/item_units.cpp canonical/lattice.cpp canonical/origin.cpp canonical/relations.cpp hub/collections.cpp
+    hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/doubt.cpp hub/outbound/exporter.cpp
+    hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp hub/outbound/lane.cpp
     hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letters.cpp hub/reconcile/look.cpp hub/outbound/numbers.cpp
-    hub/letters/open_letters.cpp
-    hub/reconcile/reconcile.cpp hub/regions.cpp hub/inbound/removals.cpp hub/letters/letter_replay.cpp hub/row_feed.cpp hub/rows.cpp
-    hub/inbound/source.cpp hub/trace/story.cpp
-    hub/inbound/position.cpp hub/inbound/late_messages.cpp hub/tenure.cpp hub/status/traffic.cpp
-    hub/status/adapter_health.cpp hub/status/flow_picture.cpp hub/letters/letter_groups.cpp hub/reconcile/repair_plan.cpp
-    hub/letters/replay_preview.cpp
-    hub/trace/trace_summary.cpp hub/trace/trace_verdict.cpp
-    hub/authors.cpp hub/outbound/export_plan.cpp hub/inbound/intake_records.cpp hub/inbound/lost_changes.cpp hub/lost_time.cpp
-    hub/inbound/past_messages.cpp
+    hub/letters/open_letters.cpp hub/reconcile/reconcile.cpp hub/regions.cpp hub/inbound/removals.cpp hub/letters/letter_replay.cpp
+    hub/row_feed.cpp hub/rows.cpp hub/inbound/source.cpp hub/trace/story.cpp hub/inbound/position.cpp hub/inbound/late_messages.cpp
+    hub/tenure.cpp hub/status/traffic.cpp hub/status/adapter_health.cpp hub/status/flow_picture.cpp hub/letters/letter_groups.cpp
+    hub/reconcile/repair_plan.cpp hub/letters/replay_preview.cpp hub/trace/trace_summary.cpp hub/trace/trace_verdict.cpp hub/authors.cpp
+    hub/outbound/export_plan.cpp hub/inbound/intake_records.cpp hub/inbound/lost_changes.cpp hub/lost_time.cpp hub/inbound/past_messages.cpp
     hub/inbound/rereading.cpp hub/outbound/reused_keys.cpp hub/outbound/revisions.cpp hub/trace/trace_files.cpp hub/outbound/lane_calls.cpp
     hub/name_clashes.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record

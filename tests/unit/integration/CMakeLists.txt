@@ -1,27 +1,21 @@
 mainstay_test(hub_test
   SOURCES
     hub/collections_test.cpp hub/reconcile/comparison_test.cpp hub/crash_test.cpp hub/definition_test.cpp hub/derived_test.cpp
-    hub/doubt_test.cpp
-    hub/inbound/fingerprint_test.cpp hub/heartbeat_test.cpp hub/outbound/lane_test.cpp hub/letters/letter_counter_test.cpp
-    hub/large_test.cpp hub/outbound/numbers_test.cpp
-    hub/inbound/inbox_test.cpp hub/inbound/late_messages_test.cpp
-    hub/pacing_test.cpp hub/reconcile/reconcile_test.cpp hub/letters/letter_replay_test.cpp hub/rows_test.cpp hub/source_news_test.cpp
-    hub/inbound/source_test.cpp
-    hub/inbound/position_test.cpp hub/regions_test.cpp
+    hub/doubt_test.cpp hub/inbound/fingerprint_test.cpp hub/heartbeat_test.cpp hub/outbound/lane_test.cpp
+    hub/letters/letter_counter_test.cpp hub/large_test.cpp hub/outbound/numbers_test.cpp hub/inbound/inbox_test.cpp
+    hub/inbound/late_messages_test.cpp hub/pacing_test.cpp hub/reconcile/reconcile_test.cpp hub/letters/letter_replay_test.cpp
+    hub/rows_test.cpp hub/source_news_test.cpp hub/inbound/source_test.cpp hub/inbound/position_test.cpp hub/regions_test.cpp
     hub/outbound/exporter_test.cpp hub/inbound/lost_changes_test.cpp hub/inbound/past_messages_test.cpp hub/inbound/rereading_test.cpp
-    hub/outbound/reused_keys_test.cpp
-    hub/outbound/revisions_test.cpp hub/trace/story_test.cpp hub/trace/trace_files_test.cpp
+    hub/outbound/reused_keys_test.cpp hub/outbound/revisions_test.cpp hub/trace/story_test.cpp hub/trace/trace_files_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
 # A program of its own: it runs beside the other.
 mainstay_test(mapping_test
   SOURCES
     canonical/collections_test.cpp canonical/item_units_test.cpp canonical/lattice_test.cpp canonical/origin_test.cpp
-    canonical/relations_test.cpp
-    mapping/dates_test.cpp mapping/exact_test.cpp mapping/list_merge_test.cpp mapping/mapping_test.cpp
+    canonical/relations_test.cpp mapping/dates_test.cpp mapping/exact_test.cpp mapping/list_merge_test.cpp mapping/mapping_test.cpp
     mapping/name_id_test.cpp mapping/names_test.cpp mapping/number_test.cpp mapping/own_units_test.cpp mapping/shape_test.cpp
-    mapping/signs_test.cpp mapping/text_test.cpp mapping/zones_test.cpp
-    hub/name_clashes_test.cpp
+    mapping/signs_test.cpp mapping/text_test.cpp mapping/zones_test.cpp hub/name_clashes_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
 # The mutation gate of the hub (`./check --mutants`). The layer itself comes last, for its generated sources.
@@ -30,8 +24,6 @@ mainstay_mutation_gate(mainstay-hub-mutants
   MUTANTS tests/unit/integration/hub/mutants.def
   SOURCES
     hub/crash_test.cpp hub/doubt_test.cpp hub/heartbeat_test.cpp hub/outbound/lane_test.cpp hub/letters/letter_counter_test.cpp
-    hub/large_test.cpp
-    hub/inbound/inbox_test.cpp hub/inbound/late_messages_test.cpp
-    canonical/origin_test.cpp ../placement/plan_test.cpp hub/inbound/position_test.cpp hub/reconcile/reconcile_test.cpp
-    hub/inbound/source_test.cpp
+    hub/large_test.cpp hub/inbound/inbox_test.cpp hub/inbound/late_messages_test.cpp canonical/origin_test.cpp ../placement/plan_test.cpp
+    hub/inbound/position_test.cpp hub/reconcile/reconcile_test.cpp hub/inbound/source_test.cpp
   DEPENDS mainstay_integration)

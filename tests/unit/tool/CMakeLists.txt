@@ -1,12 +1,9 @@
 mainstay_test(tool_test
   SOURCES backup/backup_run_test.cpp lab/bench_test.cpp cli/command_tree_test.cpp context_test.cpp data_test.cpp drill/drill_room_test.cpp
-          flow/flow_test.cpp
-          held_signals_test.cpp records/import_test.cpp kit_test.cpp flow/map_test.cpp cluster/metrics_test.cpp output_test.cpp
-          programs_test.cpp
-          restore/restore_take_over_test.cpp restore/restore_time_test.cpp scratch_test.cpp cluster/service_test.cpp cluster/sla_test.cpp
-          cli/spelling_test.cpp cluster/status_test.cpp
-          tool_test.cpp trust_test.cpp records/watch_test.cpp cli/help_test.cpp records/import_wording_test.cpp cluster/events_test.cpp
-          cluster/retention_test.cpp
+          flow/flow_test.cpp held_signals_test.cpp records/import_test.cpp kit_test.cpp flow/map_test.cpp cluster/metrics_test.cpp
+          output_test.cpp programs_test.cpp restore/restore_take_over_test.cpp restore/restore_time_test.cpp scratch_test.cpp
+          cluster/service_test.cpp cluster/sla_test.cpp cli/spelling_test.cpp cluster/status_test.cpp tool_test.cpp trust_test.cpp
+          records/watch_test.cpp cli/help_test.cpp records/import_wording_test.cpp cluster/events_test.cpp cluster/retention_test.cpp
   DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_tls Boost::json)
 mainstay_test(deploy_test SOURCES lab/demo_test.cpp deploy/deploy_test.cpp local_node_test.cpp DEPENDS mainstay_tool mainstay_api)
 mainstay_test(doctor_test SOURCES doctor/document_test.cpp doctor/findings_test.cpp cluster/member_plan_test.cpp print_test.cpp
@@ -16,8 +13,7 @@ mainstay_test(collect_test SOURCES doctor/collect_test.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_store Boost::json PkgConfig::ARCHIVE)
 mainstay_test(backup_command_test
               SOURCES backup/backup_test.cpp drill/drill_test.cpp restore/restore_open_test.cpp restore/restore_plan_test.cpp
-                      restore/restore_test.cpp
-                      ${CMAKE_SOURCE_DIR}/tests/unit/store/store_fixture.cpp
+                      restore/restore_test.cpp ${CMAKE_SOURCE_DIR}/tests/unit/store/store_fixture.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_store mainstay_wire)
 mainstay_test(restart_test SOURCES drill/drill_zone_test.cpp cluster/restart_test.cpp cluster/sparing_test.cpp cluster/upgrade_test.cpp
              DEPENDS mainstay_tool mainstay_api Boost::json)
