@@ -6,6 +6,7 @@
 #include "runtime/api/flows.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/placement/quarantine.hpp"
+#include "runtime/placement/shards.hpp"
 #include "runtime/placement/shared_pause.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -30,6 +31,23 @@ Result<Write> placement_write(const record::StateReader& view, const Tables& tab
   Value row = to_value(tables, placed);
   json::merge(row, patch);
   record::add_put(write.command, tables.placed, name, row);
+  return write;
+}
+
+// All shards of a definition pause and resume in one transaction.
+Result<Write> pause_write(const record::StateReader& view, const Tables& tables,
+                          const std::string& name, bool paused) {
+  TRY(check_placed(view, tables, name));
+  Write write;
+  for (std::uint32_t number = 0; number < placement::shards_max; ++number) {
+    const std::string shard = placement::shard_name(placement::definition_name(name), number);
+    auto one = placement_write(view, tables, shard,
+                               pause_patch(placement::find_placement(view, tables, shard), paused));
+    if (!one) continue;  // There is no such shard.
+    record::append(write.command, std::move(one->command));
+    for (record::Action& action : placement::share_pause(view, tables, shard, paused))
+      write.command.actions.push_back(std::move(action));
+  }
   return write;
 }
 
@@ -77,9 +95,9 @@ Result<void> check_target(const record::StateReader& view, const Tables& tables,
 
 Result<std::string> placed_name_of(const http::Request& request, const Tables& tables) {
   std::string name = request.captures.at(0);
-  const bool formed =
-      !name.empty() && name.size() <= limits::key_part_bytes_max &&
-      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == std::string::npos;
+  const bool formed = !name.empty() && name.size() <= limits::key_part_bytes_max &&
+                      placement::definition_name(name).find_first_not_of(
+                          "abcdefghijklmnopqrstuvwxyz0123456789-_") == std::string::npos;
   if (formed) return name;
   return fail(Errc::invalid_argument, "'" + name + "' is not a valid name for " +
                                           std::string{tables.many} +
@@ -116,12 +134,7 @@ void set_paused(const CallPtr& call, const Tables& tables, bool paused) {
   change_rows(
       call, (paused ? "pause " : "resume ") + std::string{tables.one}, *name,
       [&tables, name = *name, paused](const record::StateReader& view, const std::string&) {
-        auto write = placement_write(
-            view, tables, name, pause_patch(placement::find_placement(view, tables, name), paused));
-        if (write)
-          for (record::Action& action : placement::share_pause(view, tables, name, paused))
-            write->command.actions.push_back(std::move(action));
-        return write;
+        return pause_write(view, tables, name, paused);
       },
       {},
       [&tables, name = *name, paused](const record::StateReader& view) {

@@ -1,9 +1,11 @@
 #include "runtime/placement/plan.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "runtime/base/mutant.hpp"
+#include "runtime/placement/shards.hpp"
 
 namespace mainstay::placement {
 
@@ -15,14 +17,41 @@ const Node* find_node(const PlanInput& input, std::uint64_t id) {
   return nullptr;
 }
 
-bool has(const Node& node, const std::string& name) {
-  return std::any_of(node.candidates.begin(), node.candidates.end(),
-                     [&name](const Candidate& one) { return one.name == name; });
+// Null if the node is unavailable or lacks the definition.
+const Candidate* offer_of(const PlanInput& input, const Node& node, const std::string& name) {
+  if (!input.alive.contains(node.node) || node.draining) return nullptr;
+  const auto one = std::ranges::find(node.candidates, name, &Candidate::name);
+  return one == node.candidates.end() ? nullptr : &*one;
 }
 
 bool can_run(const PlanInput& input, const Node& node, const std::string& name) {
-  return input.alive.contains(node.node) && !node.draining && has(node, name);
+  const auto is_willing = [&input, &name](const Node& one) {
+    const Candidate* offer = offer_of(input, one, name);
+    return offer != nullptr && offer->declines.empty();
+  };
+  return offer_of(input, node, name) != nullptr &&
+         (is_willing(node) || std::ranges::none_of(input.nodes, is_willing));
 }
+
+// What each node has been given so far.
+class Load {
+ public:
+  void add(const Placement& row, int count = 1) {
+    all_[row.node] += count;
+    shards_[{row.node, definition_name(row.name)}] += count;
+  }
+  int shards(std::uint64_t node, const std::string& name) {
+    return shards_[{node, definition_name(name)}];
+  }
+  bool is_less(const Node& one, const Node& other, const std::string& name) {
+    return std::tuple{shards(one.node, name), all_[one.node], one.node} <
+           std::tuple{shards(other.node, name), all_[other.node], other.node};
+  }
+
+ private:
+  std::map<std::uint64_t, int> all_;
+  std::map<std::pair<std::uint64_t, std::string>, int> shards_;
+};
 
 bool may_stay(const PlanInput& input, const Placement& row) {
   const Node* node = find_node(input, row.node);
@@ -63,13 +92,12 @@ bool wants_away(const PlanInput& input, const Placement& row) {
 }
 
 // The operator's choice, else the most preferred node that runs the fewest. Null: nobody can.
-const Node* choose(const PlanInput& input, const Placement& row,
-                   std::map<std::uint64_t, std::size_t>& load) {
+const Node* choose(const PlanInput& input, const Placement& row, Load& load) {
   const bool is_failback = may_stay(input, row);
   const auto is_better = [&row, &load](const Node& one, const Node& other) {
     const auto ones = preference_of(one, row.name), others = preference_of(other, row.name);
     if (ones != others) return ones > others;
-    return std::pair{load[one.node], one.node} < std::pair{load[other.node], other.node};
+    return load.is_less(one, other, row.name);
   };
   const Node* best = find_node(input, row.prefer);
   if (best != nullptr && can_run(input, *best, row.name)) return best;
@@ -79,6 +107,31 @@ const Node* choose(const PlanInput& input, const Placement& row,
     if (best == nullptr || is_better(node, *best)) best = &node;
   }
   return best;
+}
+
+// The node that should take this shard because it has at least two fewer of them, or null.
+// REQUIRES: may_stay(input, row).
+const Node* spread_to(const PlanInput& input, const Placement& row, Load& load) {
+  if (row.prefer == row.node) return nullptr;
+  const Node* best = nullptr;
+  for (const Node& node : input.nodes) {
+    if (load.shards(node.node, row.name) + 2 > load.shards(row.node, row.name) ||
+        !input.steady.contains(node.node) || !can_run(input, node, row.name) ||
+        preference_of(node, row.name) != preference_of(*find_node(input, row.node), row.name))
+      continue;
+    if (best == nullptr || load.is_less(node, *best, row.name)) best = &node;
+  }
+  return best;
+}
+
+// A shard that is added during a pause joins the pause.
+Placement first_placement(const PlanInput& input, const std::string& name) {
+  Placement row;
+  if (const auto first = input.placed.find(definition_name(name)); first != input.placed.end()) {
+    row.paused = first->second.paused;
+    row.paused_by = first->second.paused_by;
+  }
+  return row;
 }
 
 }  // namespace
@@ -97,29 +150,32 @@ std::set<std::uint64_t> Steadiness::update(const PlanInput& input, MonotonicTime
 }
 
 std::vector<Placement> plan(const PlanInput& input) {
-  std::map<std::uint64_t, std::size_t> load;
-  std::vector<Placement> moving;
+  Load load;
+  std::vector<Placement> staying, moving;
   for (const std::string& name : things_of(input)) {
     const auto placed = input.placed.find(name);
-    Placement row;
-    if (placed != input.placed.end()) row = placed->second;
+    Placement row = placed != input.placed.end() ? placed->second : first_placement(input, name);
     row.name = name;
     if (placed != input.placed.end() && may_stay(input, row) && !wants_away(input, row))
-      ++load[row.node];
+      load.add(staying.emplace_back(std::move(row)));
     else
       moving.push_back(std::move(row));
   }
   std::vector<Placement> result;
-  for (Placement& row : moving) {
-    // A dead node's tenure ends only when another begins: it costs nothing to leave it there.
-    const Node* best = choose(input, row, load);
-    if (best == nullptr) continue;
-    ++load[best->node];
-    row.node = best->node;
-    row.boot = best->boot;
+  const auto assign = [&load, &result](Placement& row, const Node& node) {
+    row.node = node.node;
+    row.boot = node.boot;
     row.epoch += MUTANT(epoch_not_raised) ? 0 : 1;
-    result.push_back(std::move(row));
-  }
+    load.add(result.emplace_back(row));
+  };
+  // A dead node's tenure ends only when another begins: it costs nothing to leave it there.
+  for (Placement& row : moving)
+    if (const Node* best = choose(input, row, load)) assign(row, *best);
+  for (Placement& row : staying)
+    if (const Node* best = spread_to(input, row, load)) {
+      load.add(row, -1);
+      assign(row, *best);
+    }
   return result;
 }
 

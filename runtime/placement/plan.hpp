@@ -37,7 +37,8 @@ class Steadiness {
 // as its node lives, is the same process, still has it, and does not drain; else it goes to the
 // node that an operator chose, or by the definition's zone, then the highest priority, then the
 // lowest load. It also moves to a steady node with a better zone or priority. Nobody to be found:
-// it stays where it was.
+// it stays where it was. A node that declines a thing gets it only if all nodes decline it. The
+// shards of one definition spread over the equally preferred steady nodes.
 std::vector<Placement> plan(const PlanInput& input);
 
 }  // namespace mainstay::placement

@@ -20,6 +20,7 @@ Value candidate_value(const Candidate& candidate) {
   record::set_if_any(value, "detail", candidate.detail);
   add_progress(value, candidate.progress);
   record::set_if_any(value, "zone", candidate.zone);
+  record::set_if_any(value, "declines", candidate.declines);
   return value;
 }
 
@@ -33,7 +34,8 @@ Candidate candidate_of(const std::string& name, const Value& value) {
           in.text("detail"),
           {in.number("lag_seconds"), in.text("stuck"), in.number("rejected_writes"),
            in.text("last_rejection")},
-          in.text("zone")};
+          in.text("zone"),
+          in.text("declines")};
 }
 
 }  // namespace

@@ -61,6 +61,8 @@ struct Candidate {
   std::string detail;
   Progress progress = {};
   std::string zone = {};  // The zone that its definition prefers, or "".
+  // Why it should run on another node if there is one, or "".
+  std::string declines = {};
 
   bool operator==(const Candidate&) const = default;
 };

@@ -78,5 +78,20 @@ TEST_F(ServicesTest, ArePausedResumedAndMoved) {
   EXPECT_EQ(problem_of(ask(Method::post, "/v1/services/A%2FB/pause")), "invalid_argument");
 }
 
+TEST_F(ServicesTest, AllShardsPauseInOneTransaction) {
+  placement::Node row;
+  row.node = 3, row.boot = "b3";
+  for (const char* name : {"order", "order.1", "order.2"})
+    row.candidates.push_back({name, "actor", "h", false, "", ""});
+  put_row(backend, services.nodes, "3", to_value(services, row));
+  const record::Revision before = backend.revision();
+  EXPECT_LT(ask(Method::post, "/v1/services/order/pause").status, 300);
+  EXPECT_EQ(backend.revision(), before + 1);
+  for (const auto& shard : row.candidates) EXPECT_TRUE(placed(shard.name).paused);
+  EXPECT_EQ(ask(Method::post, "/v1/services/order.1/resume").status, 200);
+  for (const auto& shard : row.candidates) EXPECT_FALSE(placed(shard.name).paused);
+  EXPECT_EQ(ask(Method::post, "/v1/services/order.3/pause").status, 404);
+}
+
 }  // namespace
 }  // namespace mainstay::api

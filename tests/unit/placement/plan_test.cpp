@@ -182,5 +182,41 @@ TEST(PlanTest, WhatRunsEverywhereHasNoPlace) {
   EXPECT_EQ(planned[0].name, "b");
 }
 
+TEST(PlanTest, ANodeThatDeclinesGetsAThingOnlyIfAllDecline) {
+  PlanInput input;
+  input.nodes = {node(1, {"a"}), node(2, {"a"})};
+  input.alive = input.steady = {1, 2};
+  input.placed["a"].prefer = 1;
+  carry_out(input);
+  input.nodes[0].candidates[0].declines = "it failed";
+  carry_out(input);
+  EXPECT_EQ(input.placed["a"].node, 2u);
+  input.placed["a"].prefer = 0;
+  input.nodes[1].candidates[0].declines = "it failed";
+  EXPECT_TRUE(plan(input).empty());
+  input.alive = {1};
+  carry_out(input);
+  EXPECT_EQ(input.placed["a"].node, 1u);
+}
+
+TEST(PlanTest, ShardsSpreadOverSteadyNodesAndJoinAPause) {
+  PlanInput input;
+  for (const std::uint64_t id : {1, 2, 3})
+    input.nodes.push_back(node(id, {"a", "a.1", "a.2", "a.3", "a.4", "a.5"}));
+  input.placed["a"].paused = true;
+  input.alive = {1};
+  carry_out(input);
+  EXPECT_TRUE(input.placed["a.5"].paused);
+  input.alive = {1, 2, 3};
+  EXPECT_TRUE(plan(input).empty());
+  input.steady = input.alive;
+  EXPECT_EQ(plan(input).size(), 4u);
+  carry_out(input);
+  std::vector<int> counts(3);
+  for (const auto& [name, row] : input.placed) ++counts.at(row.node - 1);
+  EXPECT_THAT(counts, ::testing::Each(2));
+  EXPECT_TRUE(plan(input).empty());
+}
+
 }  // namespace
 }  // namespace mainstay::placement

@@ -1,0 +1,85 @@
+#include "runtime/placement/health.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "runtime/placement/quarantine.hpp"
+#include "runtime/placement/region_role.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::placement {
+
+namespace {
+
+// A state, its cause and a detail.
+using HealthVerdict = std::tuple<Health::State, std::string, std::string>;
+
+HealthVerdict verdict_of_report(const Candidate& one) {
+  using State = Health::State;
+  // A node of release 0.6.0 reports no state for an adapter.
+  const bool starts = one.state.empty() || one.state == "starting";
+  if (!starts && one.state != "running") return {State::stopped, one.state, one.detail};
+  if (!one.progress.stuck.empty()) return {State::stopped, "stuck", one.progress.stuck};
+  return {starts ? State::starting : State::working, starts ? "starting" : "running", one.detail};
+}
+
+// Also sums up the progress.
+HealthVerdict judge_health(Health& health, const RegionRole& role,
+                           const std::set<std::uint64_t>& silent) {
+  using State = Health::State;
+  if (const auto reason = quarantine_of(health.placed))
+    return {State::stopped, "quarantined", *reason};
+  if (health.placed.paused) return {State::paused, "paused", ""};
+  if (health.hosts.empty()) return {State::stopped, "not defined", ""};
+  if (role.is_standby && !runs_in_both_regions(health.kind))
+    return {State::standby, "standby", standby_detail(role)};
+  HealthVerdict worst{State::starting, "waiting", ""};
+  bool is_reported = false;
+  for (const auto& [node, host] : health.hosts) {
+    if (!health.everywhere && health.placed.node != node) continue;
+    if (silent.contains(node)) {
+      if (!is_reported)
+        worst = {State::unknown, "unknown", "node " + std::to_string(node) + " does not respond"};
+      continue;
+    }
+    const HealthVerdict reported = verdict_of_report(host.candidate);
+    if (!is_reported || std::get<State>(reported) > std::get<State>(worst)) worst = reported;
+    is_reported = true;
+    Progress& all = health.progress;
+    const Progress& one = host.candidate.progress;
+    all.lag_seconds = std::max(all.lag_seconds, one.lag_seconds);
+    all.rejected_writes += one.rejected_writes;
+    if (all.stuck.empty()) all.stuck = one.stuck;
+    if (all.last_rejection.empty()) all.last_rejection = one.last_rejection;
+  }
+  return worst;
+}
+
+}  // namespace
+
+std::map<std::string, Health> health_of(const record::StateReader& view, const Tables& tables,
+                                        const std::set<std::uint64_t>& silent) {
+  std::map<std::string, Health> all;
+  record::scan_rows(view, tables.placed, "", [&](std::string_view name, const json::Value& value) {
+    all[std::string{name}].placed = placement_of(tables, value).value_or(Placement{});
+    return true;
+  });
+  record::scan_rows(view, tables.nodes, "", [&](std::string_view, const json::Value& value) {
+    const auto node = node_of(tables, value);
+    if (!node) return true;
+    for (const Candidate& one : node->candidates) {
+      Health& health = all[one.name];
+      health.kind = one.kind;
+      health.everywhere = one.everywhere;
+      health.hosts[node->node] = {node->draining, one};
+    }
+    for (const auto& [name, mistake] : node->mistakes) all[name].mistakes[node->node] = mistake;
+    return true;
+  });
+  const RegionRole role = region_role(view);
+  for (auto& [name, health] : all)
+    std::tie(health.state, health.cause, health.detail) = judge_health(health, role, silent);
+  return all;
+}
+
+}  // namespace mainstay::placement
