@@ -28,6 +28,7 @@
 #include <utility>
 #include <vector>
 
+#include <caf/actor_cast.hpp>
 #include <caf/behavior.hpp>
 #include <caf/event_based_actor.hpp>
 #include <fmt/format.h>
@@ -121,7 +122,20 @@ class Self : public caf::event_based_actor {
   // name. Timers do not survive a restart of the service.
   void set_timer(std::string name, Millis delay);
   void set_timer(std::string name, WallTime time);
-  void cancel_timer(const std::string& name) { timers_.erase(name); }
+  void cancel_timer(const std::string& name);
+
+  // --- children ---
+  // As in CAF, but the new actor is killed when this instance of the service ends. The children of
+  // all services share a few threads, so a child that may block needs the option caf::detached.
+  template <class Actor, caf::spawn_options Options = caf::no_spawn_options, class... Args>
+  auto spawn(Args&&... args) {
+    return adopted(caf::event_based_actor::spawn<Actor, Options>(std::forward<Args>(args)...));
+  }
+  template <caf::spawn_options Options = caf::no_spawn_options, class Function, class... Args>
+  auto spawn(Function function, Args&&... args) {
+    return adopted(
+        caf::event_based_actor::spawn<Options>(std::move(function), std::forward<Args>(args)...));
+  }
 
   // --- to the outside ---
   // A line of the node's log.
@@ -138,8 +152,8 @@ class Self : public caf::event_based_actor {
   // --- the world ---
   virtual WallTime wall() const = 0;
   virtual Random& random() = 0;
-  // The same cluster for actors that the service spawns: thread-safe, never waits. Nothing checks
-  // there whether the service is this node's still.
+  // The same cluster for actors that the service spawns: thread-safe, never waits. Its writes are
+  // fenced like commit(). When this instance of the service has ended, calls fail with not_ready.
   virtual cluster::Cluster& cluster() = 0;
   // Keeps the log of this node from this entry on, up to a bound; 0: no more. The cluster's status
   // shows it.
@@ -155,8 +169,25 @@ class Self : public caf::event_based_actor {
   using caf::event_based_actor::consume;
   caf::invoke_message_result consume(caf::mailbox_element& element) override;
 
+ protected:
+  virtual void on_spawned(const caf::actor& /*child*/) {}
+  // Called before a timer is delivered. A result above zero postpones the timer by that time.
+  virtual Millis on_timer_due(const std::string& /*name*/) { return Millis{0}; }
+
  private:
-  std::map<std::string, std::uint64_t> timers_;  // The serial number of each running timer.
+  using Deadline = std::pair<MonotonicTime, std::uint64_t>;  // With the timer's serial number.
+
+  template <class Handle>
+  Handle adopted(Handle child) {
+    on_spawned(caf::actor_cast<caf::actor>(child));
+    return child;
+  }
+  void arm_earliest_timer();
+  void send_due_timers();
+
+  std::map<std::string, Deadline> timers_;     // Until they are delivered.
+  std::map<Deadline, std::string> deadlines_;  // Until they are in the mailbox.
+  MonotonicTime armed_ = MonotonicTime::max();
   std::uint64_t timers_set_ = 0;
 };
 
@@ -209,8 +240,9 @@ class Kinds {
 };
 
 // All of the above is C++ and CAF, whose layouts change from release to release: a library is made
-// for one of them, and refused by every other.
-inline constexpr char interface_release[] = "0.7.0";
+// for one of them, and refused by every other. This is not `inline`, because the dynamic linker
+// would then give all libraries the value of the first one that was loaded.
+constexpr char interface_release[] = "0.7.0";
 using AddServices = void (*)(Kinds& kinds);
 
 }  // namespace mainstay::service

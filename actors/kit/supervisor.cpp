@@ -11,9 +11,23 @@
 
 namespace mainstay::kit {
 
+// The supervisor's own timers.
+struct BackoffOver {
+  std::size_t child = 0;
+};
+struct HeartbeatTick {};
+
+}  // namespace mainstay::kit
+
+MAINSTAY_OWN_MESSAGE(mainstay::kit::BackoffOver)
+MAINSTAY_OWN_MESSAGE(mainstay::kit::HeartbeatTick)
+
+namespace mainstay::kit {
+
 namespace {
 
 constexpr Millis ask_every{1'000};
+constexpr Millis backoff_min{1'000}, backoff_max{60'000};
 
 std::vector<ChildRule> rules_of(const SupervisorSpec& spec) {
   std::vector<ChildRule> rules;
@@ -67,7 +81,10 @@ caf::behavior Supervisor::make_behavior() {
   set_exit_handler([this](const caf::exit_msg& request) { on_exit_request(request); });
   for (std::size_t i = 0; i < children_.size(); ++i) to_start_.insert(i);
   proceed();
+  if (spec_.heartbeat) on_heartbeat();
   return {[this](const ShutdownTick& tick) { on_shutdown_tick(tick); },
+          [this](BackoffOver over) { on_backoff_over(over.child); },
+          [this](HeartbeatTick) { on_heartbeat(); },
           [this](const LifeTick& tick) {
             if (children_[tick.child].life == tick.life) ask_for_life(tick.child);
           },
@@ -81,6 +98,7 @@ void Supervisor::on_exit() {
   for (std::size_t i = children_.size(); i-- > 0;)
     if (children_[i].handle) caf::anon_send_exit(children_[i].handle, caf::exit_reason::kill);
   children_.clear();
+  clock().cancel_timeouts(this);  // They would keep the thread of a detached supervisor.
 }
 
 void Supervisor::on_down(const caf::down_msg& down) {
@@ -105,6 +123,17 @@ void Supervisor::on_shutdown_tick(const ShutdownTick& tick) {
   send_exit(child.handle, caf::exit_reason::kill);
 }
 
+void Supervisor::on_backoff_over(std::size_t index) {
+  if (mode_ != Mode::running) return;
+  to_start_.insert(index);
+  proceed();
+}
+
+void Supervisor::on_heartbeat() {
+  spec_.heartbeat();
+  delayed_send(this, ask_every, HeartbeatTick{});
+}
+
 // Every actor of CAF answers this by itself, between two of its messages.
 void Supervisor::ask_for_life(std::size_t index) {
   const Child& child = children_[index];
@@ -124,7 +153,8 @@ void Supervisor::on_life(const LifeTick& asked, bool answers) {
   if (child.late && !was_late)
     log_warn(spec_.name, "{} is not responding", spec_.children[asked.child].name);
   child.answered = child.answered || answers;
-  delayed_send(this, ask_every, asked);
+  const Millis pause = answers ? spec_.children[asked.child].answers_within / 10 : ask_every;
+  delayed_send(this, std::clamp(pause, ask_every, 10 * ask_every), asked);
 }
 
 ChildState Supervisor::shown_state(std::size_t index) const {
@@ -168,7 +198,22 @@ void Supervisor::child_ended(std::size_t index, const caf::error& reason) {
   const bool normal = is_normal(reason);
   log_at(normal ? LogLevel::info : LogLevel::error, spec_.name, "{} ended: {}",
          spec_.children[index].name, child.last_end);
-  if (mode_ == Mode::running) carry_out(policy_.on_exit(index, normal, now_of(*this)), index);
+  if (mode_ == Mode::running) restart_after_end(index, normal);
+}
+
+void Supervisor::restart_after_end(std::size_t index, bool normal) {
+  const MonotonicTime now = now_of(*this);
+  if (!spec_.children[index].optional) return carry_out(policy_.on_exit(index, normal, now), index);
+  Child& child = children_[index];
+  child.short_lives = now - child.started > backoff_max ? 1 : child.short_lives + 1;
+  if (child.short_lives <= spec_.budget.restarts_max) {
+    to_start_.insert(index);
+    return;
+  }
+  const auto doublings =
+      std::min<std::size_t>(child.short_lives - spec_.budget.restarts_max - 1, 6);
+  child.state = ChildState::failed;
+  delayed_send(this, std::min(backoff_min * (1 << doublings), backoff_max), BackoffOver{index});
 }
 
 void Supervisor::carry_out(const RestartPlan& plan, std::size_t failed) {
@@ -244,12 +289,13 @@ void Supervisor::start_child(std::size_t index) {
   Child& child = children_[index];
   if (child.attempted) ++child.restarts;
   child.attempted = true;
+  child.started = now_of(*this);
   auto started = call_start(index);
   if (!started) {
     child.state = ChildState::ended;
     child.last_end = "start failed: " + started.error().message;
     log_error(spec_.name, "{}: {}", spec_.children[index].name, child.last_end);
-    return carry_out(policy_.on_exit(index, false, now_of(*this)), index);
+    return restart_after_end(index, false);
   }
   child.handle = std::move(*started);
   child.state = ChildState::running;

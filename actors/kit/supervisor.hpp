@@ -65,6 +65,9 @@ struct ChildSpec {
   // Zero: not asked. Else it is asked again and again whether it lives, and shown as what it is if
   // it does not answer in this time. It goes on: what it waits for may come.
   Millis answers_within{0};
+  // The others work without it. It restarts alone and does not spend the shared budget. When it
+  // keeps failing, it waits up to a minute before each start.
+  bool optional = false;
 };
 
 struct SupervisorSpec {
@@ -72,6 +75,7 @@ struct SupervisorSpec {
   RestartStrategy strategy = RestartStrategy::one_for_one;
   RestartBudget budget;
   std::vector<ChildSpec> children;
+  std::function<void()> heartbeat = {};  // If set, the supervisor calls it once a second.
 };
 
 class Supervisor final : public caf::event_based_actor {
@@ -95,11 +99,15 @@ class Supervisor final : public caf::event_based_actor {
     bool answered = false;    // in this life
     bool late = false;        // the last question got no answer in time
     std::string last_end;
+    MonotonicTime started;
+    std::size_t short_lives = 0;  // Counts the consecutive early ends of an optional child.
   };
 
   void on_down(const caf::down_msg& down);
   void on_exit_request(const caf::exit_msg& request);
   void on_shutdown_tick(const ShutdownTick& tick);
+  void on_backoff_over(std::size_t index);
+  void on_heartbeat();
   void ask_for_life(std::size_t index);
   void on_life(const LifeTick& asked, bool answers);
   ChildState shown_state(std::size_t index) const;
@@ -107,6 +115,7 @@ class Supervisor final : public caf::event_based_actor {
   ChildFound on_find(const FindChild& wanted) const;
 
   void child_ended(std::size_t index, const caf::error& reason);
+  void restart_after_end(std::size_t index, bool normal);
   void carry_out(const RestartPlan& plan, std::size_t failed);
   void escalate(Escalation why, std::size_t failed);
   void begin_stop(caf::error reason);

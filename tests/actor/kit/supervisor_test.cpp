@@ -288,5 +288,23 @@ TEST_F(SupervisorTest, supervisors_nest_and_an_inner_one_that_gives_up_is_restar
   EXPECT_EQ(ask<ChildList>(outer, ListChildren{}).children[0].restarts, 1u);
 }
 
+TEST_F(SupervisorTest, an_optional_child_backs_off_instead_of_ending_the_others) {
+  ChildSpec optional = worker("b");
+  optional.optional = true;
+  const auto supervisor = supervise({worker("a"), optional});
+  const auto state = [&] {
+    return ask<ChildList>(supervisor, ListChildren{}).children.at(1).state;
+  };
+  story();
+  failing_starts_ = 1'000;
+  do_to(supervisor, "b", Crash{});
+  run_for(600s, 1s);
+  EXPECT_EQ(state(), ChildState::failed);
+  EXPECT_GT(failing_starts_, 970);
+  failing_starts_ = 0;
+  run_for(61s, 1s);
+  EXPECT_THAT(story(), ElementsAre("-b", "+b"));
+}
+
 }  // namespace
 }  // namespace mainstay::kit
