@@ -3133,8 +3133,8 @@ components:
       name: service
       in: path
       required: true
-      schema: {type: string, pattern: "^[a-z0-9_-]{1,120}$"}
-      description: The name of a service.
+      schema: {type: string, pattern: "^[a-z0-9_-]{1,120}([.][1-9])?$"}
+      description: The name of a service or a shard.
       example: low-stock
     adapter:
       name: adapter
@@ -5184,7 +5184,8 @@ components:
             required: [name, supervisor, state, healthy, restarts, last_end]
             properties:
               name: {type: string}
-              supervisor: {type: string, description: "`node`, `replication`, or the actor `service_host`."}
+              supervisor: {type: string, description: "`node`, `replication`, or the name of another entry."}
+              pid: {type: integer, description: The process ID of a running worker process.}
               state: {type: string}
               healthy: {type: boolean}
               restarts: {type: integer}

@@ -75,6 +75,7 @@ void Reporter::report() {
   if (now - metrics_read_ > cluster::report_age_max) samples_.clear();
   cluster::NodeReport own{parts_.backend->cluster(), parts_.backend->readiness(), samples_,
                           parts_.supervisors, parts_.own_history ? parts_.own_history() : ""};
+  if (parts_.branches) own.branches = parts_.branches();
   const Bytes bytes{encode(own)};
   for (const auto& [node, heard] : book_.reports())
     if (heard.linked && heard.sends_reports) parts_.send(node, wire::StatusReport{bytes});

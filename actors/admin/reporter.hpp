@@ -21,7 +21,8 @@ struct ReporterParts {
   NodeId node;
   api::Backend* backend = nullptr;                 // It outlives the actor.
   std::map<std::string, std::string> supervisors;  // as in cluster::NodeReport
-  std::function<void(NodeId, wire::Body)> send;    // It must not block.
+  std::function<std::vector<cluster::Branch>()> branches;
+  std::function<void(NodeId, wire::Body)> send;  // It must not block.
   std::shared_ptr<replica::Published<cluster::NodeReports>> reports;
   // Optional: they supply and take cluster::NodeReport::history.
   std::function<std::string()> own_history;

@@ -59,23 +59,32 @@ Value links_json(const ClusterView& view) {
   return Value::array(std::move(links));
 }
 
-Value actors_json(const cluster::NodeReport& report) {
+Value branch_json(const cluster::Branch& branch) {
+  Value value = to_json(
+      Params{{"name", branch.name},
+             {"supervisor", branch.supervisor},
+             {"state", branch.state},
+             {"healthy", !doctor::is_trouble(branch.state) && branch.state != "quarantined"},
+             {"restarts", branch.restarts},
+             {"last_end", branch.last_end}});
+  if (branch.pid != 0) value.set("pid", Value::number(branch.pid));
+  return value;
+}
+
+Value actors_json(const cluster::NodeReport& report, bool with_branches) {
   json::Array actors;
   for (const ActorView& actor : report.view.actors) {
     const auto supervisor = report.supervisors.find(actor.name);
     const bool is_service = supervisor == report.supervisors.end();
-    actors.push_back(to_json(
-        Params{{"name", actor.name},
-               {"supervisor", is_service ? "service_host" : supervisor->second},
-               {"state", actor.state},
-               {"healthy", !doctor::is_trouble(actor.state) && actor.state != "quarantined"},
-               {"restarts", actor.restarts},
-               {"last_end", actor.last_end}}));
+    actors.push_back(branch_json({actor.name, is_service ? "service_host" : supervisor->second,
+                                  actor.state, actor.restarts, actor.last_end}));
   }
+  if (with_branches)
+    for (const cluster::Branch& branch : report.branches) actors.push_back(branch_json(branch));
   return Value::array(std::move(actors));
 }
 
-Value report_json(const cluster::NodeReport& report) {
+Value report_json(const cluster::NodeReport& report, bool with_branches) {
   const ClusterView& view = report.view;
   const auto whole_sample = [&report](std::string_view name) {
     return static_cast<std::int64_t>(doctor::sample(report.samples, name));
@@ -107,7 +116,7 @@ Value report_json(const cluster::NodeReport& report) {
       {"queue_depth", view.queue_depth},
       {"certificates", to_json(certificates)},
       {"links", links_json(view)},
-      {"actors", actors_json(report)}});
+      {"actors", actors_json(report, with_branches)}});
 }
 
 Value text_or_null(std::string_view text) {
@@ -122,7 +131,7 @@ Value api_url_of(const doctor::SurveyedNode& node, const ClusterView& own) {
 }
 
 Value node_json(const doctor::Survey& survey, const doctor::SurveyedNode& node,
-                const ClusterView& own, const Params& runs) {
+                const ClusterView& own, const Params& runs, bool with_branches) {
   const MemberView& member = node.member;
   const auto lag = survey.lag_of(node);
   const cluster::Sparing sparing = survey.can_stop(node);
@@ -145,7 +154,7 @@ Value node_json(const doctor::Survey& survey, const doctor::SurveyedNode& node,
              {"lag_entries", lag ? Value::number(*lag) : Value{}},
              {"can_stop", to_json(can_stop)},
              {"runs", to_json(runs)},
-             {"report", node.report ? report_json(*node.report) : Value{}}});
+             {"report", node.report ? report_json(*node.report, with_branches) : Value{}}});
 }
 
 void list_nodes(const CallPtr& call) {
@@ -154,11 +163,14 @@ void list_nodes(const CallPtr& call) {
   const ClusterView& own = survey.own();
   const Workloads adapters = workloads_of(*call, placement::adapters);
   const Workloads services = workloads_of(*call, placement::services);
+  const bool with_branches = call->principal.may_see(placement::adapters.placed) &&
+                             call->principal.may_see(placement::services.placed);
   json::Array nodes;
   for (const doctor::SurveyedNode& node : survey.nodes)
     nodes.push_back(node_json(survey, node, own,
                               {workloads_on("adapters", adapters, node.member.id),
-                               workloads_on("services", services, node.member.id)}));
+                               workloads_on("services", services, node.member.id)},
+                              with_branches));
   const Params answer{{"node", survey.observer},
                       {"cluster", to_string(own.cluster)},
                       {"leader", survey.leader() != nullptr ? survey.leader()->self : own.leader},

@@ -34,12 +34,21 @@ std::string encode(const NodeReport& report) {
     if (std::isfinite(sample)) samples.emplace_back(name, Value::number(fmt::format("{}", sample)));
   for (const auto& [actor, supervisor] : report.supervisors)
     supervisors.emplace_back(actor, Value::string(supervisor));
+  json::Array branches;
+  for (const Branch& branch : report.branches)
+    branches.push_back(Value::object({{"name", Value::string(branch.name)},
+                                      {"supervisor", Value::string(branch.supervisor)},
+                                      {"state", Value::string(branch.state)},
+                                      {"restarts", Value::number(branch.restarts)},
+                                      {"last_end", Value::string(branch.last_end)},
+                                      {"pid", Value::number(branch.pid)}}));
   // An actor's last error can hold any bytes, and the receiver would reject invalid UTF-8.
   return well_formed(
       json::to_text(Value::object({{"view", to_json(report.view)},
                                    {"checks", Value::array(std::move(checks))},
                                    {"samples", Value::object(std::move(samples))},
                                    {"supervisors", Value::object(std::move(supervisors))},
+                                   {"branches", Value::array(std::move(branches))},
                                    {"history", Value::string(report.history)}})));
 }
 
@@ -57,6 +66,10 @@ Result<NodeReport> decode_node_report(std::string_view json) {
       report.samples[name] = std::strtod(sample.text().c_str(), nullptr);
   for (const auto& [actor, supervisor] : members_at(object, "supervisors"))
     if (supervisor.is(json::Type::string)) report.supervisors[actor] = supervisor.text();
+  for (const json::Value& branch : items_at(object, "branches"))
+    report.branches.push_back({text_of(branch, "name"), text_of(branch, "supervisor"),
+                               text_of(branch, "state"), number_at(branch, "restarts"),
+                               text_of(branch, "last_end"), number_at(branch, "pid")});
   report.history = text_of(object, "history");
   return report;
 }

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "runtime/cluster/branch.hpp"
 #include "runtime/cluster/cluster_view.hpp"
 
 namespace mainstay::cluster {
@@ -28,6 +29,7 @@ struct NodeReport {
   std::map<std::string, std::string> supervisors;
   // The node's recent chart values, in the format of metrics::History.
   std::string history;
+  std::vector<Branch> branches = {};
 };
 
 std::string encode(const NodeReport& report);

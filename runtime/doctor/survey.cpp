@@ -40,6 +40,7 @@ SurveyedNode surveyed_self(ClusterView own, std::vector<Check> checks,
   if (const auto at = reports.find(node.member.id); at != reports.end() && at->second.latest) {
     report.supervisors = at->second.latest->supervisors;
     if (now - at->second.received <= cluster::report_age_max) {
+      report.branches = at->second.latest->branches;
       report.samples = at->second.latest->samples;
       node.earlier = at->second.earlier;
     }

@@ -9,6 +9,7 @@
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/tool/cluster/look.hpp"
 #include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/cluster/status_tree.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/region/region_status.hpp"
@@ -207,32 +208,49 @@ json::Value document(const Look& seen) {
                               {"storage_full", json::Value::boolean(is_storage_full(seen))}});
 }
 
-// The state of the pair, from a ready node if there is one. Empty if the cluster is not paired.
-std::optional<json::Value> paired_region_of(client::Session& session, const Look& seen) {
+// The node to ask about the whole cluster: a ready one if there is one. Null if none responds.
+const NodeStatus* best_informed(const Look& seen) {
   const NodeStatus* asked = nullptr;
   for (const NodeStatus& node : seen.nodes)
     if (node.view && !node.of_another_cluster && (asked == nullptr || !asked->ready)) asked = &node;
+  return asked;
+}
+
+Result<json::Value> read_from(client::Session& session, const NodeStatus* node, const char* path) {
+  if (node == nullptr) return fail(Errc::unavailable, "no node responds");
+  TRY_ASSIGN(const auto endpoint, config::parse_endpoint(node->address));
+  TRY_ASSIGN(const auto reply,
+             session.ask_node(endpoint, {http::Method::get, path}, look_wait_max));
+  return object_of(reply);
+}
+
+// The state of the pair. Empty if the cluster is not paired.
+std::optional<json::Value> paired_region_of(client::Session& session, const Look& seen) {
+  const NodeStatus* asked = best_informed(seen);
   if (asked == nullptr || asked->view->cluster_version < record::regions_version) return {};
-  const auto endpoint = config::parse_endpoint(asked->address);
-  if (!endpoint) return {};
-  const auto reply =
-      session.ask_node(*endpoint, {http::Method::get, "/v1/region?level=local"}, look_wait_max);
-  if (!reply) return {};
-  auto region = object_of(*reply);
+  auto region = read_from(session, asked, "/v1/region?level=local");
   if (!region || !flag_at(*region, "paired")) return {};
   return *std::move(region);
 }
 
-std::string status_output(const Run& run, client::Session& session, const Look& seen) {
+std::string status_output(const Run& run, client::Session& session, const Look& seen, bool tree) {
   const auto region = paired_region_of(session, seen);
-  if (!run.json) return screen(seen) + (region ? "\n" + region_summary(*region) + "\n" : "");
+  const auto nodes = tree ? read_from(session, best_informed(seen), "/v1/nodes") : json::Value{};
+  if (!run.json) {
+    std::string output = screen(seen) + (region ? "\n" + region_summary(*region) + "\n" : "");
+    if (!nodes)
+      return output + "\ncannot read the supervision tree: " + nodes.error().message + "\n";
+    return tree ? output + "\n" + supervision_text(*nodes) : output;
+  }
   json::Value all = document(seen);
   if (region) all.set("region", *region);
+  if (tree) all.set("tree", nodes ? supervision_json(*nodes) : json::Value{});
   return json::to_text(all) + "\n";
 }
 
 struct StatusOptions {
   bool watch = false;
+  bool tree = false;
   std::uint64_t count = 0;
   std::string interval = "1s";
 };
@@ -254,7 +272,7 @@ Result<int> show(Run& run, const StatusOptions& options) {
                      seen = look(*session, std::min(deadline, look_wait_max));
                      return std::ranges::none_of(seen.nodes, awaits_first_comparison);
                    }));
-    const std::string output = status_output(run, *session, seen);
+    const std::string output = status_output(run, *session, seen, options.tree);
     if (options.watch && run.world.terminal) run.world.out << "\x1b[H\x1b[2J";
     run.world.out << output << std::flush;
     if (!options.watch || shown == options.count) return exit_code_for(seen);
@@ -271,6 +289,9 @@ void add_status_command(CLI::App& app, Run& run) {
       "Show the state of every node. The exit code is 0 if all nodes are ready. It is 5 if a node "
       "is not ready, or if the cluster rejects writes because of low disk space. It "
       "is 7 if the nodes reject the token, or if the tool does not trust the nodes' certificates.");
+  status->add_flag(
+      "--tree", options->tree,
+      "Also show each node's supervision tree, with its services, adapters and workers.");
   status->add_flag("--watch", options->watch, "Refresh the status until you press Ctrl-C.");
   status
       ->add_option("--interval", options->interval,

@@ -8,6 +8,7 @@ import { type Loaded, useApi, useLoad } from './polling';
 export interface Actor {
   name: string;
   supervisor: string;
+  pid?: number;
   state: string;
   healthy: boolean;
   restarts: number;

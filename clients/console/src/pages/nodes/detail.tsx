@@ -37,8 +37,10 @@ function Supervision({ actors }: { actors: Actor[] }) {
   const [component, state, restarts, lastEnd] = t.actorColumns;
   const stateOf = ({ actor }: Branch) =>
     actor && <Status tone={actor.healthy ? 'ok' : 'critical'}>{lookup(t.actorStates, actor.state) ?? actor.state}</Status>;
-  const nameOf = ({ name, depth }: Branch) => (
-    <span className={depth > 0 ? 'nodes-branch' : undefined} style={{ marginLeft: Math.max(0, depth - 1) * 20 }}><Mono>{name}</Mono></span>
+  const nameOf = ({ name, depth, actor }: Branch) => (
+    <span className={depth > 0 ? 'nodes-branch' : undefined} style={{ marginLeft: Math.max(0, depth - 1) * 20 }}>
+      <Mono>{actor?.pid ? `${name} (pid ${actor.pid})` : name}</Mono>
+    </span>
   );
   return (
     <Card title={t.supervision}>
