@@ -1,5 +1,6 @@
 #include "actors/adapter_host/adapter_host.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -66,6 +67,8 @@ class AdapterService final : public service_host::Service {
     kit::ChildSpec child;
     child.name = job.name;
     child.restart = kit::RestartKind::transient;
+    // One step of a worker may make several calls, each of which can take its whole timeout.
+    child.answers_within = std::max(Millis{120'000}, 6 * definition_->effects.call_timeout);
     child.start = [parts = parts_, suspect,
                    job = std::move(job)](kit::StartContext& context) -> Result<caf::actor> {
       if (!parts.threads)

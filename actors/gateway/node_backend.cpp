@@ -368,6 +368,10 @@ std::vector<api::Check> NodeBackend::liveness() {
                       fmt::format("no committed log entry has been applied for {} s. Check this "
                                   "node's disk, and restart the node",
                                   stall.count() / 1000)});
+  if (const MonotonicTime last = parts_.state->supervised;
+      last != MonotonicTime{} && parts_.clock->monotonic() - last > std::chrono::minutes{1})
+    checks.push_back({"supervisor", false,
+                      "the node's supervisor has been silent for a minute. Restart the node"});
   return checks;
 }
 

@@ -32,6 +32,8 @@ struct NodeState {
   std::atomic<std::int64_t> api_certificate_expires{0};
   // Set from the node's start until it has told the cluster which services or adapters it has.
   std::atomic<bool> announcing_services{false}, announcing_adapters{false};
+  // When the node's supervisor last handled a message.
+  std::atomic<MonotonicTime> supervised{MonotonicTime{}};
   // What a node that was restored with a plan is waiting for, or "".
   replica::Published<std::string> restore_wait;
   // Why the last snapshot did not fit on the disk, or "".

@@ -85,6 +85,7 @@ struct Node::Impl {
   });
   const Slot metrics = add({
       .name = "metrics",
+      .optional = true,
       .start =
           [this](const Start& start) {
             return start.spawn<metrics::MetricsActor>(*parts.metrics, metrics_sources());
@@ -110,6 +111,7 @@ struct Node::Impl {
   });
   const Slot reporter = add({
       .name = "reporter",
+      .optional = true,
       .frames = frames_of<wire::StatusReport>(),
       .start =
           [this](const Start& start) { return start.spawn<admin::Reporter>(reporter_parts()); },
@@ -213,6 +215,7 @@ struct Node::Impl {
   const Slot scrubber = add({
       .name = "scrubber",
       .supervisor = Supervisor::replication,
+      .optional = true,
       .own_thread =
           "This actor needs its own thread because it reads all stored data to verify it.",
       .start =
@@ -246,6 +249,10 @@ struct Node::Impl {
       std::make_shared<replica::Published<cluster::NodeReports>>();
   std::shared_ptr<storage::SharedState> storage = std::make_shared<storage::SharedState>();
   std::shared_ptr<service_host::Statuses> services = std::make_shared<service_host::Statuses>();
+  std::shared_ptr<service_host::Branches> service_branches =
+      std::make_shared<service_host::Branches>();
+  std::shared_ptr<service_host::Branches> adapter_branches =
+      std::make_shared<service_host::Branches>();
   std::shared_ptr<gateway::Admission> admission = std::make_shared<gateway::Admission>();
   std::shared_ptr<gateway::Inbox> inbox;
   std::shared_ptr<storage::Listeners> storage_listeners = std::make_shared<storage::Listeners>();

@@ -72,6 +72,12 @@ admin::ReporterParts Node::Impl::reporter_parts() {
   made.send = [to = links](NodeId node, wire::Body body) {
     to.tell(peer_link::SendFrame{node, Incarnation{}, first_group, std::move(body)});
   };
+  made.branches = [of_services = service_branches, of_adapters = adapter_branches] {
+    std::vector<cluster::Branch> all = *of_services->get();
+    const auto more = of_adapters->get();
+    all.insert(all.end(), more->begin(), more->end());
+    return all;
+  };
   made.reports = reports;
   made.own_history = [history = parts.metrics->history] { return history->recent(); };
   made.take_history = [history = parts.metrics->history](NodeId from, std::string_view text) {
@@ -90,6 +96,7 @@ service_host::HostParts Node::Impl::host_parts() {
   host.cluster = backend.get();
   host.clock = cluster_clock.get();
   host.registry = &parts.metrics->registry;
+  host.threads = true;
   host.left_behind = &left_behind;
   host.node_stopping = stopping_flag();
   return host;
@@ -99,6 +106,7 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
   service_host::HostParts host = host_parts();
   host.name = "adapter_host";
   host.tables = placement::adapters;
+  host.branches = adapter_branches;
   host.crashes = parts.adapter_crashes;
   host.on_announced = [state = state] { state->announcing_adapters = false; };
   host.collections = adapter_host::collections();
@@ -116,6 +124,7 @@ service_host::HostParts Node::Impl::service_host_parts() {
   host.on_announced = [state = state] { state->announcing_services = false; };
   host.again_after = Millis{30'000};
   host.statuses = services;
+  host.branches = service_branches;
   host.crashes = parts.service_crashes;
   host.hold_log = [storage = storage](std::uint64_t from) {
     storage->holds.hold_for_all("backup services", from);
@@ -189,11 +198,16 @@ replica::ReplicaOptions Node::Impl::replica_options() const {
 kit::SupervisorSpec Node::Impl::children_of(Supervisor supervisor) {
   kit::SupervisorSpec spec;
   spec.name = component_of(supervisor);
+  if (supervisor == Supervisor::node)
+    spec.heartbeat = [shown = state, clock = parts.clock] {
+      shown->supervised = clock->monotonic();
+    };
   for (const Row& row : rows) {
     if (row.supervisor != supervisor || !row.needed) continue;
     kit::ChildSpec& child = spec.children.emplace_back();
     child.name = row.name;
     child.critical = row.critical;
+    child.optional = row.optional;
     child.start = [this, &row](kit::StartContext& context) { return start_child(row, context); };
   }
   return spec;

@@ -30,7 +30,7 @@ Result<void> Node::start() {
   }
   const std::lock_guard lock{impl_->supervisors_mutex};
   impl_->node_supervisor =
-      kit::spawn_supervisor(impl_->system, impl_->children_of(Supervisor::node));
+      kit::spawn_detached_supervisor(impl_->system, impl_->children_of(Supervisor::node));
   impl_->watch(impl_->node_supervisor);
   return {};
 }

@@ -4,12 +4,14 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include <caf/actor.hpp>
 #include <caf/send.hpp>
 
+#include "actors/kit/network_actor.hpp"
 #include "actors/kit/supervisor.hpp"
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/replica/replica_api.hpp"
@@ -56,7 +58,9 @@ struct Start {
 
   template <class Actor, class... Args>
   Result<caf::actor> spawn(Args&&... args) const {
-    if (own_thread) return context.spawn<Actor, caf::detached>(std::forward<Args>(args)...);
+    // The scheduler's threads are left to the children of services, which may block them.
+    if (own_thread || !std::is_base_of_v<kit::NetworkActor, Actor>)
+      return context.spawn<Actor, caf::detached>(std::forward<Args>(args)...);
     return context.spawn<Actor>(std::forward<Args>(args)...);
   }
 };
@@ -65,9 +69,10 @@ struct Row {
   std::string name;
   Supervisor supervisor = Supervisor::node;
   bool critical = false;  // its failure stops the process (promise P7); the others restart alone
+  bool optional = false;  // The node serves without it, so it backs off if it keeps failing.
   // Why it has a thread of its own: what it does may block, or must not be held up by others. Null:
   // it waits for nothing, but for reads of old log entries that a follower still needs. Then it is
-  // on the network's thread (kit::NetworkActor) or on the scheduler's.
+  // on the network's thread (kit::NetworkActor) if it can be.
   const char* own_thread = nullptr;
   std::vector<peer_link::BodyKind> frames = {};  // that it takes from other nodes
   bool needed = true;                            // with this configuration

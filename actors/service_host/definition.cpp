@@ -1,9 +1,12 @@
 #include "actors/service_host/definition.hpp"
 
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/definition_table.hpp"
+#include "runtime/placement/shards.hpp"
 
 namespace mainstay::service_host {
 
@@ -27,6 +30,35 @@ Result<void> parse_restarts(const std::string& where, const json::Value& value,
 
 }  // namespace
 
+bool Definition::runs_actors() const {
+  return kind == placement::actor_kind && library.empty();
+}
+
+LookAtDefinitions with_shards(LookAtDefinitions look) {
+  using DefinitionPtr = std::shared_ptr<const Definition>;
+  struct Known {
+    DefinitionsPtr given, sharded;
+    std::map<DefinitionPtr, std::vector<DefinitionPtr>> shards;
+  };
+  return [look = std::move(look), known = std::make_shared<Known>()] {
+    const DefinitionsPtr given = look();
+    if (given == known->given) return known->sharded;
+    const auto sharded = std::make_shared<Definitions>(Definitions{{}, given->mistakes});
+    Known before = std::exchange(*known, Known{given, sharded, {}});
+    for (const DefinitionPtr& definition : given->usable) {
+      auto& shards = known->shards[definition] = std::move(before.shards[definition]);
+      while (shards.size() < definition->shards) {
+        Definition one = *definition;
+        one.shard = static_cast<std::uint32_t>(shards.size());
+        one.name = placement::shard_name(definition->name, one.shard);
+        shards.push_back(std::make_shared<const Definition>(std::move(one)));
+      }
+      sharded->usable.insert(sharded->usable.end(), shards.begin(), shards.end());
+    }
+    return known->sharded;
+  };
+}
+
 Result<Definition> parse_definition(const std::string& name, const json::Value& text) {
   const std::string where = "service '" + name + "'";
   if (!is_name(name))
@@ -42,6 +74,11 @@ Result<Definition> parse_definition(const std::string& name, const json::Value& 
   out.everywhere = placement == "each";
   if (placement != "one" && placement != "each")
     top.problem("placement", "expected \"one\" or \"each\"");
+  if (out.runs_actors()) {
+    out.shards = static_cast<std::uint32_t>(top.number("shards", 1, 1, placement::shards_max));
+    if (out.everywhere)
+      top.problem("placement", "each shard of an actor runs on one node. Use the setting 'shards'");
+  }
   out.zone = top.text("zone", "");
   if (out.everywhere && !out.zone.empty())
     top.problem(

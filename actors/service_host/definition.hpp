@@ -4,11 +4,13 @@
 //   kind = "low-stock"              which service; or library = "/path/libmine.so" and its kind
 //   placement = "one"               on one node at a time; or "each": on every node that has it
 //   zone = "east"                   the zone in which it prefers to run
-//   answers_within = "10s"          who does not answer for longer is shown so
-//   [restarts] max = 5, within = "1m"       then it rests for half a minute, shown as failed
+//   answers_within = "10s"          a service that stays silent for longer is replaced
+//   shards = 3                      only for durable actors
+//   [restarts] max = 5, within = "1m"       then it moves, or waits for half a minute
 //   [settings]                      the service's own
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -34,6 +36,13 @@ struct Definition {
   std::string hash;       // of all of it, for people: do the nodes agree?
   service::Kind made_by;  // set by whoever knows the kinds
   std::string zone = {};
+  // Each shard has a definition of its own, which is named by placement::shard_name().
+  std::uint32_t shard = 0;
+  std::uint32_t shards = 1;
+  std::string directory = {};  // The absolute path of the directory that holds the file.
+
+  // A library may have a kind of its own with the name "actor".
+  bool runs_actors() const;
 };
 
 // What a node could run, as the files of its directory say it.
@@ -46,6 +55,9 @@ using DefinitionsPtr = std::shared_ptr<const Definitions>;
 // Gives them as they are now: the same pointers for what has not changed. Never null. Of one
 // thread.
 using LookAtDefinitions = std::function<DefinitionsPtr()>;
+
+// Replaces each definition with one for each of its shards.
+LookAtDefinitions with_shards(LookAtDefinitions look);
 
 // `text`: the definition as JSON (the TOML file converted). Errors: invalid_argument, naming the
 // member and what is expected.

@@ -1,6 +1,9 @@
 #include "actors/service_host/health.hpp"
 
+#include <algorithm>
 #include <utility>
+
+#include "runtime/base/utf8.hpp"
 
 namespace mainstay::service_host {
 
@@ -10,6 +13,13 @@ namespace {
 constexpr Millis stuck_after{30'000};
 constexpr Millis leaderless_max{5'000};
 constexpr Millis lost_write_shown_for{3'600'000};
+constexpr std::size_t failing_timers_max = 1'000;
+constexpr std::size_t timer_reason_bytes_max = 1'000;
+// The backoff doubles up to about four minutes.
+constexpr Millis timer_backoff_min{1'000};
+constexpr int timer_doublings_max = 8;
+// A failing timer that has not come back by then was cancelled.
+constexpr Millis timer_shown_for{60'000}, timer_kept_for{3'600'000};
 
 }  // namespace
 
@@ -49,8 +59,41 @@ void Health::on_leader_check(MonotonicTime now, bool has_leader) {
     leaderless_since_ = now;
 }
 
+void Health::on_reported(Millis lag, std::string stuck) {
+  const std::lock_guard lock{mutex_};
+  reported_ = {static_cast<std::uint64_t>(std::max(lag, Millis{0}).count() / 1000),
+               std::move(stuck)};
+}
+
+bool Health::on_timer_failed(MonotonicTime now, const std::string& name, const std::string& error) {
+  const std::lock_guard lock{mutex_};
+  std::erase_if(failing_timers_,
+                [now](const auto& one) { return now - one.second.retry_at > timer_kept_for; });
+  if (failing_timers_.size() >= failing_timers_max) return false;
+  FailingTimer& timer = failing_timers_[name];
+  timer.retry_at = now + timer_backoff_min * (1 << std::min(timer.failures++, timer_doublings_max));
+  timer.reason =
+      beginning_of(well_formed("the handler of timer '" + name + "' keeps failing: " + error),
+                   timer_reason_bytes_max);
+  return true;
+}
+
+void Health::on_timer_handled(const std::string& name) {
+  const std::lock_guard lock{mutex_};
+  failing_timers_.erase(name);
+}
+
+Millis Health::timer_backoff(MonotonicTime now, const std::string& name) const {
+  const std::lock_guard lock{mutex_};
+  const auto timer = failing_timers_.find(name);
+  if (timer == failing_timers_.end()) return Millis{0};
+  return std::chrono::ceil<Millis>(timer->second.retry_at - now);
+}
+
 void Health::reset() {
   const std::lock_guard lock{mutex_};
+  failing_timers_.clear();
+  reported_ = {};
   waiting_.reset();
   rejected_writes_ = 0;
   lost_write_.clear();
@@ -58,13 +101,15 @@ void Health::reset() {
 
 placement::Progress Health::report(MonotonicTime now) const {
   const std::lock_guard lock{mutex_};
-  placement::Progress progress;
+  placement::Progress progress = reported_;
+  for (const auto& [name, timer] : failing_timers_)
+    if (timer.failures > 1 && now - timer.retry_at < timer_shown_for) progress.stuck = timer.reason;
   progress.rejected_writes = rejected_writes_;
   if (now - lost_at_ < lost_write_shown_for) progress.last_rejection = lost_write_;
   if (leaderless_since_ && now - *leaderless_since_ >= leaderless_max)
     progress.stuck = "this node has no contact with a leader";
   if (!waiting_) return progress;
-  if (now > waiting_->committed)
+  if (now - waiting_->committed > std::chrono::seconds{progress.lag_seconds})
     progress.lag_seconds = static_cast<std::uint64_t>(
         std::chrono::floor<std::chrono::seconds>(now - waiting_->committed).count());
   if (waiting_->is_lasting || now - waiting_->offered >= stuck_after)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -25,6 +26,13 @@ class Health {
   void on_write_lost(MonotonicTime now, std::string reason);
   // A node without a leader receives no changes, so its service would look idle.
   void on_leader_check(MonotonicTime now, bool has_leader);
+  // The service reports on work other than followed changes.
+  void on_reported(Millis lag, std::string stuck);
+  // A timer whose handler fails is postponed with backoff, so that the service can do its other
+  // work. Returns false if too many timers are failing for that.
+  bool on_timer_failed(MonotonicTime now, const std::string& name, const std::string& error);
+  void on_timer_handled(const std::string& name);
+  Millis timer_backoff(MonotonicTime now, const std::string& name) const;
   // The service was paused or has moved to another node.
   void reset();
 
@@ -38,7 +46,15 @@ class Health {
     bool is_lasting = false;
   };
 
+  struct FailingTimer {
+    int failures = 0;
+    MonotonicTime retry_at;
+    std::string reason;
+  };
+
   mutable std::mutex mutex_;
+  std::map<std::string, FailingTimer> failing_timers_;
+  placement::Progress reported_;
   std::optional<Waiting> waiting_;
   std::uint64_t rejected_writes_ = 0;
   std::string lost_write_;

@@ -8,15 +8,13 @@
 #include <caf/send.hpp>
 
 #include "actors/kit/errors.hpp"
+#include "actors/service_host/instance.hpp"
 #include "actors/service_host/temporary_error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/cluster/backups.hpp"
-#include "runtime/cluster/service_levels.hpp"
 #include "runtime/metrics/families.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/record/state_machine.hpp"
-#include "runtime/store/node_store.hpp"
 
 namespace mainstay::service_host {
 
@@ -29,10 +27,17 @@ constexpr Millis gather{3};
 constexpr Millis again_after{1'000};
 constexpr Millis same_rejection_logged_every{60'000};
 
-std::shared_ptr<Follower> make_follower(const Definition& definition, const HostedParts& parts,
-                                        std::shared_ptr<Health> health) {
-  return std::make_shared<Follower>(definition.name, definition.everywhere ? parts.node.value : 0,
-                                    *parts.clock, std::move(health));
+std::shared_ptr<Instances> instances_of(const Tenure& tenure) {
+  if (tenure.instances) return tenure.instances;
+  return std::make_shared<Instances>(std::make_shared<std::atomic<std::size_t>>(0));
+}
+
+std::vector<record::RecordCheck> fence_of(const Definition& definition, const Tenure& tenure) {
+  std::vector<record::RecordCheck> fence;
+  if (!definition.everywhere)
+    fence.push_back(placement::check_of(placement::services, definition.name, tenure.epoch));
+  if (tenure.term != 0) fence.push_back(placement::check_of_term(tenure.term));
+  return fence;
 }
 
 // These rows decide when data expires.
@@ -90,6 +95,12 @@ std::vector<std::string> collections_written_by(const record::Command& command) 
 
 }  // namespace
 
+std::shared_ptr<Follower> make_follower(const Definition& definition, const HostedParts& parts,
+                                        std::shared_ptr<Health> health) {
+  return std::make_shared<Follower>(definition.name, definition.everywhere ? parts.node.value : 0,
+                                    *parts.clock, std::move(health));
+}
+
 Hosted::Hosted(caf::actor_config& config, std::shared_ptr<const Definition> definition,
                Tenure tenure, HostedParts parts, std::shared_ptr<Health> health,
                std::shared_ptr<Follower> follower)
@@ -99,7 +110,14 @@ Hosted::Hosted(caf::actor_config& config, std::shared_ptr<const Definition> defi
       parts_{std::move(parts)},
       health_{health ? std::move(health) : std::make_shared<Health>()},
       follower_{follower ? std::move(follower) : make_follower(*definition_, parts_, health_)},
-      port_{*parts_.cluster, *parts_.clock, tenure_.stopping} {}
+      port_{*parts_.cluster, *parts_.clock, tenure_.stopping},
+      instances_{instances_of(tenure_)},
+      instance_{std::make_shared<Instance>(
+          Instance::Parts{parts_.cluster, fence_of(*definition_, tenure_),
+                          instances_->live_children, !definition_->library.empty()},
+          address())} {
+  instances_->begin(instance_);
+}
 
 caf::behavior Hosted::make_behavior() {
   kit::route_errors(*this, definition_->name);
@@ -150,7 +168,19 @@ caf::invoke_message_result Hosted::consume(caf::mailbox_element& element) {
   if (batch_ && content.match_elements<service::Reached>() &&
       !content.get_as<service::Reached>(0).reached)
     batch_->met_outage = true;
-  return service::Self::consume(element);
+  const auto result = service::Self::consume(element);
+  if (const auto handled = std::exchange(timer_, std::nullopt)) health_->on_timer_handled(*handled);
+  return result;
+}
+
+Millis Hosted::on_timer_due(const std::string& timer) {
+  const Millis backoff = health_->timer_backoff(parts_.clock->monotonic(), timer);
+  if (backoff <= Millis{0}) timer_ = timer;
+  return backoff;
+}
+
+void Hosted::on_spawned(const caf::actor& child) {
+  instance_->adopt(child);
 }
 
 // As after commit(), a service that fails on this answer may not have failed on a change.
@@ -167,33 +197,45 @@ void Hosted::on_submitted(const service::Submitted& answer) {
   if (rejection) health_->on_write_lost(parts_.clock->monotonic(), *rejection);
 }
 
-// Timers may keep the actor for a while; what the author made goes now.
+// Delayed messages may keep the actor for a while; what the author made goes now.
 void Hosted::on_exit() {
   if (!kit::is_normal(fail_state_) && fail_state_ != caf::exit_reason::kill) on_failure();
   life_.reset();
+  instance_->close();
+  clock().cancel_timeouts(this);
 }
 
 // A failure on a batch of changes leads to a dead letter or is shown as stuck. It does not count
-// against the restart budget, because a few bad records would then stop the service.
+// against the restart budget, because a few bad records would then stop the service. Nor may one
+// bad timer keep a service from its changes. Durable actors isolate their own failures.
 void Hosted::on_failure() {
-  if (!batch_ || !batch_->is_received || batch_->met_outage) return;
+  if (!instance_->check_open()) return;
   const std::string error = kit::text_of(fail_state_);
-  if (batch_->is_open ? follower_->on_failed(batch_->obstacle, error) : batch_->will_return)
-    fail_state_ = kit::restart_request(error);
+  bool is_isolated = false;
+  if (batch_ && batch_->is_received)
+    is_isolated =
+        !batch_->met_outage &&
+        (batch_->is_open ? follower_->on_failed(batch_->obstacle, error) : batch_->will_return);
+  else if (timer_ && !collections_.empty() && !definition_->runs_actors())
+    is_isolated = health_->on_timer_failed(parts_.clock->monotonic(), *timer_, error);
+  if (is_isolated) fail_state_ = kit::restart_request(error);
 }
 
 // --- the cluster ---
 
+cluster::Cluster& Hosted::cluster() {
+  return instance_->lend();
+}
+
 void Hosted::prepare(record::Command& command) const {
-  if (!definition_->everywhere)
-    command.checks.push_back(
-        placement::check_of(placement::services, definition_->name, tenure_.epoch));
-  if (tenure_.term != 0) command.checks.push_back(placement::check_of_term(tenure_.term));
+  instance_->add_fence(command);
   if (command.operation.empty()) command.operation = parts_.cluster->make_operation_id();
 }
 
 Result<record::Outcome> Hosted::run(const record::Command& command) {
   if (auto rejection = rejection_of_malformed(command, *definition_)) return *std::move(rejection);
+  TRY(instance_->check_open());
+  ++instances_->commits;
   auto outcome = port_.commit(command);
   const bool is_over =
       outcome && (placement::is_over(placement::services, *outcome, command) ||
@@ -253,7 +295,7 @@ Obstacle Hosted::obstacle_of(const std::vector<std::string>& written,
 }
 
 Result<std::shared_ptr<const record::StateReader>> Hosted::view() {
-  auto state = port_.view();
+  auto state = instance_->view();
   if (!state && batch_) batch_->met_outage = true;
   return state;
 }
@@ -263,7 +305,7 @@ void Hosted::submit(std::uint64_t ticket, record::Command command, Millis within
   if (batch_ && batch_->is_received) batch_->submitted[ticket] = collections_written_by(command);
   if (auto rejection = rejection_of_malformed(command, *definition_))
     return send(this, service::Submitted{ticket, *std::move(rejection)});
-  parts_.cluster->submit(
+  instance_->submit_fenced(
       std::move(command), parts_.clock->monotonic() + within,
       [ticket, self = caf::actor_cast<caf::actor_addr>(this)](Result<record::Outcome> outcome) {
         if (const auto to = caf::actor_cast<caf::actor>(self))
@@ -305,7 +347,7 @@ void Hosted::look_after_pause() {
 }
 
 void Hosted::on_follow_tick() {
-  if (batch_ && batch_->is_open) return;
+  if ((batch_ && batch_->is_open) || !instance_->check_open()) return;
   batch_.reset();
   const auto looked = look();
   if (looked) return;
@@ -355,6 +397,7 @@ Result<record::Outcome> Hosted::finish(const service::Changes& changes, record::
     return fail(Errc::conflict,
                 "the service called finish() for a batch of changes that is already finished or "
                 "out of date. Call finish() only once, for the most recently delivered batch");
+  TRY(instance_->check_open());
   Batch& batch = *batch_;
   batch.is_open = false;
   command = follower_->completed(std::move(command));
@@ -397,86 +440,12 @@ void Hosted::show(const std::string& name, const std::string& help, double value
       .set(value);
 }
 
-// --- as a service of a host ---
-
-namespace {
-
-class HostedService final : public Service {
- public:
-  HostedService(std::shared_ptr<const Definition> definition, HostedParts parts)
-      : Service{definition->name, definition->kind, definition->hash, definition->everywhere,
-                definition->zone},
-        definition_{std::move(definition)},
-        parts_{std::move(parts)} {}
-
-  kit::SupervisorSpec supervise(const Tenure& tenure) const override {
-    kit::ChildSpec child;
-    child.name = name;
-    child.restart = kit::RestartKind::transient;
-    child.answers_within = definition_->answers_within;
-    child.start = [definition = definition_, parts = parts_, health = health_,
-                   follower = make_follower(*definition_, parts_, health_),
-                   tenure](kit::StartContext& context) -> Result<caf::actor> {
-      if (!parts.threads) return context.spawn<Hosted>(definition, tenure, parts, health, follower);
-      return context.spawn<Hosted, caf::detached>(definition, tenure, parts, health, follower);
-    };
-    kit::SupervisorSpec spec;
-    spec.name = "service " + name;
-    spec.budget = definition_->restarts;
-    spec.children.push_back(std::move(child));
-    return spec;
-  }
-  void leave() const override {
-    parts_.hold_log(name, 0);
-    health_->reset();
-  }
-  placement::Progress progress() const override {
-    const MonotonicTime now = parts_.clock->monotonic();
-    // Any other service moves to a node that has a leader.
-    if (everywhere) health_->on_leader_check(now, parts_.cluster->standing().leader != NodeId{});
-    return health_->report(now);
-  }
-  void show(const record::StateReader& view) const override {
-    metrics::Registry& registry = *parts_.registry;
-    const placement::Progress now = progress();
-    metrics::service_lag(registry, name).set(static_cast<double>(now.lag_seconds));
-    metrics::service_stuck(registry, name).set(now.stuck.empty() ? 0 : 1);
-    metrics::service_rejected_writes(registry, name).add(0);
-    metrics::service_dead_letters(registry, name)
-        .set(static_cast<double>(cluster::dead_letters::count(view, name)));
-  }
-  std::uint64_t needs_log_from(const record::StateReader& view) const override {
-    if (kind != cluster::backups::kind || parts_.store == nullptr) return 0;
-    return cluster::backups::unsaved_from(view, name, parts_.store->identity().cluster);
-  }
-
- private:
-  const std::shared_ptr<const Definition> definition_;
-  const HostedParts parts_;
-  const std::shared_ptr<Health> health_ = std::make_shared<Health>();
-};
-
-}  // namespace
-
-LookAtServices services_of(LookAtDefinitions definitions, HostedParts parts) {
-  return services_from(
-      std::move(definitions),
-      [parts = std::move(parts)](const std::shared_ptr<const Definition>& definition,
-                                 const Definitions&) -> ServicePtr {
-        return std::make_shared<const HostedService>(definition, parts);
-      });
+void Hosted::show_worker(WorkerProcess worker) {
+  instance_->show_worker(std::move(worker));
 }
 
-std::vector<std::pair<std::string, std::string>> collections() {
-  auto all = cluster::backups::collections();
-  all.insert(all.end(),
-             {{placement::services.placed, R"({"description":"Services: where each runs"})"},
-              {placement::services.nodes,
-               R"({"description":"Which services each node could run, and how they do"})"},
-              {cluster::service_levels::spans, R"({"description":"When each node was served"})"},
-              {positions_collection,
-               R"({"description":"How far each service has followed the changes"})"}});
-  return all;
+void Hosted::show_progress(Millis lag, std::string stuck) {
+  health_->on_reported(lag, std::move(stuck));
 }
 
 }  // namespace mainstay::service_host

@@ -13,12 +13,15 @@
 #include "actors/service_host/follower.hpp"
 #include "actors/service_host/health.hpp"
 #include "actors/service_host/service_host_api.hpp"
+#include "actors/service_host/supervision.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/cluster/node_port.hpp"
 #include "runtime/metrics/registry.hpp"
 #include "runtime/placement/tenure.hpp"
 
 namespace mainstay::service_host {
+
+class Instance;
 
 // Timer of a service: look for changes.
 struct FollowTick {};
@@ -37,7 +40,10 @@ struct HostedParts {
   std::function<Result<std::string>(std::string_view text)> sign = nullptr;
 };
 
-class Hosted final : public service::Self {
+std::shared_ptr<Follower> make_follower(const Definition& definition, const HostedParts& parts,
+                                        std::shared_ptr<Health> health);
+
+class Hosted final : public service::Self, public Supervision {
  public:
   // `health` and `follower` outlive a restart. If they are null, the actor makes its own.
   Hosted(caf::actor_config& config, std::shared_ptr<const Definition> definition, Tenure tenure,
@@ -64,12 +70,16 @@ class Hosted final : public service::Self {
   void show(const std::string& name, const std::string& help, double value) override;
   WallTime wall() const override { return parts_.clock->wall(); }
   Random& random() override { return *parts_.random; }
-  cluster::Cluster& cluster() override { return *parts_.cluster; }
+  cluster::Cluster& cluster() override;
   void hold_log(std::uint64_t from) override { parts_.hold_log(definition_->name, from); }
   store::NodeStore& store() override;
   Result<std::string> sign(std::string_view text) const override {
     return parts_.sign ? parts_.sign(text) : std::string{};
   }
+
+  const Definition& definition() const override { return *definition_; }
+  void show_worker(WorkerProcess worker) override;
+  void show_progress(Millis lag, std::string stuck) override;
 
  private:
   // What is known about the batch of changes that the service was given last.
@@ -85,6 +95,8 @@ class Hosted final : public service::Self {
     std::map<std::uint64_t, std::vector<std::string>> submitted = {};
   };
 
+  void on_spawned(const caf::actor& child) override;
+  Millis on_timer_due(const std::string& timer) override;
   void on_follow_tick();
   void look_after_pause();
   Result<void> look();
@@ -107,10 +119,13 @@ class Hosted final : public service::Self {
   const std::shared_ptr<Health> health_;
   const std::shared_ptr<Follower> follower_;
   cluster::NodePort port_;
+  const std::shared_ptr<Instances> instances_;
+  const std::shared_ptr<Instance> instance_;
   std::unique_ptr<service::Life> life_;
 
   std::vector<std::string> collections_;  // that it follows
   std::optional<Batch> batch_;            // Empty after a successful finish().
+  std::optional<std::string> timer_;      // The timer whose handler is running.
   std::string logged_rejection_;
   MonotonicTime rejection_logged_at_;
 };

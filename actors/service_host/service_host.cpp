@@ -1,17 +1,21 @@
 #include "actors/service_host/service_host.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include <caf/send.hpp>
 #include <fmt/format.h>
 
 #include "actors/kit/errors.hpp"
+#include "actors/service_host/instance.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/metrics/families.hpp"
 #include "runtime/placement/plan.hpp"
+#include "runtime/placement/quarantine.hpp"
+#include "runtime/placement/shards.hpp"
 #include "runtime/placement/shared_pause.hpp"
 #include "runtime/placement/tenure.hpp"
 #include "runtime/record/rows.hpp"
@@ -34,14 +38,24 @@ constexpr std::uint64_t reported_lag_seconds_min = 5;
 constexpr Millis trim_every{60'000};
 // Of all services together, when the node stops.
 constexpr Millis stop_max{1'500};
+// A service that was asked to stop loses its access to the cluster after this time.
+constexpr Millis close_after{5'000};
+// The leader has this time to move a hung service before it starts again on the same node.
+constexpr Millis move_wait{2'000};
+// Each hung instance keeps its thread. The next one that hangs is not replaced on this node.
+constexpr std::ptrdiff_t hung_instances_max = 2;
 
-// A definition is listed apart from its service, which may still run with an earlier one.
-kit::ChildStatus invalid_definition(const std::string& name, const std::string& mistake,
-                                    bool has_earlier) {
-  const std::string effect = has_earlier ? "the service keeps its last valid definition only until "
-                                           "this node restarts: "
-                                         : "the service cannot run on this node: ";
-  return {name + " (definition)", kit::ChildState::failed, false, 0, 0, effect + mistake};
+bool is_silent(const kit::ChildStatus& status) {
+  return status.state == kit::ChildState::not_answering ||
+         status.state == kit::ChildState::not_started;
+}
+
+// An adapter has several workers, and the worst of them stands for it.
+kit::ChildStatus worst_of(const std::vector<kit::ChildStatus>& children) {
+  if (children.empty()) return {"", kit::ChildState::running, false, 0, 0, ""};
+  return *std::ranges::max_element(children, {}, [](const kit::ChildStatus& child) {
+    return std::tuple{is_silent(child), child.state != kit::ChildState::running, child.restarts};
+  });
 }
 
 bool misses_collection(const HostParts& parts) {
@@ -80,8 +94,11 @@ caf::behavior ServiceHost::make_behavior() {
 }
 
 void ServiceHost::on_host_tick() {
-  if (quitting_ || *parts_.node_stopping) return;
+  if (quitting_) return quit_if_idle();
+  if (*parts_.node_stopping) return;
   delayed_send(this, tick, HostTick{});
+  for (const auto& [supervisor, ending] : ending_)
+    if (parts_.clock->monotonic() >= ending.close_at) ending.instances->close();
   const cluster::Standing standing = parts_.cluster->standing();
   if (!standing.started) return;
   const ServicesPtr before = std::exchange(services_, parts_.services());
@@ -94,6 +111,7 @@ void ServiceHost::on_host_tick() {
   if (parts_.statuses) show_states();
   const auto looked = look(standing);
   show_quarantines();
+  show_branches();
   if (*parts_.node_stopping) return;
   if (looked || standing.leader) parts_.on_announced();
   const std::string trouble = looked ? "" : to_string(looked.error());
@@ -175,40 +193,6 @@ Result<void> ServiceHost::declare_collections() {
   return {};
 }
 
-void ServiceHost::show_node(const record::StateReader& view, const cluster::Standing& standing,
-                            std::vector<record::Command>& writes) const {
-  placement::Node row;
-  row.node = parts_.node.value;
-  row.boot = boot_text_;
-  row.draining = standing.draining;
-  row.zone = parts_.zone;
-  row.priority = parts_.priority;
-  for (const ServicePtr& service : services_->usable)
-    row.candidates.push_back({service->name,
-                              service->kind,
-                              service->hash,
-                              service->everywhere,
-                              "",
-                              "",
-                              {},
-                              service->zone});
-  for (const kit::ChildStatus& status : states())
-    for (placement::Candidate& candidate : row.candidates)
-      if (candidate.name == status.name) {
-        candidate.state = to_string(status.state);
-        candidate.detail = status.last_end;
-        if (const auto at = progress_.find(status.name); at != progress_.end())
-          candidate.progress = at->second;
-      }
-  row.mistakes = services_->mistakes;
-  const std::string key = std::to_string(parts_.node.value);
-  const json::Value value = to_value(parts_.tables, row);
-  // Who never had a definition says nothing; who has none any more takes back what it said.
-  const auto known = record::find_value(view, parts_.tables.nodes, key);
-  if (known ? *known == value : services_->empty()) return;
-  writes.push_back(record::guarded_put(view, parts_.tables.nodes, key, value));
-}
-
 std::set<std::string> ServiceHost::defined_names() const {
   std::set<std::string> names;
   for (const ServicePtr& service : services_->usable) names.insert(service->name);
@@ -262,7 +246,7 @@ void ServiceHost::show() {
   const MonotonicTime now = parts_.clock->monotonic();
   if (now < next_show_) return;
   next_show_ = now + show_every;
-  if (parts_.statuses) ask_states();
+  ask_states();
   const auto view = port_.view();
   if (!view) return;
   std::uint64_t needed = 0;
@@ -277,69 +261,72 @@ void ServiceHost::show() {
 void ServiceHost::ask_states() {
   for (const auto& [name, running] : running_)
     request(running.supervisor, show_every, kit::ListChildren{})
-        .then([this, name = name,
-               epoch = running.epoch](const kit::ChildList& list) { on_list(name, epoch, list); },
+        .then([this, name = name, supervisor = running.supervisor.address()](
+                  const kit::ChildList& list) { on_list(name, supervisor, list); },
               [](const caf::error&) {});
 }
 
-void ServiceHost::show_states() {
-  std::map<std::string, bool> is_down;
-  for (const ServicePtr& service : services_->usable) is_down[service->name] = false;
-  std::vector<kit::ChildStatus> all = states();
-  for (const kit::ChildStatus& status : all)
-    is_down[status.name] =
-        status.state != kit::ChildState::running && status.state != kit::ChildState::starting;
-  for (const auto& [name, mistake] : services_->mistakes) {
-    const bool has_earlier = std::ranges::any_of(
-        services_->usable, [&name = name](const ServicePtr& one) { return one->name == name; });
-    all.push_back(invalid_definition(name, mistake, has_earlier));
-    is_down[name] = true;
-  }
-  for (const auto& [name, down] : is_down)
-    metrics::service_down(*parts_.registry, name).set(down ? 1 : 0);
-  parts_.statuses->set(std::make_shared<const std::vector<kit::ChildStatus>>(std::move(all)));
-}
-
-void ServiceHost::show_quarantines() {
-  if (parts_.registry == nullptr) return;
-  const auto& family =
-      parts_.statuses ? metrics::service_quarantined : metrics::adapter_quarantined;
-  const std::set<std::string> names = defined_names();
-  for (const std::string& name : names)
-    family(*parts_.registry, name).set(quarantines_.reasons().contains(name) ? 1 : 0);
-  // A definition that was removed must not keep an alert firing.
-  for (const std::string& name : std::exchange(shown_, names)) {
-    if (names.contains(name)) continue;
-    family(*parts_.registry, name).set(0);
-    if (!parts_.statuses) continue;
-    for (const auto& gauge : {metrics::service_down, metrics::service_lag, metrics::service_stuck,
-                              metrics::service_dead_letters})
-      gauge(*parts_.registry, name).set(0);
-  }
-}
-
-// A service is one actor; what it spawns itself is its own.
-void ServiceHost::on_list(const std::string& service, std::uint64_t epoch,
+void ServiceHost::on_list(const std::string& service, const caf::actor_addr& supervisor,
                           const kit::ChildList& list) {
   const auto at = running_.find(service);
-  if (at == running_.end() || at->second.epoch != epoch || list.children.empty()) return;
-  kit::ChildStatus& status = at->second.status;
-  const bool tries_again = status.state == kit::ChildState::failed &&
-                           list.children.front().state != kit::ChildState::running;
-  status = list.children.front();
+  if (at == running_.end() || at->second.supervisor.address() != supervisor) return;
+  Running& running = at->second;
+  running.children = list.children;
+  const kit::ChildStatus before = std::exchange(running.status, worst_of(list.children));
+  kit::ChildStatus& status = running.status;
   status.name = service;
-  if (tries_again) status.state = kit::ChildState::failed;
+  const MonotonicTime now = parts_.clock->monotonic();
+  const std::uint64_t commits = running.instances->commits;
+  if (std::exchange(running.commits, commits) != commits || !is_silent(status))
+    running.active_at = now;
+  // After a setback, the state stays until the new instance answers.
+  if (before.state == kit::ChildState::failed
+          ? status.state != kit::ChildState::running
+          : is_silent(before) && status.state == kit::ChildState::starting)
+    status.state = before.state;
+  if (now - running.active_at > past_[service].setbacks.patience(running.answers_within))
+    on_hung(service);
 }
 
-std::vector<kit::ChildStatus> ServiceHost::states() const {
-  std::vector<kit::ChildStatus> all;
-  if (!parts_.statuses) return all;
-  for (const auto& [name, running] : running_) all.push_back(running.status);
-  for (const auto& [name, failed] : failed_)
-    if (!running_.contains(name)) all.push_back(failed.status);
-  for (const auto& [name, reason] : quarantines_.reasons())
-    all.push_back({name, kit::ChildState::quarantined, false, 0, 0, reason});
-  return all;
+void ServiceHost::on_hung(const std::string& service) {
+  const MonotonicTime now = parts_.clock->monotonic();
+  Setbacks& setbacks = past_[service].setbacks;
+  setbacks.on_failed(now, "it stopped responding on this node");
+  if (has_too_many_hung(service)) return;
+  log_error(parts_.name,
+            "{} '{}' does not respond and is being replaced. Its thread stays until its current "
+            "call returns",
+            parts_.tables.one, service);
+  setbacks.on_replaced();
+  const Running& running = running_.at(service);
+  running.instances->close();
+  failed_[service] = {now + move_wait, running.status};
+  stop(service);
+}
+
+bool ServiceHost::has_too_many_hung(const std::string& service) const {
+  return std::ranges::count_if(ending_, [&service](const auto& one) {
+           return one.second.service == service && one.second.instances->is_closed();
+         }) >= hung_instances_max;
+}
+
+std::string ServiceHost::declines(const record::StateReader& view, const Service& service) const {
+  if (service.everywhere) return {};
+  if (std::string own = service.declines(view); !own.empty()) return own;
+  const auto running = running_.find(service.name);
+  if (running != running_.end() && running->second.status.state == kit::ChildState::running)
+    return {};
+  if (has_too_many_hung(service.name))
+    return "earlier instances still hang on this node. Restart the node to end their threads";
+  const auto past = past_.find(service.name);
+  return past == past_.end() ? "" : past->second.setbacks.declines(parts_.clock->monotonic());
+}
+
+void ServiceHost::forgive(const ServicePtr& service, const Placement& placed) {
+  Past& past = past_[service->name];
+  if (past.service != service) failed_.erase(service->name);
+  if (past.service != service || past.prefer != placed.prefer || placed.paused)
+    past = {service, placed.prefer};
 }
 
 void ServiceHost::tend(const record::StateReader& view, std::vector<record::Command>& writes) {
@@ -365,6 +352,12 @@ void ServiceHost::stop_undefined() {
     running_.at(name).service->leave();
     stop(name);
   }
+  const auto is_undefined = [this](const auto& one) {
+    return std::ranges::find(services_->usable, one.first, &Service::name) ==
+           services_->usable.end();
+  };
+  std::erase_if(failed_, is_undefined);
+  std::erase_if(past_, is_undefined);
 }
 
 std::optional<std::uint64_t> ServiceHost::ours(const record::StateReader& view,
@@ -372,6 +365,9 @@ std::optional<std::uint64_t> ServiceHost::ours(const record::StateReader& view,
                                                const std::optional<Placement>& placed) const {
   if (quarantines_.reasons().contains(service.name)) return std::nullopt;
   if (placed && placed->paused) return std::nullopt;
+  if (const std::string first = placement::definition_name(service.name);
+      first != service.name && placement::find_placement(view, parts_.tables, first).paused)
+    return std::nullopt;
   if (!placement::runs_in_both_regions(service.kind) &&
       (!may_act_ || lacks_declarations_ ||
        has_shared_pause(view, role_, parts_.tables, service.name)))
@@ -386,9 +382,11 @@ record::Version ServiceHost::term_of(const Service& service) const {
   return placement::runs_in_both_regions(service.kind) ? 0 : role_.term;
 }
 
-bool ServiceHost::is_ending(const std::string& service, std::uint64_t epoch) const {
+// A service that runs everywhere has no epoch, so only closing its instance fences it.
+bool ServiceHost::is_ending(const Service& service, std::uint64_t epoch) const {
   return std::any_of(ending_.begin(), ending_.end(), [&service, epoch](const auto& one) {
-    return one.second.service == service && one.second.epoch == epoch;
+    return one.second.service == service.name && one.second.epoch == epoch &&
+           !(service.everywhere && one.second.instances->is_closed());
   });
 }
 
@@ -402,6 +400,7 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
     std::optional<Placement> placed;
     if (const auto value = record::find_value(view, tables.placed, service->name))
       if (auto row = placement::placement_of(tables, *value)) placed = *std::move(row);
+    forgive(service, placed.value_or(Placement{}));
     const std::optional<std::uint64_t> epoch = ours(view, *service, placed);
     const auto running = running_.find(service->name);
     if (running != running_.end() &&
@@ -417,7 +416,7 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
     }
     const bool may = !failed_.contains(service->name) || now >= failed_.at(service->name).again;
     if (!epoch || !may || running_.contains(service->name)) continue;
-    if (is_ending(service->name, *epoch)) {
+    if (is_ending(*service, *epoch)) {
       if (service->everywhere) continue;  // it has no other tenure: one at a time
       placed->epoch += 1;
       placed->since = time_text(parts_.clock->wall());
@@ -445,7 +444,12 @@ void ServiceHost::start(const Start& what) {
   if (parts_.crashes != nullptr)
     tenure.suspect = parts_.crashes->running(service->name, what.releases);
   Running running;
-  running.supervisor = kit::spawn_supervisor(system(), service->supervise(tenure));
+  running.instances = tenure.instances = std::make_shared<Instances>(live_children_);
+  kit::SupervisorSpec spec = service->supervise(tenure);
+  if (!spec.children.empty()) running.answers_within = spec.children.front().answers_within;
+  running.active_at = parts_.clock->monotonic();
+  const auto spawn_with = parts_.threads ? kit::spawn_detached_supervisor : kit::spawn_supervisor;
+  running.supervisor = spawn_with(system(), std::move(spec));
   running.service = service;
   running.epoch = epoch;
   running.term = tenure.term;
@@ -462,7 +466,9 @@ void ServiceHost::stop(const std::string& service) {
   if (at == running_.end()) return;
   log_info(parts_.name, "stopping {} '{}' (epoch {})", parts_.tables.one, service,
            at->second.epoch);
-  ending_.emplace(at->second.supervisor.address(), Ending{service, at->second.epoch});
+  ending_.emplace(at->second.supervisor.address(),
+                  Ending{service, at->second.epoch, at->second.instances,
+                         parts_.clock->monotonic() + close_after});
   caf::anon_send_exit(at->second.supervisor, caf::exit_reason::user_shutdown);
   running_.erase(at);
 }
@@ -472,17 +478,28 @@ void ServiceHost::on_down(const caf::down_msg& down) {
   for (auto at = running_.begin(); at != running_.end(); ++at) {
     if (at->second.supervisor.address() != down.source) continue;
     const std::string why = kit::text_of(down.reason);
-    log_warn(parts_.name, "{} '{}' stopped: {}. Restarting it in {} ms", parts_.tables.one,
-             at->first, why, parts_.again_after.count());
+    log_warn(parts_.name,
+             "{} '{}' stopped: {}. Restarting it in {} ms unless it moves to another node",
+             parts_.tables.one, at->first, why, parts_.again_after.count());
     Failed& failed = failed_[at->first];
     failed.again = parts_.clock->monotonic() + parts_.again_after;
     failed.status = at->second.status;
     failed.status.state = kit::ChildState::failed;
     failed.status.last_end = why;
+    // Without a leader, it would have failed on any node.
+    if (parts_.cluster->standing().leader)
+      past_[at->first].setbacks.on_failed(parts_.clock->monotonic(),
+                                          "it failed on this node: " + well_formed(why));
     running_.erase(at);
     break;
   }
-  if (quitting_ && running_.empty() && ending_.empty()) quit(caf::exit_reason::user_shutdown);
+  if (quitting_) quit_if_idle();
+}
+
+void ServiceHost::quit_if_idle() {
+  if (!ending_.empty()) return;
+  if (*live_children_ == 0) return quit(caf::exit_reason::user_shutdown);
+  delayed_send(this, tick, HostTick{});
 }
 
 // Ends when its services have: they use what this actor's owner destroys next.
@@ -491,8 +508,8 @@ void ServiceHost::on_exit_request(const caf::exit_msg& request) {
   quitting_ = true;
   *stopping_ = true;
   while (!running_.empty()) stop(std::string{running_.begin()->first});
-  if (ending_.empty()) return quit(caf::exit_reason::user_shutdown);
   delayed_send(this, stop_max, StopDeadline{});
+  quit_if_idle();
 }
 
 // A call cannot be interrupted, and one that hangs must not hold the node up. A service may be

@@ -5,6 +5,8 @@
 // Exactly one instance of a service acts at any time, unless it runs everywhere: placements carry
 // an epoch, and every commit of a service checks it.
 //
+// A service that keeps failing or stays silent is stopped, and the node declines it for a while.
+//
 // In a pair of regions, only the primary runs them, except those that look after their own region.
 //
 // A node has two: one for the adapters of the integration hub, one for all others.
@@ -26,7 +28,9 @@
 #include "actors/replica/replica_api.hpp"
 #include "actors/service_host/quarantines.hpp"
 #include "actors/service_host/service_host_api.hpp"
+#include "actors/service_host/setbacks.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/cluster/branch.hpp"
 #include "runtime/cluster/node_port.hpp"
 #include "runtime/metrics/registry.hpp"
 #include "runtime/placement/plan.hpp"
@@ -37,6 +41,7 @@ namespace mainstay::service_host {
 
 // How the services of a node do, for everybody who asks: name, state, restarts, why one ended last.
 using Statuses = replica::Published<std::vector<kit::ChildStatus>>;
+using Branches = replica::Published<std::vector<cluster::Branch>>;
 
 // Pointers outlive the actor.
 struct HostParts {
@@ -58,6 +63,8 @@ struct HostParts {
   const sys::Clock* clock = nullptr;
   // Where their state is shown; null: nobody asks (adapters have their heartbeats).
   std::shared_ptr<Statuses> statuses;
+  // The part of the supervision tree that is not in `statuses`.
+  std::shared_ptr<Branches> branches = std::make_shared<Branches>();
   metrics::Registry* registry = nullptr;  // Required if there are `statuses`.
   sys::CrashNotes* crashes = nullptr;     // If null, crashes on this node are not recorded.
   // Keeps the node's log from there on for services that may come here; 0: nobody needs it.
@@ -71,6 +78,8 @@ struct HostParts {
   // Called when the cluster knows this node's definitions, or when telling it has failed although
   // there was a leader. A node that cannot write must still become ready. May be called repeatedly.
   std::function<void()> on_announced = [] {};
+  // Gives each supervisor a thread, because the services' children can block the shared ones.
+  bool threads = false;
 };
 
 class ServiceHost final : public caf::event_based_actor {
@@ -88,6 +97,11 @@ class ServiceHost final : public caf::event_based_actor {
     std::uint64_t epoch = 0;
     record::Version term = 0;
     kit::ChildStatus status;  // as its supervisor said last
+    std::vector<kit::ChildStatus> children;
+    std::shared_ptr<Instances> instances;
+    Millis answers_within{0};
+    MonotonicTime active_at;  // When it last answered or committed.
+    std::uint64_t commits = 0;
   };
   // Its supervisor gave up: it starts again, later.
   struct Failed {
@@ -97,6 +111,14 @@ class ServiceHost final : public caf::event_based_actor {
   struct Ending {
     std::string service;
     std::uint64_t epoch = 0;
+    std::shared_ptr<Instances> instances;
+    MonotonicTime close_at;
+  };
+  // It is forgotten when the definition changes, or when an operator pauses or moves the service.
+  struct Past {
+    ServicePtr service;
+    std::uint64_t prefer = 0;
+    Setbacks setbacks = {};
   };
   struct Start {
     ServicePtr service;
@@ -109,7 +131,10 @@ class ServiceHost final : public caf::event_based_actor {
   void on_exit_request(const caf::exit_msg& request);
   void on_stop_deadline();
   void on_down(const caf::down_msg& down);
-  void on_list(const std::string& service, std::uint64_t epoch, const kit::ChildList& list);
+  void on_list(const std::string& service, const caf::actor_addr& supervisor,
+               const kit::ChildList& list);
+  void on_hung(const std::string& service);
+  void quit_if_idle();
 
   bool must_look(const cluster::Standing& standing);
   Result<void> look(const cluster::Standing& standing);
@@ -118,6 +143,7 @@ class ServiceHost final : public caf::event_based_actor {
   void show();
   void ask_states();
   void show_states();
+  void show_branches() const;
   void show_quarantines();
   void note_progress();
   std::set<std::string> defined_names() const;
@@ -134,11 +160,14 @@ class ServiceHost final : public caf::event_based_actor {
   std::vector<Start> stop_and_start(const record::StateReader& view,
                                     std::vector<record::Command>& writes);
   void stop_undefined();
+  void forgive(const ServicePtr& service, const placement::Placement& placed);
+  bool has_too_many_hung(const std::string& service) const;
+  std::string declines(const record::StateReader& view, const Service& service) const;
   // The epoch under which the service is this node's now; nothing: it is not.
   std::optional<std::uint64_t> ours(const record::StateReader& view, const Service& service,
                                     const std::optional<placement::Placement>& placed) const;
   record::Version term_of(const Service& service) const;
-  bool is_ending(const std::string& service, std::uint64_t epoch) const;
+  bool is_ending(const Service& service, std::uint64_t epoch) const;
   void start(const Start& what);
   void stop(const std::string& service);
 
@@ -164,6 +193,9 @@ class ServiceHost final : public caf::event_based_actor {
   std::map<std::string, Running> running_;
   std::map<std::string, Failed> failed_;
   std::map<caf::actor_addr, Ending> ending_;  // stopped, not gone yet
+  std::map<std::string, Past> past_;
+  const std::shared_ptr<std::atomic<std::size_t>> live_children_ =
+      std::make_shared<std::atomic<std::size_t>>(0);
   std::string trouble_;
   bool quitting_ = false;
 };

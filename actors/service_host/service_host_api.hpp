@@ -19,12 +19,15 @@
 
 namespace mainstay::service_host {
 
+class Instances;
+
 // The time for which a service is this node's.
 struct Tenure {
   std::uint64_t epoch = 0;                            // 0: of one that runs everywhere
   std::shared_ptr<const std::atomic<bool>> stopping;  // the node stops: waits end early
   sys::SuspectPtr suspect = nullptr;                  // Its threads run as this suspect.
   record::Version term = 0;  // The region's term as the primary, or 0 if the service needs none.
+  std::shared_ptr<Instances> instances = nullptr;  // It is null if no host watches them.
 };
 
 // Something that this node could run, as its definition says now. Constant; a changed definition is
@@ -67,6 +70,8 @@ class Service {
   virtual void show(const record::StateReader& /*view*/) const {}
   // There and then, too: the first entry of the log that it needs should it come here; 0: none.
   virtual std::uint64_t needs_log_from(const record::StateReader& /*view*/) const { return 0; }
+  // Why another node should run it if one can, or "".
+  virtual std::string declines(const record::StateReader& /*view*/) const { return {}; }
 };
 using ServicePtr = std::shared_ptr<const Service>;
 

@@ -22,10 +22,12 @@ using ::testing::HasSubstr;
 
 // What the test sees of the services, and tells them.
 struct Seen {
+  service::Self* self = nullptr;
   int alive = 0;
   int made = 0;
   std::vector<std::string> changes;  // "start", or keys
   bool throws = false;
+  bool has_bad_timer = false;
   bool submits = false;  // It writes with submit(), and throws if that fails.
   Result<record::Outcome> finished;
   std::vector<service::Submitted> submitted;
@@ -36,6 +38,7 @@ struct Seen {
 class Tally {
  public:
   Tally(service::Self& self, Seen& seen) : self_{self}, seen_{seen} {
+    seen_.self = &self;
     ++seen_.made;
     if (seen_.throws) throw std::runtime_error{"planted"};
     ++seen_.alive;
@@ -44,6 +47,7 @@ class Tally {
 
   caf::behavior make_behavior() {
     self_.follow({"orders"});
+    if (seen_.has_bad_timer) self_.set_timer("bad", Millis{0});
     self_.reach(7, Millis{1'000});
     return {
         [this](const service::Changes& changes) { on_changes(changes); },
@@ -52,6 +56,7 @@ class Tally {
           if (seen_.submits) service::must(done.outcome);
         },
         [this](const service::Reached& done) { seen_.reached.push_back(done); },
+        [](const service::Timer&) { throw std::runtime_error{"planted"}; },
     };
   }
 
@@ -109,6 +114,8 @@ class ServiceHostTest : public testing::ActorTest {
     definition.name = "tally";
     definition.kind = "tally";
     definition.hash = hash;
+    definition.library = library;
+    definition.shards = shards;
     definition.everywhere = everywhere;
     definition.restarts = {3, Millis{60'000}};
     definition.made_by.make = [this](service::Self& self) -> std::unique_ptr<service::Life> {
@@ -160,6 +167,8 @@ class ServiceHostTest : public testing::ActorTest {
   SeededRandom random{1};
   metrics::Registry registry;
   Seen seen;
+  std::string library;
+  std::uint32_t shards = 1;
   std::map<std::string, std::uint64_t> holds;
   DefinitionsPtr definitions;
   std::shared_ptr<Statuses> statuses = std::make_shared<Statuses>();
@@ -494,6 +503,152 @@ TEST_F(ServiceHostTest, TheLogIsHeldForServicesThatMayComeHere) {
   pass(Millis{6'000});
   EXPECT_EQ(held, 0U);
   stop(host);
+}
+
+class SupervisionTest : public ServiceHostTest {
+ protected:
+  void run_service() {
+    start();
+    pass(Millis{2'500});
+  }
+  placement::Candidate candidate() {
+    const auto row = record::find_value(*backend.state, "hub-service-nodes", "1").value();
+    return placement::node_of(placement::services, row).value().candidates.at(0);
+  }
+  void pause() {
+    placement::Placement row = placed();
+    row.paused = true;
+    place(row);
+    pass(Millis{500});
+  }
+  Result<record::Outcome> write_through(cluster::Cluster& cluster) {
+    auto command = record::single(record::put_action("tally", "child", json::Value::object()));
+    command.operation = cluster.make_operation_id();
+    Result<record::Outcome> outcome;
+    cluster.submit(std::move(command), clock.monotonic() + Millis{1'000},
+                   [&outcome](auto given) { outcome = std::move(given); });
+    settle();
+    return outcome;
+  }
+};
+
+TEST_F(SupervisionTest, ChildrenAreShownAndFencedAndEndWithTheirService) {
+  run_service();
+  const caf::actor child = seen.self->spawn([] { return caf::behavior{[](int) {}}; });
+  supervision_of(*seen.self).show_worker({4711});
+  cluster::Cluster& lent = seen.self->cluster();
+  pass(Millis{200});
+  ASSERT_EQ(parts.branches->get()->size(), 2U);
+  EXPECT_EQ(parts.branches->get()->at(0).pid, 4711U);
+  EXPECT_EQ(parts.branches->get()->at(1).supervisor, "tally");
+  EXPECT_FALSE(write_through(lent).value().refused);
+  placement::Placement row = placed();
+  row.epoch += 1;
+  place(row);
+  EXPECT_EQ(write_through(lent).value().refused, Errc::precondition_failed);
+  EXPECT_EQ(seen.alive, 0) << "before the host has looked";
+  EXPECT_FALSE(alive(child));
+  EXPECT_FALSE(write_through(lent));
+}
+
+TEST_F(SupervisionTest, AViewIsReleasedWithItsServiceEvenInTheMiddleOfAScan) {
+  library = "libtally.so";
+  define();
+  for (int i = 0; i < 200; ++i) order(std::to_string(i));
+  run_service();
+  const auto holders = backend.state.use_count();
+  const auto view = seen.self->view().value();
+  EXPECT_EQ(backend.state.use_count(), holders + 1);
+  std::vector<std::string> keys;
+  view->scan_records("orders", "", "", [&](std::string_view key, const record::Record&) {
+    if (keys.empty()) pause();
+    EXPECT_EQ(backend.state.use_count(), holders);
+    keys.emplace_back(key);
+    return true;
+  });
+  EXPECT_EQ(keys.size(), 200U);
+  EXPECT_EQ(std::ranges::adjacent_find(keys, std::greater_equal<>{}), keys.end());
+}
+
+TEST_F(SupervisionTest, AFailingTimerBacksOffWhileChangesGoOn) {
+  seen.has_bad_timer = true;
+  run_service();
+  pass(Millis{40'000});
+  order("A");
+  pass(Millis{500});
+  EXPECT_EQ(tally(), R"({"n":1})");
+  EXPECT_LT(seen.made, 9);
+  EXPECT_THAT(candidate().progress.stuck, HasSubstr("timer 'bad' keeps failing: planted"));
+}
+
+TEST_F(SupervisionTest, ReplacedTimersLeaveNothingInTheClock) {
+  run_service();
+  const auto& schedule = dynamic_cast<caf::detail::test_actor_clock&>(system().clock()).schedule();
+  const std::size_t before = schedule.size();
+  for (int minutes = 1'000; minutes > 0; --minutes)
+    seen.self->set_timer("watchdog", std::chrono::minutes{minutes});
+  EXPECT_EQ(schedule.size(), before + 1);
+}
+
+TEST_F(SupervisionTest, ANodeDeclinesAFailedServiceUntilAnOperatorActs) {
+  seen.throws = true;
+  run_service();
+  EXPECT_THAT(candidate().declines, HasSubstr("planted"));
+  pause();
+  EXPECT_EQ(candidate().declines, "");
+}
+
+TEST_F(SupervisionTest, EachShardRunsAndFollowsThePauseOfTheFirst) {
+  shards = 3;
+  define();
+  run_service();
+  definitions = std::make_shared<Definitions>(*definitions);
+  pass(Millis{500});
+  EXPECT_EQ(seen.made, 3);
+  EXPECT_EQ(seen.self->service(), "tally.2");
+  pause();
+  EXPECT_EQ(seen.alive, 0);
+}
+
+// An adapter whose worker receives nothing while it hangs.
+struct Hanging final : Service {
+  struct Deaf final : caf::event_based_actor {
+    Deaf(caf::actor_config& config, const bool* flag) : event_based_actor{config}, hangs{flag} {}
+    using event_based_actor::enqueue;
+    void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* from) override {
+      if (!*hangs) event_based_actor::enqueue(std::move(message), from);
+    }
+    caf::behavior make_behavior() override {
+      return {[](int) {}};
+    }
+    const bool* hangs;
+  };
+
+  Hanging() : Service{"tally", "tally", "1"} {}
+  kit::SupervisorSpec supervise(const Tenure&) const override {
+    kit::SupervisorSpec spec;
+    kit::ChildSpec& child = spec.children.emplace_back();
+    child.answers_within = Millis{500};
+    child.start = [this](kit::StartContext& context) -> Result<caf::actor> {
+      return workers.emplace_back(context.spawn<Deaf>(&hangs));
+    };
+    return spec;
+  }
+  bool hangs = true;
+  mutable std::vector<caf::actor> workers;
+};
+
+TEST_F(SupervisionTest, AHungAdapterIsReplacedTwiceUnderNewEpochs) {
+  const auto hanging = std::make_shared<Hanging>();
+  parts.statuses = nullptr;
+  parts.services = [all = std::make_shared<Services>(Services{{hanging}, {}})] { return all; };
+  start();
+  pass(Millis{40'000});
+  EXPECT_EQ(hanging->workers.size(), 3U);
+  EXPECT_EQ(placed().epoch, 3U);
+  EXPECT_THAT(candidate().declines, HasSubstr("still hang"));
+  hanging->hangs = false;
+  for (const caf::actor& worker : std::exchange(hanging->workers, {})) stop(worker);
 }
 
 }  // namespace

@@ -1,0 +1,97 @@
+// Presents each definition to the host as a Service whose one actor is Hosted.
+#include <utility>
+
+#include "actors/service_host/hosted.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/cluster/service_levels.hpp"
+#include "runtime/metrics/families.hpp"
+#include "runtime/store/node_store.hpp"
+
+namespace mainstay::service_host {
+
+namespace {
+
+class HostedService final : public Service {
+ public:
+  HostedService(std::shared_ptr<const Definition> definition, HostedParts parts)
+      : Service{definition->name, definition->kind, definition->hash, definition->everywhere,
+                definition->zone},
+        definition_{std::move(definition)},
+        parts_{std::move(parts)} {}
+
+  kit::SupervisorSpec supervise(const Tenure& tenure) const override {
+    kit::ChildSpec child;
+    child.name = name;
+    child.restart = kit::RestartKind::transient;
+    child.answers_within = definition_->answers_within;
+    child.start = [definition = definition_, parts = parts_, health = health_,
+                   follower = make_follower(*definition_, parts_, health_),
+                   tenure](kit::StartContext& context) -> Result<caf::actor> {
+      if (!parts.threads) return context.spawn<Hosted>(definition, tenure, parts, health, follower);
+      return context.spawn<Hosted, caf::detached>(definition, tenure, parts, health, follower);
+    };
+    kit::SupervisorSpec spec;
+    spec.name = "service " + name;
+    spec.budget = definition_->restarts;
+    spec.children.push_back(std::move(child));
+    return spec;
+  }
+  void leave() const override {
+    parts_.hold_log(name, 0);
+    health_->reset();
+  }
+  placement::Progress progress() const override {
+    const MonotonicTime now = parts_.clock->monotonic();
+    // Any other service moves to a node that has a leader.
+    if (everywhere) health_->on_leader_check(now, parts_.cluster->standing().leader != NodeId{});
+    return health_->report(now);
+  }
+  void show(const record::StateReader& view) const override {
+    metrics::Registry& registry = *parts_.registry;
+    const placement::Progress now = progress();
+    metrics::service_lag(registry, name).set(static_cast<double>(now.lag_seconds));
+    metrics::service_stuck(registry, name).set(now.stuck.empty() ? 0 : 1);
+    metrics::service_rejected_writes(registry, name).add(0);
+    metrics::service_dead_letters(registry, name)
+        .set(static_cast<double>(cluster::dead_letters::count(view, name)));
+  }
+  std::uint64_t needs_log_from(const record::StateReader& view) const override {
+    if (kind != cluster::backups::kind || parts_.store == nullptr) return 0;
+    return cluster::backups::unsaved_from(view, name, parts_.store->identity().cluster);
+  }
+  std::string declines(const record::StateReader& view) const override {
+    const std::uint64_t from = needs_log_from(view);
+    if (from == 0 || parts_.store->log().read(from, from, 0)) return {};
+    return "this node does not have all log entries that are still to be backed up";
+  }
+
+ private:
+  const std::shared_ptr<const Definition> definition_;
+  const HostedParts parts_;
+  const std::shared_ptr<Health> health_ = std::make_shared<Health>();
+};
+
+}  // namespace
+
+LookAtServices services_of(LookAtDefinitions definitions, HostedParts parts) {
+  return services_from(
+      with_shards(std::move(definitions)),
+      [parts = std::move(parts)](const std::shared_ptr<const Definition>& definition,
+                                 const Definitions&) -> ServicePtr {
+        return std::make_shared<const HostedService>(definition, parts);
+      });
+}
+
+std::vector<std::pair<std::string, std::string>> collections() {
+  auto all = cluster::backups::collections();
+  all.insert(all.end(),
+             {{placement::services.placed, R"({"description":"Services: where each runs"})"},
+              {placement::services.nodes,
+               R"({"description":"Which services each node could run, and how they do"})"},
+              {cluster::service_levels::spans, R"({"description":"When each node was served"})"},
+              {positions_collection,
+               R"({"description":"How far each service has followed the changes"})"}});
+  return all;
+}
+
+}  // namespace mainstay::service_host

@@ -1,0 +1,209 @@
+#include "actors/service_host/instance.hpp"
+
+#include <utility>
+
+#include <caf/actor_system.hpp>
+#include <caf/event_based_actor.hpp>
+#include <caf/send.hpp>
+#include <fmt/format.h>
+
+#include "actors/kit/errors.hpp"
+
+namespace mainstay::service_host {
+
+struct RunCallback {
+  std::function<void()> run;
+};
+
+}  // namespace mainstay::service_host
+
+MAINSTAY_OWN_MESSAGE(mainstay::service_host::RunCallback)
+
+namespace mainstay::service_host {
+
+namespace {
+
+constexpr std::size_t shown_children_max = 20;
+
+// It ends when neither the instance nor a pending call refers to it any more.
+caf::behavior run_callbacks(caf::event_based_actor* self) {
+  kit::route_errors(*self, "callbacks");
+  return {[](const RunCallback& callback) { callback.run(); }};
+}
+
+// A callback that retries at once would recurse until the stack overflows, so its retry is dropped.
+template <class Answer>
+void reject_call(const Instance::Done<Answer>& done, const Error& error) {
+  thread_local std::weak_ptr<bool> rejecting;
+  if (!rejecting.expired()) return;
+  const auto until_return = std::make_shared<bool>();
+  rejecting = until_return;
+  done(Failure{error});
+}
+
+}  // namespace
+
+void Instances::begin(const std::shared_ptr<Instance>& instance) {
+  const std::lock_guard lock{mutex_};
+  current_ = instance;
+  if (is_closed_) instance->close();
+}
+
+void Instances::close() {
+  const std::lock_guard lock{mutex_};
+  is_closed_ = true;
+  if (const auto instance = std::exchange(current_, {}).lock()) instance->close();
+}
+
+std::vector<cluster::Branch> Instances::branches(const std::string& service) const {
+  const std::lock_guard lock{mutex_};
+  const auto instance = current_.lock();
+  return instance ? instance->branches(service) : std::vector<cluster::Branch>{};
+}
+
+void Instance::close() {
+  std::unique_lock lock{mutex_};
+  is_closed_ = true;
+  const auto children = std::exchange(children_, {});
+  const auto views = std::exchange(views_, {});
+  const caf::actor callbacks = std::exchange(callbacks_, nullptr);
+  service_ = nullptr;
+  worker_.reset();
+  lock.unlock();
+  for (const auto& [id, child] : children) caf::anon_send_exit(child, caf::exit_reason::kill);
+  for (const auto& weak : views)
+    if (const auto open = weak.lock()) open->revoke();
+}
+
+Result<void> Instance::check_open() const {
+  if (is_closed_) return fail(Errc::not_ready, "this instance of the service has been stopped");
+  return {};
+}
+
+cluster::Cluster& Instance::lend() {
+  static std::mutex mutex;
+  static auto* const lent = new std::vector<std::shared_ptr<Instance>>;
+  if (!is_lent_.exchange(true)) {
+    const std::lock_guard lock{mutex};
+    lent->push_back(shared_from_this());
+  }
+  return *this;
+}
+
+caf::actor Instance::service_actor() const {
+  const std::lock_guard lock{mutex_};
+  return caf::actor_cast<caf::actor>(service_);
+}
+
+// --- the cluster ---
+
+// The cluster calls `done` on threads that serve all clients of the node.
+template <class Answer>
+Instance::Done<Answer> Instance::off_node_threads(Done<Answer> done) {
+  if (!parts_.may_hang) return done;
+  const caf::actor service = service_actor();
+  const std::lock_guard lock{mutex_};
+  if (!service || is_closed_) return done;
+  if (!callbacks_) {
+    callbacks_ = service->home_system().spawn<caf::detached>(run_callbacks);
+    // An exception in a callback is a failure of the service.
+    callbacks_->attach_functor([owner = service_](const caf::error& reason) {
+      if (reason == caf::sec::runtime_error)
+        if (const auto to = caf::actor_cast<caf::actor>(owner))
+          caf::anon_send(to, caf::exit_msg{nullptr, reason});
+    });
+  }
+  return [to = callbacks_, done = std::move(done)](Result<Answer> answer) mutable {
+    caf::anon_send(to, RunCallback{std::bind_front(std::move(done), std::move(answer))});
+  };
+}
+
+void Instance::add_fence(record::Command& command) const {
+  command.checks.insert(command.checks.end(), parts_.fence.begin(), parts_.fence.end());
+}
+
+void Instance::submit_fenced(record::Command command, MonotonicTime deadline,
+                             Done<record::Outcome> done) {
+  if (const auto open = check_open(); !open) return reject_call(done, open.error());
+  const std::size_t fence_at = command.checks.size() - parts_.fence.size();
+  parts_.cluster->submit(
+      std::move(command), deadline,
+      [self = shared_from_this(), fence_at,
+       done = std::move(done)](Result<record::Outcome> outcome) {
+        const bool is_over = outcome && outcome->refused == Errc::precondition_failed &&
+                             outcome->part == record::Part::check && outcome->position >= fence_at;
+        done(std::move(outcome));
+        if (const caf::actor service = is_over ? self->service_actor() : caf::actor{})
+          caf::anon_send_exit(service, caf::exit_reason::user_shutdown);
+      });
+}
+
+void Instance::submit(record::Command command, MonotonicTime deadline, Done<record::Outcome> done) {
+  add_fence(command);
+  submit_fenced(std::move(command), deadline, off_node_threads(std::move(done)));
+}
+
+void Instance::read_barrier(cluster::ReadNeed need, MonotonicTime deadline, Done<void> done) {
+  done = off_node_threads(std::move(done));
+  if (const auto open = check_open(); !open) return reject_call(done, open.error());
+  parts_.cluster->read_barrier(need, deadline, std::move(done));
+}
+
+void Instance::wait_revision(record::Revision after, MonotonicTime deadline,
+                             Done<record::Revision> done) {
+  done = off_node_threads(std::move(done));
+  if (const auto open = check_open(); !open) return reject_call(done, open.error());
+  parts_.cluster->wait_revision(after, deadline, std::move(done));
+}
+
+Result<std::shared_ptr<const record::StateReader>> Instance::view() {
+  TRY_ASSIGN(auto state, parts_.cluster->view());
+  const std::lock_guard lock{mutex_};
+  TRY(check_open());
+  if (!parts_.may_hang) return state;
+  auto revocable = make_revocable(std::move(state), *parts_.cluster);
+  std::erase_if(views_, [](const auto& weak) { return weak.expired(); });
+  views_.push_back(revocable);
+  return revocable;
+}
+
+Result<record::Lookup> Instance::look_up(const std::string& collection, const std::string& key) {
+  TRY(check_open());
+  return parts_.cluster->look_up(collection, key);
+}
+
+// --- children ---
+
+// The reference is weak, so a child that nobody can reach still ends by itself.
+void Instance::adopt(const caf::actor& child) {
+  if (const std::lock_guard lock{mutex_}; is_closed_)
+    caf::anon_send_exit(child, caf::exit_reason::kill);
+  else
+    children_.emplace(child.id(), child.address());
+  ++*parts_.live_children;
+  child->attach_functor([self = shared_from_this(), id = child.id()] {
+    const std::lock_guard lock{self->mutex_};
+    self->children_.erase(id);
+    --*self->parts_.live_children;
+  });
+}
+
+void Instance::show_worker(WorkerProcess worker) {
+  const std::lock_guard lock{mutex_};
+  worker_ = std::move(worker);
+}
+
+std::vector<cluster::Branch> Instance::branches(const std::string& service) const {
+  const std::lock_guard lock{mutex_};
+  std::vector<cluster::Branch> all;
+  if (worker_)
+    all.push_back({service + "/worker", service, worker_->pid != 0 ? "running" : "stopped",
+                   worker_->restarts, worker_->last_end, static_cast<std::uint64_t>(worker_->pid)});
+  std::size_t left = children_.size();
+  for (auto at = children_.begin(); left > 0 && all.size() < shown_children_max; ++at, --left)
+    all.push_back({fmt::format("{}/actor-{}", service, at->first), service, "running"});
+  if (left > 0) all.push_back({fmt::format("{}/+{}", service, left), service, "running"});
+  return all;
+}
+
+}  // namespace mainstay::service_host

@@ -1,0 +1,129 @@
+// What a host tells others about its services: its row, their states, metrics and the tree.
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "actors/service_host/instance.hpp"
+#include "actors/service_host/service_host.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/metrics/families.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::service_host {
+
+namespace {
+
+// A definition is listed apart from its service, which may still run with an earlier one.
+kit::ChildStatus invalid_definition(const std::string& name, const std::string& mistake,
+                                    bool has_earlier) {
+  const std::string effect = has_earlier ? "the service keeps its last valid definition only until "
+                                           "this node restarts: "
+                                         : "the service cannot run on this node: ";
+  return {name + " (definition)", kit::ChildState::failed, false, 0, 0, effect + mistake};
+}
+
+cluster::Branch branch_of(std::string name, std::string parent, const kit::ChildStatus& status) {
+  return {std::move(name), std::move(parent), std::string{to_string(status.state)}, status.restarts,
+          status.last_end};
+}
+
+}  // namespace
+
+void ServiceHost::show_node(const record::StateReader& view, const cluster::Standing& standing,
+                            std::vector<record::Command>& writes) const {
+  placement::Node row;
+  row.node = parts_.node.value;
+  row.boot = boot_text_;
+  row.draining = standing.draining;
+  row.zone = parts_.zone;
+  row.priority = parts_.priority;
+  for (const ServicePtr& service : services_->usable)
+    row.candidates.push_back({service->name,
+                              service->kind,
+                              service->hash,
+                              service->everywhere,
+                              "",
+                              "",
+                              {},
+                              service->zone,
+                              declines(view, *service)});
+  for (const kit::ChildStatus& status : states())
+    for (placement::Candidate& candidate : row.candidates)
+      if (candidate.name == status.name) {
+        candidate.state = to_string(status.state);
+        candidate.detail = well_formed(status.last_end);
+        if (const auto at = progress_.find(status.name); at != progress_.end())
+          candidate.progress = at->second;
+      }
+  row.mistakes = services_->mistakes;
+  const std::string key = std::to_string(parts_.node.value);
+  const json::Value value = to_value(parts_.tables, row);
+  // Who never had a definition says nothing; who has none any more takes back what it said.
+  const auto known = record::find_value(view, parts_.tables.nodes, key);
+  if (known ? *known == value : services_->empty()) return;
+  writes.push_back(record::guarded_put(view, parts_.tables.nodes, key, value));
+}
+
+void ServiceHost::show_states() {
+  std::map<std::string, bool> is_down;
+  for (const ServicePtr& service : services_->usable) is_down[service->name] = false;
+  std::vector<kit::ChildStatus> all = states();
+  for (const kit::ChildStatus& status : all)
+    is_down[status.name] =
+        status.state != kit::ChildState::running && status.state != kit::ChildState::starting;
+  for (const auto& [name, mistake] : services_->mistakes) {
+    const bool has_earlier = std::ranges::any_of(
+        services_->usable, [&name = name](const ServicePtr& one) { return one->name == name; });
+    all.push_back(invalid_definition(name, mistake, has_earlier));
+    is_down[name] = true;
+  }
+  for (const auto& [name, down] : is_down)
+    metrics::service_down(*parts_.registry, name).set(down ? 1 : 0);
+  parts_.statuses->set(std::make_shared<const std::vector<kit::ChildStatus>>(std::move(all)));
+}
+
+void ServiceHost::show_quarantines() {
+  if (parts_.registry == nullptr) return;
+  const auto& family =
+      parts_.statuses ? metrics::service_quarantined : metrics::adapter_quarantined;
+  const std::set<std::string> names = defined_names();
+  for (const std::string& name : names)
+    family(*parts_.registry, name).set(quarantines_.reasons().contains(name) ? 1 : 0);
+  // A definition that was removed must not keep an alert firing.
+  for (const std::string& name : std::exchange(shown_, names)) {
+    if (names.contains(name)) continue;
+    family(*parts_.registry, name).set(0);
+    if (!parts_.statuses) continue;
+    for (const auto& gauge : {metrics::service_down, metrics::service_lag, metrics::service_stuck,
+                              metrics::service_dead_letters})
+      gauge(*parts_.registry, name).set(0);
+  }
+}
+
+std::vector<kit::ChildStatus> ServiceHost::states() const {
+  std::vector<kit::ChildStatus> all;
+  for (const auto& [name, running] : running_) all.push_back(running.status);
+  for (const auto& [name, failed] : failed_)
+    if (!running_.contains(name)) all.push_back(failed.status);
+  for (const auto& [name, reason] : quarantines_.reasons())
+    all.push_back({name, kit::ChildState::quarantined, false, 0, 0, reason});
+  return all;
+}
+
+// Services are in `statuses` already. Adapters get a prefix, because a service may have their name.
+void ServiceHost::show_branches() const {
+  std::vector<cluster::Branch> all;
+  const std::string prefix = std::string{parts_.tables.one} + " ";
+  if (!parts_.statuses) {
+    for (const kit::ChildStatus& status : states())
+      all.push_back(branch_of(prefix + status.name, parts_.name, status));
+    for (const auto& [name, running] : running_)
+      for (const kit::ChildStatus& worker : running.children)
+        all.push_back(branch_of(worker.name, prefix + name, worker));
+  }
+  for (const auto& [name, running] : running_)
+    std::ranges::move(running.instances->branches(name), std::back_inserter(all));
+  parts_.branches->set(std::make_shared<const std::vector<cluster::Branch>>(std::move(all)));
+}
+
+}  // namespace mainstay::service_host

@@ -1,0 +1,39 @@
+// Remembers how one service or adapter has failed on this node. The node declines it for a while,
+// so that the leader moves it. The periods grow, which limits the moves of one that fails
+// everywhere.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "runtime/base/time.hpp"
+
+namespace mainstay::service_host {
+
+class Setbacks {
+ public:
+  void on_failed(MonotonicTime now, std::string reason) {
+    if (now >= until_) period_ = std::clamp(2 * period_, period_min, period_max);
+    until_ = now + period_;
+    reason_ = std::move(reason);
+  }
+  void on_replaced() { patience_ = std::min(2 * patience_, patience_max); }
+
+  // Why the node declines it, or "".
+  std::string declines(MonotonicTime now) const { return now < until_ ? reason_ : ""; }
+  // How long it may stay silent after it has missed `answers_within`. This doubles with each
+  // replacement, so that work which is only slow can finish.
+  Millis patience(Millis answers_within) const { return patience_ * answers_within; }
+
+ private:
+  static constexpr Millis period_min{10 * 60'000}, period_max{24 * 3'600'000};
+  static constexpr int patience_max = 1'024;
+
+  MonotonicTime until_{};
+  Millis period_{0};
+  std::string reason_;
+  int patience_ = 2;
+};
+
+}  // namespace mainstay::service_host

@@ -1,0 +1,35 @@
+// What a built-in service can ask of its host, in addition to service::Self. Use it only on the
+// service's own thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "actors/kit/service.hpp"
+#include "actors/service_host/definition.hpp"
+
+namespace mainstay::service_host {
+
+// A child process of a service, as the supervision tree shows it.
+struct WorkerProcess {
+  int pid = 0;  // It is 0 while no process runs.
+  std::uint64_t restarts = 0;
+  std::string last_end = {};
+};
+
+class Supervision {
+ public:
+  virtual ~Supervision() = default;
+
+  virtual const Definition& definition() const = 0;
+  virtual void show_worker(WorkerProcess worker) = 0;
+  // Reports on work other than followed changes. `lag` is the age of the oldest waiting item. The
+  // service is shown as stuck until it reports an empty reason.
+  virtual void show_progress(Millis lag, std::string stuck) = 0;
+};
+
+inline Supervision& supervision_of(service::Self& self) {
+  return dynamic_cast<Supervision&>(self);
+}
+
+}  // namespace mainstay::service_host
