@@ -2,7 +2,7 @@ include(GNUInstallDirs)
 
 # The adapters, for the daemon that runs them and for the tool that tries their files.
 mainstay_library(daemon_adapters
-  SOURCES adapter_kinds.cpp adapters.cpp definition_files.cpp file_trial.cpp
+  SOURCES adapter_kinds.cpp adapters.cpp definition_files.cpp file_trial.cpp libraries.cpp settings_checks.cpp
   DEPENDS mainstay_base mainstay_integration mainstay_sys
   PRIVATE_DEPENDS
     mainstay_actors_adapters_edi
@@ -17,7 +17,7 @@ mainstay_library(daemon_adapters
 
 mainstay_library(daemon
   SOURCES allocator.cpp check_files.cpp daemon.cpp load_report.cpp monitor.cpp process_meter.cpp request_meter.cpp
-          server_meter.cpp services.cpp signals.cpp threads.cpp
+          server_meter.cpp services.cpp signals.cpp threads.cpp child_processes.cpp
   DEPENDS mainstay_config mainstay_events mainstay_http mainstay_metrics mainstay_sys
   PRIVATE_DEPENDS mainstay_actors_node mainstay_actors_service_host mainstay_actors_services mainstay_api
                   mainstay_daemon_adapters mainstay_integration mainstay_tls)

@@ -19,8 +19,7 @@ using integration::AdapterKinds;
 
 constexpr std::size_t definition_bytes_max = 1 * limits::mib;
 
-Result<void> add_library(const std::string& path, AdapterKinds& kinds) {
-  TRY_ASSIGN(void* const library, open_library(path));
+Result<void> add_kinds_of(void* library, const std::string& path, AdapterKinds& kinds) {
   const auto* version =
       static_cast<const std::uint32_t*>(dlsym(library, "mainstay_adapter_interface"));
   const auto add =
@@ -30,13 +29,17 @@ Result<void> add_library(const std::string& path, AdapterKinds& kinds) {
                                        "' is not an adapter library: its source code must register "
                                        "the adapters with the macro MAINSTAY_ADAPTERS(…)");
   if (*version != integration::adapter_interface_version)
-    return fail(Errc::unsupported,
+    return fail(Errc::wrong_version,
                 "library '" + path + "' was built for adapter interface version " +
                     std::to_string(*version) + ", but this release requires version " +
                     std::to_string(integration::adapter_interface_version) +
                     ". Rebuild the library");
   add(kinds);
   return {};
+}
+
+Result<void> add_library(Libraries& loader, const std::string& path, AdapterKinds& kinds) {
+  return loader.load(path, [&](void* library) { return add_kinds_of(library, path, kinds); });
 }
 
 Result<void> try_out(const AdapterDefinition& definition, const AdapterKinds& kinds) {
@@ -87,7 +90,8 @@ Result<OneAdapter> read_adapter(const std::string& file) {
              }));
   auto kinds = std::make_shared<AdapterKinds>();
   add_built_in_kinds(*kinds);
-  if (!one.definition.library.empty()) TRY(add_library(library_of(one.definition), *kinds));
+  Libraries loader;
+  if (!one.definition.library.empty()) TRY(add_library(loader, library_of(one.definition), *kinds));
   one.kinds = std::move(kinds);
   return one;
 }
@@ -104,8 +108,10 @@ AdapterFiles::AdapterFiles(std::string directory, const sys::Clock& clock,
 
 Result<std::unique_ptr<AdapterFiles>> AdapterFiles::open(std::string directory,
                                                          const sys::Clock& clock,
-                                                         const sys::CrashNotes* crashes) {
+                                                         const sys::CrashNotes* crashes,
+                                                         Libraries loader) {
   std::unique_ptr<AdapterFiles> files{new AdapterFiles{std::move(directory), clock, crashes}};
+  files->loader_ = std::move(loader);
   TRY_ASSIGN(const auto definitions, files->files_.open());
   files->read(definitions);
   return files;
@@ -124,7 +130,7 @@ integration::DefinitionsPtr AdapterFiles::current() const {
 Result<void> AdapterFiles::load_library(const std::string& file, integration::Definitions& into) {
   if (libraries_.contains(file)) return {};
   auto kinds = std::make_shared<AdapterKinds>(*into.kinds);
-  TRY(add_library(file, *kinds));
+  TRY(add_library(loader_, file, *kinds));
   into.kinds = std::move(kinds);
   libraries_.insert(file);
   return {};
@@ -140,8 +146,10 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
     return {};
   }
   const auto good = sys::load_contained(crashes_, definition.name, [&]() -> Result<void> {
-    if (!definition.library.empty()) TRY(load_library(library_of(definition), into));
-    return try_out(definition, *into.kinds);
+    if (definition.library.empty()) return try_out(definition, *into.kinds);
+    TRY(load_library(library_of(definition), into));
+    return checks_.run(file + definition.hash,
+                       [definition, kinds = into.kinds] { return try_out(definition, *kinds); });
   });
   if (!good) return fail(good.error().code, file + ": " + good.error().message);
   if (known) log_info("adapter", "{}: reloaded the changed definition", definition.name);

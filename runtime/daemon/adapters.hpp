@@ -11,6 +11,8 @@
 
 #include "runtime/base/result.hpp"
 #include "runtime/daemon/definition_files.hpp"
+#include "runtime/daemon/libraries.hpp"
+#include "runtime/daemon/settings_checks.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/sys/clock.hpp"
@@ -32,7 +34,8 @@ class AdapterFiles {
   // "" has none. Errors: io_error (the directory cannot be read). The clock and `crashes`, which
   // may be null, must outlive it.
   static Result<std::unique_ptr<AdapterFiles>> open(std::string directory, const sys::Clock& clock,
-                                                    const sys::CrashNotes* crashes = nullptr);
+                                                    const sys::CrashNotes* crashes = nullptr,
+                                                    Libraries loader = {});
 
   // The definitions as they are now. Every definition is read with its mappings, and its adapter is
   // made once, so that a mistake shows now and not when another node dies; it concerns that adapter
@@ -52,6 +55,8 @@ class AdapterFiles {
   mutable std::mutex mutex_;  // guards writes to now_, and reads by other threads
   integration::DefinitionsPtr now_;
   std::set<std::string> libraries_;
+  Libraries loader_;
+  SettingsChecks checks_;
 };
 
 }  // namespace mainstay::daemon

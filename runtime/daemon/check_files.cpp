@@ -46,14 +46,17 @@ std::vector<std::string> check_files(const config::Config& config) {
                             {config.cluster_name, NodeId{config.node_id}}));
   if (!config.api_tls_certificate.empty())
     note(tls::ServerContextSource::open({config.api_tls_certificate, config.api_tls_key}));
-  const auto adapters = AdapterFiles::open(config.adapters_directory, sys::system_clock());
+  const Libraries libraries{config.data_directory, service::interface_release, false};
+  const auto adapters =
+      AdapterFiles::open(config.adapters_directory, sys::system_clock(), nullptr, libraries);
   note(adapters);
   if (adapters) {
     const integration::DefinitionsPtr definitions = (*adapters)->look();
     for (const auto& [name, mistake] : definitions->mistakes) problems.push_back(mistake);
     for (const auto& definition : definitions->usable) find_unmapped_types(*definition, problems);
   }
-  const auto services = ServiceFiles::open(config.services_directory, sys::system_clock());
+  const auto services =
+      ServiceFiles::open(config.services_directory, sys::system_clock(), nullptr, libraries);
   note(services);
   if (services)
     for (const auto& [name, mistake] : (*services)->look()->mistakes) problems.push_back(mistake);

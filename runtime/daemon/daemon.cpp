@@ -19,6 +19,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/allocator.hpp"
+#include "runtime/daemon/child_processes.hpp"
 #include "runtime/daemon/load_report.hpp"
 #include "runtime/daemon/monitor.hpp"
 #include "runtime/daemon/process_meter.hpp"
@@ -59,6 +60,7 @@ std::atomic<const upgrade::Installation*> successor{nullptr};
 // The exit code, unless the process becomes its successor: whoever starts nodes must try again
 // where that fails.
 int go_on_or(int exit_code) {
+  end_child_groups();
   const upgrade::Installation* installation = successor;
   if (installation == nullptr) return exit_code;
   std::fflush(nullptr);
@@ -342,14 +344,15 @@ int run(const config::Config& config, const Surroundings& around) {
   watch_threads();
   sys::CrashNotes adapter_crashes{config.data_directory, "adapter"};
   sys::CrashNotes service_crashes{config.data_directory, "service"};
+  const Libraries libraries{config.data_directory, around.release, true};
   const auto adapters =
-      AdapterFiles::open(config.adapters_directory, *around.clock, &adapter_crashes);
+      AdapterFiles::open(config.adapters_directory, *around.clock, &adapter_crashes, libraries);
   if (!adapters) {
     log_error("mainstayd", "{}", to_string(adapters.error()));
     return EXIT_FAILURE;
   }
   const auto services =
-      ServiceFiles::open(config.services_directory, *around.clock, &service_crashes);
+      ServiceFiles::open(config.services_directory, *around.clock, &service_crashes, libraries);
   if (!services) {
     log_error("mainstayd", "{}", to_string(services.error()));
     return EXIT_FAILURE;

@@ -21,8 +21,12 @@ constexpr Millis try_again_every{10'000};
 
 }  // namespace
 
-DefinitionFiles::DefinitionFiles(std::string option, std::string directory, const sys::Clock& clock)
-    : option_{std::move(option)}, directory_{std::move(directory)}, clock_{clock} {}
+DefinitionFiles::DefinitionFiles(std::string option, std::string directory, const sys::Clock& clock,
+                                 const std::string& subdirectory)
+    : option_{std::move(option)},
+      directory_{std::move(directory)},
+      subdirectory_{subdirectory.empty() ? sys::Path{} : sys::Path{directory_} / subdirectory},
+      clock_{clock} {}
 
 Result<std::vector<std::string>> DefinitionFiles::open() {
   if (directory_.empty()) return std::vector<std::string>{};
@@ -40,13 +44,19 @@ std::optional<DefinitionFiles::Stamp> DefinitionFiles::stamp_of(const std::strin
 Result<DefinitionFiles::Stamps> DefinitionFiles::stamps() const {
   Stamps stamps;
   std::error_code error;
-  // A range-based loop would throw if a network file system failed during the listing.
-  for (std::filesystem::directory_iterator entry{directory_, error}, end; !error && entry != end;
-       entry.increment(error))
-    if (entry->path().extension() == ".toml") stamps.emplace(entry->path().string(), std::nullopt);
-  if (error)
-    return fail(Errc::io_error,
-                option_ + " '" + directory_ + "' cannot be read: " + error.message());
+  std::vector<std::string> directories{directory_};
+  if (std::filesystem::is_directory(subdirectory_, error))
+    directories.push_back(subdirectory_.string());
+  for (const std::string& directory : directories) {
+    // A range-based loop would throw if a network file system failed during the listing.
+    for (std::filesystem::directory_iterator entry{directory, error}, end; !error && entry != end;
+         entry.increment(error))
+      if (entry->path().extension() == ".toml")
+        stamps.emplace(entry->path().string(), std::nullopt);
+    if (error)
+      return fail(Errc::io_error,
+                  option_ + " '" + directory + "' cannot be read: " + error.message());
+  }
   for (const auto& [file, stamp] : read_)
     if (!file.ends_with(".toml")) stamps.emplace(file, std::nullopt);
   for (auto& [file, stamp] : stamps) stamp = stamp_of(file);

@@ -20,7 +20,13 @@ namespace mainstay::daemon {
 class DefinitionFiles {
  public:
   // `option`: of the configuration, for messages. A directory "" has no files.
-  DefinitionFiles(std::string option, std::string directory, const sys::Clock& clock);
+  // The definitions in `subdirectory` count too, if it exists.
+  DefinitionFiles(std::string option, std::string directory, const sys::Clock& clock,
+                  const std::string& subdirectory = "");
+
+  bool is_in_subdirectory(const sys::Path& file) const {
+    return file.parent_path() == subdirectory_;
+  }
 
   // The definitions that are there, to be read now. Errors: io_error (the directory cannot be
   // read).
@@ -50,6 +56,7 @@ class DefinitionFiles {
   std::vector<std::string> begin_reading(const Stamps& found);
 
   const std::string option_, directory_;
+  const sys::Path subdirectory_;
   const sys::Clock& clock_;
   Stamps read_;  // as of the last reading
   Stamps seen_;  // as of the last look

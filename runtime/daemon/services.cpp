@@ -1,5 +1,7 @@
 #include "runtime/daemon/services.hpp"
 
+#include <algorithm>
+#include <filesystem>
 #include <string_view>
 #include <utility>
 
@@ -12,8 +14,7 @@ namespace mainstay::daemon {
 
 namespace {
 
-Result<sys::CodeRange> load_kinds(const std::string& path, service::Kinds& kinds) {
-  TRY_ASSIGN(void* const library, open_library(path));
+Result<sys::CodeRange> load_kinds(void* library, const std::string& path, service::Kinds& kinds) {
   const auto* release = static_cast<const char* const*>(dlsym(library, "mainstay_service_release"));
   const auto add = reinterpret_cast<service::AddServices>(dlsym(library, "mainstay_add_services"));
   if (release == nullptr || add == nullptr)
@@ -21,10 +22,10 @@ Result<sys::CodeRange> load_kinds(const std::string& path, service::Kinds& kinds
                                        "' is not a service library: its source code must register "
                                        "the services with the macro MAINSTAY_SERVICES(…)");
   if (std::string_view{*release} != service::interface_release)
-    return fail(Errc::unsupported, "library '" + path +
-                                       "' was built for the service interface of release " +
-                                       *release + ", but this node requires " +
-                                       service::interface_release + ". Rebuild the library");
+    return fail(Errc::wrong_version, "library '" + path +
+                                         "' was built for the service interface of release " +
+                                         *release + ", but this node requires " +
+                                         service::interface_release + ". Rebuild the library");
   add(kinds);
   dl_find_object loaded{};
   if (_dl_find_object(reinterpret_cast<void*>(add), &loaded) != 0) return sys::CodeRange{};
@@ -32,12 +33,30 @@ Result<sys::CodeRange> load_kinds(const std::string& path, service::Kinds& kinds
                         reinterpret_cast<std::uintptr_t>(loaded.dlfo_map_end)};
 }
 
+Result<service_host::Definition> service_definition_of(const sys::Path& path, json::Value table,
+                                                       bool is_in_actors) {
+  if (is_in_actors && table.find("kind") == nullptr)
+    table.set("kind", json::Value::string(placement::actor_kind));
+  TRY_ASSIGN(auto definition, service_host::parse_definition(path.stem().string(), table));
+  if (definition.runs_actors() != is_in_actors)
+    return fail(
+        Errc::invalid_argument,
+        is_in_actors
+            ? "this directory is only for durable actors. Move the file to its parent directory"
+            : "move this file to the subdirectory 'actors'. Here, it would block a rollback to "
+              "release 0.6");
+  definition.directory = std::filesystem::absolute(path.parent_path()).string();
+  return definition;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<ServiceFiles>> ServiceFiles::open(std::string directory,
                                                          const sys::Clock& clock,
-                                                         sys::CrashNotes* crashes) {
+                                                         sys::CrashNotes* crashes,
+                                                         Libraries loader) {
   std::unique_ptr<ServiceFiles> files{new ServiceFiles{std::move(directory), clock, crashes}};
+  files->loader_ = std::move(loader);
   TRY_ASSIGN(const auto definitions, files->files_.open());
   files->read(definitions);
   return files;
@@ -50,7 +69,18 @@ service_host::DefinitionsPtr ServiceFiles::look() {
 
 void ServiceFiles::read(const std::vector<std::string>& definitions) {
   auto next = std::make_shared<service_host::Definitions>();
-  take_each(definitions, *now_, *next,
+  std::vector<std::string> distinct;
+  for (const std::string& file : definitions) {
+    const sys::Path path{file}, service = path.parent_path().parent_path() / path.filename();
+    const auto is_service = [&service](const std::string& other) { return service == other; };
+    if (!files_.is_in_subdirectory(path) || std::ranges::none_of(definitions, is_service))
+      distinct.push_back(file);
+    else if (files_.read(file))
+      next->mistakes.emplace(
+          path.stem().string(),
+          file + ": " + service.string() + " has the same name. Rename or remove one of them");
+  }
+  take_each(distinct, *now_, *next,
             [this](const std::string& file, service_host::Definitions& into) {
               return take(file, into);
             });
@@ -63,7 +93,7 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
   const sys::Path path{file};
   const auto good = [&]() -> Result<void> {
     TRY_ASSIGN(service_host::Definition definition,
-               service_host::parse_definition(path.stem().string(), table));
+               service_definition_of(path, table, files_.is_in_subdirectory(path)));
     // What is known already is kept, so that it goes on as it runs.
     if (const auto known = find_definition(*now_, definition.name);
         known && known->hash == definition.hash) {
@@ -75,7 +105,8 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
     const auto load = [&]() -> Result<void> {
       TRY_ASSIGN(const Library loaded, library_at(library));
       TRY_ASSIGN(definition.made_by, loaded.kinds.find(definition.kind));
-      TRY(definition.made_by.check(definition.settings));
+      const auto check = std::bind_front(definition.made_by.check, definition.settings);
+      TRY(library.empty() ? check() : checks_.run(file + definition.hash, check));
       if (crashes_ != nullptr) crashes_->set_library(definition.name, loaded.code);
       return {};
     };
@@ -93,7 +124,11 @@ Result<ServiceFiles::Library> ServiceFiles::library_at(const std::string& path) 
   if (path.empty()) {
     services::add_built_in_kinds(library.kinds);
   } else {
-    TRY_ASSIGN(library.code, load_kinds(path, library.kinds));
+    const auto accept = [&](void* handle) -> Result<void> {
+      TRY_ASSIGN(library.code, load_kinds(handle, path, library.kinds));
+      return {};
+    };
+    TRY(loader_.load(path, accept));
   }
   return libraries_.emplace(path, std::move(library)).first->second;
 }

@@ -12,6 +12,9 @@
 #include "actors/service_host/definition.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/daemon/definition_files.hpp"
+#include "runtime/daemon/libraries.hpp"
+#include "runtime/daemon/settings_checks.hpp"
+#include "runtime/placement/shards.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/crash_notes.hpp"
 
@@ -23,7 +26,8 @@ class ServiceFiles {
   // "" has none. Errors: io_error (the directory cannot be read). The clock and `crashes`, which
   // may be null, must outlive it.
   static Result<std::unique_ptr<ServiceFiles>> open(std::string directory, const sys::Clock& clock,
-                                                    sys::CrashNotes* crashes = nullptr);
+                                                    sys::CrashNotes* crashes = nullptr,
+                                                    Libraries loader = {});
 
   // The definitions as they are now.
   service_host::DefinitionsPtr look();
@@ -35,7 +39,8 @@ class ServiceFiles {
   };
 
   ServiceFiles(std::string directory, const sys::Clock& clock, sys::CrashNotes* crashes)
-      : files_{"services.directory", std::move(directory), clock}, crashes_{crashes} {}
+      : files_{"services.directory", std::move(directory), clock, placement::actors_subdirectory},
+        crashes_{crashes} {}
   void read(const std::vector<std::string>& definitions);
   Result<void> take(const std::string& file, service_host::Definitions& into);
   // Loads a library once. The path "" gives the built-in kinds.
@@ -45,6 +50,8 @@ class ServiceFiles {
   sys::CrashNotes* const crashes_;
   service_host::DefinitionsPtr now_ = std::make_shared<const service_host::Definitions>();
   std::map<std::string, Library> libraries_;
+  Libraries loader_;
+  SettingsChecks checks_;
 };
 
 }  // namespace mainstay::daemon

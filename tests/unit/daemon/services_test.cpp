@@ -77,5 +77,30 @@ TEST_F(ServiceFilesTest, TheInterfaceIsOfThisRelease) {
   EXPECT_STREQ(service::interface_release, MAINSTAY_RELEASE);
 }
 
+TEST_F(ServiceFilesTest, ActorsHaveASubdirectoryAndShareTheNamesOfServices) {
+  write("order.toml", "kind = \"actor\"\n");
+  EXPECT_THAT(mistake(), HasSubstr("move this file to the subdirectory 'actors'"));
+  write("order.toml", "kind = \"low-stock\"\n");
+  std::filesystem::create_directory(directory + "/actors");
+  write("actors/order.toml", "shards = 7\n");
+  EXPECT_THAT(mistake(), HasSubstr("has the same name"));
+  std::filesystem::remove(directory + "/order.toml");
+  EXPECT_THAT(mistake(), HasSubstr("shards"));
+}
+
+TEST(SettingsChecksTest, ACheckThatHangsRunsOnceAndCountsWhenItEnds) {
+  SettingsChecks checks;
+  std::promise<Result<void>> end;
+  const auto hangs = [ended = end.get_future().share()] { return ended.get(); };
+  const auto passes = [] { return Result<void>{}; };
+  EXPECT_EQ(checks.run("a", hangs, Millis{1}).error().code, Errc::deadline_exceeded);
+  EXPECT_FALSE(checks.run("a", passes));
+  EXPECT_TRUE(checks.run("b", passes));
+  end.set_value(fail(Errc::invalid_argument, "late"));
+  Errc code = Errc::deadline_exceeded;
+  while (code == Errc::deadline_exceeded) code = checks.run("a", passes).error().code;
+  EXPECT_EQ(code, Errc::invalid_argument);
+}
+
 }  // namespace
 }  // namespace mainstay::daemon

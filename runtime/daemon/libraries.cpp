@@ -1,0 +1,131 @@
+#include "runtime/daemon/libraries.hpp"
+
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/log.hpp"
+#include "runtime/daemon/definition_files.hpp"
+
+namespace mainstay::daemon {
+
+namespace {
+
+constexpr std::size_t copied_bytes_max = 512 * limits::mib;
+// This file holds the name of the copy beside it that was accepted last.
+constexpr const char* accepted_name = "accepted";
+
+std::vector<sys::Path> files_below(const sys::Path& directory) {
+  std::vector<sys::Path> files;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator at{directory, error}, end; !error && at != end;
+       at.increment(error))
+    files.push_back(at->path());
+  return files;
+}
+
+Result<void> offer_to(const Libraries::Accept& accept, const Result<void*>& library) {
+  if (!library) return Failure{library.error()};
+  return accept(*library);
+}
+
+Result<void> write_copy(const sys::Path& copy, const std::string& content) {
+  if (sys::read_file(copy, copied_bytes_max).value_or("") == content) return {};
+  TRY(sys::make_directory(copy.parent_path()));
+  return sys::write_file_durably(copy, content);
+}
+
+Result<void> keep_only(const sys::Path& copy) {
+  TRY(sys::write_file_durably(copy.parent_path() / accepted_name, copy.filename().string()));
+  for (const sys::Path& file : files_below(copy.parent_path()))
+    if (file != copy && file.filename() != accepted_name) TRY(sys::remove_durably(file));
+  return {};
+}
+
+}  // namespace
+
+Libraries::Libraries(const sys::Path& data_directory, std::string release, bool keeps)
+    : root_{std::filesystem::absolute(data_directory / "libraries" / release)},
+      release_{std::move(release)},
+      keeps_{keeps} {
+  if (!keeps_) return;
+  for (const sys::Path& file : files_below(root_)) {
+    std::error_code error;
+    const sys::Path original = "/" / file.parent_path().lexically_relative(root_);
+    if (file.filename() == accepted_name && !std::filesystem::exists(original, error) && !error)
+      std::filesystem::remove_all(file.parent_path(), error);
+  }
+}
+
+// The file itself may be a link that an operator points at another build.
+sys::Path Libraries::copies_of(const sys::Path& file) const {
+  std::error_code ignored;
+  const sys::Path directory =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(file).parent_path(), ignored);
+  return root_ / directory.relative_path() / file.filename();
+}
+
+Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
+  std::error_code ignored;
+  const sys::Path own = path.parent_path() / release_ / path.filename();
+  const sys::Path& file = std::filesystem::exists(own, ignored) ? own : path;
+  auto loaded = load_and_keep(file, accept);
+  if (loaded || loaded.error().code != Errc::wrong_version) return loaded;
+  if (release_.empty()) return fail(Errc::unsupported, loaded.error().message);
+  if (!load_kept(file, accept))
+    return fail(Errc::unsupported,
+                fmt::format("{}, and install it as '{}'", loaded.error().message, own.string()));
+  log_warn("mainstayd",
+           "library '{}' was built for another release. The node uses the copy that release {} "
+           "last accepted",
+           file.string(), release_);
+  return {};
+}
+
+Result<void> Libraries::load_and_keep(const sys::Path& file, const Accept& accept) {
+  std::error_code ignored;
+  const std::string content = keeps_ && !std::filesystem::is_empty(file, ignored)
+                                  ? sys::read_file(file, copied_bytes_max).value_or("")
+                                  : "";
+  if (content.empty()) return offer_to(accept, open_library(file.string()));
+  const sys::Path copy = copies_of(file) / fmt::format("{:016x}.so", xxh3_128(content)[0]);
+  if (const auto known = rejected_.find(copy); known != rejected_.end())
+    return Failure{known->second};
+  auto kept = write_copy(copy, content);
+  // The original runs if it looks for files beside itself, or if the data directory forbids code.
+  const bool is_movable = content.find("$ORIGIN") == std::string::npos &&
+                          content.find("${ORIGIN}") == std::string::npos;
+  auto library = open_library((kept && is_movable ? copy : file).string());
+  if (!library) library = open_library(file.string());
+  if (auto accepted = offer_to(accept, library); !accepted) {
+    if (library) rejected_.emplace(copy, accepted.error());
+    if (sys::read_file(copy.parent_path() / accepted_name, limits::kib).value_or("") !=
+        copy.filename().string())
+      std::filesystem::remove(copy, ignored);
+    return accepted;
+  }
+  if (kept) kept = keep_only(copy);
+  if (!kept)
+    log_warn("mainstayd", "cannot keep a copy of library '{}' for a rollback: {}", file.string(),
+             to_string(kept.error()));
+  return {};
+}
+
+Result<void> Libraries::load_kept(const sys::Path& file, const Accept& accept) const {
+  TRY_ASSIGN(const std::string name, sys::read_file(copies_of(file) / accepted_name, limits::kib));
+  // If root checks the configuration, it must not run code that the node's user could have written.
+  const sys::Path data_directory = root_.parent_path().parent_path();
+  if (struct ::stat status{}; !keeps_ && ::getuid() == 0 &&
+                              (::stat(data_directory.c_str(), &status) != 0 || status.st_uid != 0))
+    return fail(Errc::forbidden, "the data directory belongs to another user");
+  return offer_to(accept, open_library((copies_of(file) / name).string()));
+}
+
+}  // namespace mainstay::daemon
