@@ -22,6 +22,7 @@ constexpr Millis silent_after{5'000};
 // Longer than a release on trial may take to be ready: its host says more then.
 constexpr Millis lost_after{60'000};
 constexpr Millis leader_grace{700};
+constexpr Millis watch_workloads_every{1'000};
 constexpr Millis read_max{1'000};
 // Counting what is lost reads all records.
 constexpr Millis set_version_max{10'000}, set_version_again{5'000};
@@ -141,6 +142,8 @@ Result<void> Upgrader::look() {
   if (leaving_) return {};
   if (plan) take_windows_over(*plan);
   if (plan) rehearse(*plan);
+  if (plan && between(workloads_watched_, parts_.clock->monotonic()) >= watch_workloads_every)
+    is_kept(watch_workloads(*plan));
   TRY(tell(plan));
   if (!plan || !plan->is_open()) return {};
   TRY(conduct(*plan));
@@ -265,6 +268,18 @@ void Upgrader::rehearse(const upgrade::Plan& plan) {
   if (!self_.rehearsal_note.empty()) log_warn("upgrader", "{}", self_.rehearsal_note);
 }
 
+// A downgrade may be the way out of an emergency, so only upgrades are watched.
+Result<void> Upgrader::watch_workloads(const upgrade::Plan& plan) {
+  if (plan.state > upgrade::State::moving || !upgrade::is_older(plan.from, plan.to)) return {};
+  workloads_watched_ = parts_.clock->monotonic();
+  std::optional<record::Command> update;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    update = workloads_.look(*view, plan, workloads_watched_, parts_.clock->wall());
+  }
+  return update ? write(*std::move(update)) : Result<void>{};
+}
+
 // As long as the last node has the earlier release.
 Result<void> Upgrader::compare_answers(const upgrade::Plan& plan) {
   if (!plan.shadow_reads || plan.state != upgrade::State::moving || plan.moved == plan.order.size())
@@ -294,6 +309,10 @@ Result<void> Upgrader::tell(const std::optional<upgrade::Plan>& plan) {
     self_.problem = point == storage::RollbackPoint::no_space ? no_space_for_snapshot : "";
   self_.failed = choice.failed;
   self_.why = choice.why;
+  if (plan && self_.release == plan->to && !workloads_.fault(*plan).empty()) {
+    self_.failed = self_.release;
+    self_.why = workloads_.fault(*plan);
+  }
   self_.lost_starts =
       choice.trial == self_.release ? std::max<std::uint64_t>(choice.starts, 1) - 1 : 0;
   return write_self();
@@ -358,7 +377,12 @@ Result<void> Upgrader::conduct(const upgrade::Plan& plan) {
   if (const auto version = upgrade::next_version(plan, seen)) return set_version(plan, *version);
   version_asked_ = {};
   const std::uint64_t wall = sys::millis_of(parts_.clock->wall());
-  if (!upgrade::next(plan, seen, wall)) return {};
+  const auto further = upgrade::next(plan, seen, wall);
+  if (!further) return {};
+  if (further->moved > plan.moved || further->state == upgrade::State::soaking) {
+    TRY(watch_workloads(plan));
+    if (!workloads_.is_settled(plan)) return {};
+  }
   return change(
       [&seen, wall](const upgrade::Plan& current) { return upgrade::next(current, seen, wall); });
 }

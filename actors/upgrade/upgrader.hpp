@@ -18,6 +18,7 @@
 #include "actors/upgrade/prober.hpp"
 #include "actors/upgrade/rehearser.hpp"
 #include "actors/upgrade/shadow_reader.hpp"
+#include "actors/upgrade/workload_watch.hpp"
 #include "runtime/api/backend.hpp"
 #include "runtime/cluster/node_port.hpp"
 #include "runtime/metrics/node_metrics.hpp"
@@ -62,6 +63,7 @@ class Upgrader final : public caf::event_based_actor {
   void take_windows_over(const upgrade::Plan& plan);
   void measure(const upgrade::Plan& plan);
   void rehearse(const upgrade::Plan& plan);
+  Result<void> watch_workloads(const upgrade::Plan& plan);
   Result<void> compare_answers(const upgrade::Plan& plan);
   Result<void> tell_leaving(const upgrade::Plan& plan);
   static bool is_kept(const Result<void>& change);
@@ -86,6 +88,8 @@ class Upgrader final : public caf::event_based_actor {
   Prober prober_;
   ShadowReader shadow_reader_;
   std::optional<Rehearser> rehearser_;
+  WorkloadWatch workloads_;
+  MonotonicTime workloads_watched_{};
   // When it was otherwise last; zero: never.
   MonotonicTime unready_since_{}, serves_since_{}, leader_seen_{}, leads_since_{}, version_asked_{};
   std::map<NodeId, MonotonicTime> heard_;

@@ -1,0 +1,112 @@
+#include "actors/upgrade/workload_watch.hpp"
+
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/placement/health.hpp"
+#include "runtime/placement/quarantine.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::upgrader {
+
+namespace {
+
+constexpr const char* workloads_key = "workloads";
+
+struct Workload {
+  // The cause of a stall may lie outside, so it counts only if the workload was seen working.
+  enum class State : std::uint8_t { working, starting, stalled, failed };
+  State state = State::working;
+  std::string detail;
+
+  // A failed one has this long to recover on another node.
+  Millis patience() const {
+    return Millis{state == State::failed ? 15'000 : state == State::stalled ? 60'000 : 180'000};
+  }
+};
+
+// Empty if it is not meant to run here. A crash starts a rollback by itself.
+std::optional<Workload> workload_of(const placement::Health& health) {
+  using State = placement::Health::State;
+  if (health.state == State::working) return Workload{};
+  if (health.state == State::starting) return Workload{Workload::State::starting, health.cause};
+  if (health.state != State::stopped || quarantine_of(health.placed)) return std::nullopt;
+  if (health.hosts.empty()) {
+    if (health.mistakes.empty()) return std::nullopt;
+    return Workload{Workload::State::stalled, health.mistakes.begin()->second};
+  }
+  return Workload{health.cause == "stuck" ? Workload::State::stalled : Workload::State::failed,
+                  health.detail.empty() ? health.cause : health.detail};
+}
+
+// As the nodes with this release report them. The keys read "service 'name'" or "adapter 'name'".
+std::map<std::string, Workload> workloads_under(const std::string& release,
+                                                const record::StateReader& view,
+                                                const upgrade::Plan& plan, WallTime wall) {
+  std::map<std::string, Workload> all;
+  const auto flows = integration::adapter_health(view, wall, {});
+  for (const placement::Tables* tables : {&placement::services, &placement::adapters}) {
+    std::set<std::uint64_t> others;
+    record::scan_rows(view, tables->nodes, "",
+                      [&others, &plan, &release](std::string_view, const json::Value& row) {
+                        if (const auto node = number_at(row, "node");
+                            plan.release_for(node) != release)
+                          others.insert(node);
+                        return true;
+                      });
+    for (const auto& [name, health] : placement::health_of(view, *tables, others)) {
+      auto one = workload_of(health);
+      if (!one || (health.hosts.empty() && release == plan.from)) continue;
+      // Release 0.6 reports no state for an adapter, so its heartbeats must tell.
+      const bool is_up = one->state == Workload::State::working ||
+                         (one->state == Workload::State::starting && release == plan.from);
+      if (const auto flow = flows.find(name);
+          is_up && tables == &placement::adapters && flow != flows.end()) {
+        if (is_stalled(flow->second.state))
+          one = {Workload::State::stalled, flow->second.detail.empty()
+                                               ? std::string{to_string(flow->second.state)}
+                                               : flow->second.detail};
+        else if (flow->second.delay)
+          one = Workload{};
+      }
+      all.emplace(fmt::format("{} '{}'", tables->one, name), *std::move(one));
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
+std::optional<record::Command> WorkloadWatch::look(const record::StateReader& view,
+                                                   const upgrade::Plan& plan, MonotonicTime now,
+                                                   WallTime wall) {
+  if (plan.number != plan_) *this = {};
+  plan_ = plan.number;
+  const auto stored = record::find_value(view, upgrade::rows, workloads_key);
+  const json::Value known = stored && number_at(*stored, "plan") == plan.number
+                                ? *stored
+                                : json::Value::object({{"plan", json::Value::number(plan.number)}});
+  json::Value worked = known;
+  for (const auto& [name, one] : workloads_under(plan.from, view, plan, wall))
+    if (one.state != Workload::State::starting)
+      worked.set(name, json::Value::boolean(one.state == Workload::State::working));
+  auto before = std::exchange(down_since_, {});
+  for (const auto& [name, one] : workloads_under(plan.to, view, plan, wall)) {
+    if (plan.state != upgrade::State::moving || one.state == Workload::State::working ||
+        !json::flag_at(worked, name, one.state != Workload::State::stalled))
+      continue;
+    const MonotonicTime since = down_since_[name] = before.try_emplace(name, now).first->second;
+    if (fault_.empty() && now - since >= one.patience())
+      fault_ = fmt::format(
+          "{} does not work under release {}: {}. To upgrade without it, pause it first", name,
+          plan.to, one.detail);
+  }
+  if (worked == known || !view.find_collection(upgrade::rows)) return std::nullopt;
+  return record::guarded_put(view, upgrade::rows, workloads_key, worked);
+}
+
+}  // namespace mainstay::upgrader

@@ -1,0 +1,71 @@
+#include "actors/upgrade/workload_watch.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "runtime/placement/rows.hpp"
+#include "runtime/record/rows.hpp"
+#include "tests/unit/api/fake_backend.hpp"
+
+namespace mainstay::upgrader {
+namespace {
+
+class WorkloadWatchTest : public ::testing::Test {
+ protected:
+  WorkloadWatchTest() {
+    for (const char* name : {placement::services.nodes, upgrade::rows}) backend.declare(name);
+    plan.number = 1, plan.from = "0.7.0", plan.to = "0.8.0", plan.order = {1};
+  }
+  void apply(record::Command command) {
+    command.operation = backend.make_operation_id();
+    EXPECT_FALSE(backend.apply(std::move(command)).refused);
+  }
+  void report(const std::string& state, int seconds, const std::string& stuck = "") {
+    const placement::Node row{
+        1, "b", false, {{"audit", "mine", "h", true, state, "", {0, stuck}}}, {}};
+    apply(record::single(
+        record::put_action(placement::services.nodes, "1", to_value(placement::services, row))));
+    for (; seconds > 0; --seconds, clock.passed += Millis{1'000})
+      if (auto update = watch.look(*backend.state, plan, clock.monotonic(), clock.wall()))
+        apply(*std::move(update));
+  }
+  void upgrade_node() {
+    plan.state = upgrade::State::moving, plan.moved = 1;
+    watch = {};
+  }
+
+  api::ManualClock clock;
+  api::FakeBackend backend{clock};
+  upgrade::Plan plan;
+  WorkloadWatch watch;
+};
+
+TEST_F(WorkloadWatchTest, AShortFailureOnlyDelaysTheUpgrade) {
+  upgrade_node();
+  report("failed", 10);
+  EXPECT_FALSE(watch.is_settled(plan));
+  report("running", 1);
+  EXPECT_TRUE(watch.is_settled(plan));
+  report("starting", 200);
+  EXPECT_THAT(watch.fault(plan), ::testing::HasSubstr("service 'audit'"));
+}
+
+TEST_F(WorkloadWatchTest, AnOlderFailureIsExcusedForThatUpgradeOnly) {
+  report("failed", 1);
+  upgrade_node();
+  report("failed", 200);
+  EXPECT_TRUE(watch.is_settled(plan));
+  plan.number = 2;
+  report("failed", 20);
+  EXPECT_NE(watch.fault(plan), "");
+}
+
+TEST_F(WorkloadWatchTest, AServiceThatWorkedMustNotGetStuck) {
+  report("running", 1);
+  upgrade_node();
+  report("running", 70, "no such collection");
+  EXPECT_THAT(watch.fault(plan), ::testing::HasSubstr("no such collection"));
+}
+
+}  // namespace
+}  // namespace mainstay::upgrader
