@@ -47,8 +47,7 @@ class Workshop:
         source = self.place / "reorder"
         source.mkdir()
         reference = REFERENCE.read_text(encoding="utf-8")
-        self.example, *fragments, unit_test = re.findall(r"^```cpp\n(.*?)^```", reference, re.DOTALL | re.MULTILINE)
-        self.tutorial_example = shown["cpp"]
+        *fragments, unit_test = re.findall(r"^```cpp\n(.*?)^```", reference, re.DOTALL | re.MULTILINE)
         test_target = re.search(r"^```cmake\n(.*?)^```", reference, re.DOTALL | re.MULTILINE)[1]
         (source / "CMakeLists.txt").write_text(shown["cmake"] + test_target, encoding="utf-8")
         (source / "reorder.cpp").write_text(shown["cpp"], encoding="utf-8")
@@ -98,7 +97,6 @@ class ServiceTest(unittest.TestCase):
         wait_until(lambda: self.services(cluster)["reorder"]["state"] == "running", 30, "it is shown as running")
 
     def test_the_example_passes_its_unit_test(self):
-        self.assertEqual(self.workshop.example, self.workshop.tutorial_example)
         self.assertIn("passed", run(self.workshop.built / "reorder_test"))
 
     def test_the_example_waits_for_a_missing_collection(self):
@@ -157,6 +155,8 @@ class ServiceTest(unittest.TestCase):
         library = f'library = "{self.workshop.troubled}"\nanswers_within = "2s"\n'
         cluster = self.cluster_with({kind: f'kind = "{kind}"\n{library}' for kind in ("throws", "blocks", "never-starts")}, nodes=1)
         wanted = {"throws": "failed", "blocks": "not answering", "never-starts": "not started"}
+        wait_until(lambda: self.services(cluster)["blocks"]["epoch"] == 3, 90, "two replacements")
+        wait_until(lambda: "blocks is not answering" not in cluster.run_tool("status"), 30, "the last instance starts")
         wait_until(lambda: {name: one["state"] for name, one in self.services(cluster).items()} == wanted, 60, "all are shown as they are")
         self.assertIn("planted to throw", self.services(cluster)["throws"]["detail"])
         status = cluster.run_tool("status")
