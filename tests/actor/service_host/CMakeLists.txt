@@ -1,3 +1,3 @@
 mainstay_test(actor_service_host_test
-  SOURCES definition_test.cpp sandbox_test.cpp service_host_test.cpp
+  SOURCES definition_test.cpp sandbox_test.cpp service_host_test.cpp supervision_test.cpp
   DEPENDS mainstay_actors_sandbox mainstay_actors_service_host mainstay_api Boost::json)
