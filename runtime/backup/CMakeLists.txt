@@ -6,5 +6,6 @@ mainstay_library(backup
           places/s3_signature.cpp places/place_retries.cpp places/s3_address.cpp places/s3_client.cpp places/s3_credentials.cpp
           places/s3_errors.cpp places/s3_listing.cpp format/sealed_file.cpp format/segment.cpp format/set.cpp format/set_name.cpp
           places/sftp_place.cpp format/short_time.cpp restore/log_time.cpp restore/rescue.cpp
+          archive/archiver.cpp archive/session.cpp archive/sets.cpp archive/key_choice.cpp
   DEPENDS mainstay_base mainstay_sys mainstay_consensus mainstay_record mainstay_files mainstay_store mainstay_wire
-  PRIVATE_DEPENDS OpenSSL::Crypto PkgConfig::PUGIXML PkgConfig::ZSTD)
+  PRIVATE_DEPENDS mainstay_placement OpenSSL::Crypto PkgConfig::PUGIXML PkgConfig::ZSTD)

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/kit/deadline.hpp"
-#include "actors/services/backup/key_choice.hpp"
+#include "runtime/backup/archive/key_choice.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
@@ -169,9 +169,10 @@ bool Backup::update_keys() {
   const auto view = self_.view();
   const auto members =
       view ? self_.store().log().membership_at((*view)->counters().applied_index) : std::nullopt;
-  const bool nodes_agree = members && definitions_agree(**view, self_.service(), *members);
+  const bool nodes_agree = members && backup::definitions_agree(**view, self_.service(), *members);
   const NodeId node = self_.store().identity().node;
-  KeyChoice choice = choose_keys(report_.find("keys"), node, settings_.recipients, nodes_agree);
+  backup::KeyChoice choice =
+      backup::choose_keys(report_.find("keys"), node, settings_.recipients, nodes_agree);
   report_.set("keys", std::move(choice.stored));
   if (choice.is_configured) {
     other_keys_ = {};
@@ -220,7 +221,7 @@ void Backup::accept_new_repository() {
 
 Result<void> Backup::connect() {
   TRY_ASSIGN(auto place, outside_.open_place(settings_.place));
-  ArchiverParts parts;
+  backup::ArchiverParts parts;
   parts.place = log_watch_.wrapper()(std::move(place));
   parts.node = &self_.store();
   parts.cluster = cluster_;
@@ -229,7 +230,7 @@ Result<void> Backup::connect() {
   // What is held for large files, and read at once, is little beside what the node's log may take.
   parts.large_file_bytes =
       std::min<std::size_t>(parts.large_file_bytes, parts.node->log().usage().map_bytes / 64);
-  session_ = std::make_shared<RepositorySession>(std::move(parts), guard_);
+  session_ = std::make_shared<backup::RepositorySession>(std::move(parts), guard_);
   return {};
 }
 
@@ -247,7 +248,7 @@ void Backup::look() {
 
 void Backup::on_seen(const RepositorySeen& message) {
   if (!message.seen) return end_session("cannot use the backup repository", message.seen.error());
-  const RepositorySession::Seen& seen = *message.seen;
+  const backup::RepositorySession::Seen& seen = *message.seen;
   if (const auto alone = check_other_services(seen.other_keys); !alone)
     return end_session("cannot use the backup repository", alone.error());
   const MonotonicTime now = kit::now_of(self_);
@@ -292,7 +293,7 @@ Result<void> Backup::check_other_services(const backup::ClaimsByService& claims)
   return {};
 }
 
-void Backup::adopt(const RepositorySession::State& state) {
+void Backup::adopt(const backup::RepositorySession::State& state) {
   log_ = state.log;
   sets_from_ = state.sets_from;
   report_.set("catalogue", catalogue_of(state.remembered, settings_.place));
@@ -330,7 +331,7 @@ void Backup::save() {
 }
 
 void Backup::on_saved(const LogSaved& saved) {
-  using Next = RepositorySession::Next;
+  using Next = backup::RepositorySession::Next;
   adopt(saved.state);
   if (!saved.step) return end_session("cannot archive the log", saved.step.error());
   // A downgrade ends when the node has discarded the entry that changed the cluster version. It
@@ -359,7 +360,7 @@ void Backup::on_saved(const LogSaved& saved) {
 
 // --- what can be restored ---
 
-void Backup::note_losses(const RepositorySession::Seen& seen) {
+void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
   const auto& gap = seen.base.gap;
   std::string loss = seen.base.damage;
   if (gap) loss = gap->text();
@@ -379,7 +380,7 @@ void Backup::note_losses(const RepositorySession::Seen& seen) {
   show_trouble();
 }
 
-void Backup::promise(const Archiver::Saved& saved) {
+void Backup::promise(const backup::Archiver::Saved& saved) {
   is_over(log_trouble_);
   saved_ = saved.revision;
   if (in_set_ == 0) in_set_ = saved_;  // of a set that nobody told of it is not known

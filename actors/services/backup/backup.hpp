@@ -15,9 +15,9 @@
 #include "actors/services/backup/hand.hpp"
 #include "actors/services/backup/lister.hpp"
 #include "actors/services/backup/report.hpp"
-#include "actors/services/backup/session.hpp"
-#include "actors/services/backup/sets.hpp"
 #include "actors/services/backup/settings.hpp"
+#include "runtime/backup/archive/session.hpp"
+#include "runtime/backup/archive/sets.hpp"
 #include "runtime/backup/places/watched_place.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/pacing.hpp"
@@ -31,15 +31,15 @@ struct BackupRequestTick {};
 
 // From the hands.
 struct RepositorySeen {
-  Result<RepositorySession::Seen> seen;
-  RepositorySession::State state;
+  Result<backup::RepositorySession::Seen> seen;
+  backup::RepositorySession::State state;
 };
 struct LogSaved {
-  Result<RepositorySession::Step> step;
-  RepositorySession::State state;
+  Result<backup::RepositorySession::Step> step;
+  backup::RepositorySession::State state;
 };
 struct SetMade {
-  Result<MadeSet> made;
+  Result<backup::MadeSet> made;
 };
 
 class Backup {
@@ -92,12 +92,12 @@ class Backup {
   void ask();
   void save();
   Result<void> check_other_services(const backup::ClaimsByService& claims);
-  void adopt(const RepositorySession::State& state);
+  void adopt(const backup::RepositorySession::State& state);
   void end_session(const std::string& what, const Error& error);
 
   // --- what can be restored ---
-  void note_losses(const RepositorySession::Seen& seen);
-  void promise(const Archiver::Saved& saved);
+  void note_losses(const backup::RepositorySession::Seen& seen);
+  void promise(const backup::Archiver::Saved& saved);
   // Nothing later than `until` can be restored; nothing at all if it is empty.
   void limit_promise(std::optional<WallTime> until);
   std::optional<WallTime> promised_until() const;
@@ -110,14 +110,14 @@ class Backup {
   // A restore would take long, and a set is not too much to ask for.
   bool is_much_to_replay() const;
   void note_sets(const std::vector<backup::SetName>& sets);
-  void check_new_set(const RepositorySession::Seen& seen);
+  void check_new_set(const backup::RepositorySession::Seen& seen);
   std::optional<cluster::backups::Request> request() const;
   void answer(const std::string& operation, bool increment, const char* state,
               const std::string& detail);
   void answer_new_set(const char* state, const std::string& detail);
   std::optional<Order> next_order();
   void begin(Order order);
-  void report_set(const MadeSet& made, double seconds);
+  void report_set(const backup::MadeSet& made, double seconds);
   void flush_trackers();
 
   // --- what goes wrong ---
@@ -135,14 +135,14 @@ class Backup {
 
   // Both are used by log_hand_. The session is null after a failure.
   std::shared_ptr<backup::Guard> guard_;
-  std::shared_ptr<RepositorySession> session_;
+  std::shared_ptr<backup::RepositorySession> session_;
   MonotonicTime look_began_{}, look_again_{}, asked_{}, save_again_{};
   bool log_busy_ = false;
   bool goes_on_ = false;  // the log has been saved up to a read point since what is there was seen
   std::uint64_t claim_ticket_ = 0;  // of the report that must be stored before a claim; 0: none
   std::string accepted_by_;         // the request that accepted a new repository
   WallTime asked_at_{};             // the read point
-  SavedLog log_;
+  backup::SavedLog log_;
   Trouble log_trouble_;
 
   std::optional<backup::SetName> base_;  // complete, and encrypted for the current keys
@@ -155,7 +155,7 @@ class Backup {
   record::Revision saved_ = 0, in_set_ = 0;  // commits: in the log there, in the last set
   MonotonicTime set_again_{};                // sets take a twentieth of the time at most
   std::optional<Order> order_;               // under way
-  std::optional<TrackedBackup> tracked_;
+  std::optional<backup::TrackedBackup> tracked_;
   Trouble set_trouble_;
 
   // Problems that no attempt reports, and since when.

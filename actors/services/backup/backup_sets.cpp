@@ -34,7 +34,7 @@ bool Backup::has_base() const {
 }
 
 // A repository that accepts a backup and does not keep it must not get one after the other.
-void Backup::check_new_set(const RepositorySession::Seen& seen) {
+void Backup::check_new_set(const backup::RepositorySession::Seen& seen) {
   const auto made = std::exchange(new_set_, std::nullopt);
   checked_set_.reset();
   // A listing may show a new backup late.
@@ -132,7 +132,7 @@ std::optional<Backup::Order> Backup::next_order() {
 }
 
 void Backup::begin(Order order) {
-  SetOrder set;
+  backup::SetOrder set;
   set.increment = order.increment;
   set.recipients = recipients_;
   set.at = order.began = self_.wall();
@@ -141,6 +141,7 @@ void Backup::begin(Order order) {
   };
   set.digest = own_file(".digest");
   if (outside_.threads) set.spool = own_file(".spool");
+  set.release = service::interface_release;
   set.tracked = tracked_;
   order.tracker = std::make_shared<store::ChangeTracker>(
       self_.store().records(), own_file(".changes"), outside_.tracked_bytes_max);
@@ -154,8 +155,12 @@ void Backup::begin(Order order) {
   set_hand_.give([set = std::move(set), node = &self_.store(), open = outside_.open_place,
                   watched = set_watch_.wrapper(), at = settings_.place,
                   done = AnswerTo<SetMade>{self_}] {
-    auto place = open(at);
-    done({place ? make_set(*watched(*std::move(place)), *node, set) : Failure{place.error()}});
+    const auto make = [&set, node, &open, &watched, &at]() -> Result<backup::MadeSet> {
+      TRY_ASSIGN(auto place, open(at));
+      TRY_ASSIGN(const auto lock, lock_beside(set.digest));
+      return backup::make_set(*watched(std::move(place)), *node, set);
+    };
+    done({make()});
   });
 }
 
@@ -172,7 +177,7 @@ void Backup::on_made(const SetMade& made) {
   }
   is_over(set_trouble_);
   const backup::Manifest& manifest = made.made->manifest;
-  if (!manifest.full) tracked_ = TrackedBackup{manifest, std::move(tracker)};
+  if (!manifest.full) tracked_ = backup::TrackedBackup{manifest, std::move(tracker)};
   const MonotonicTime now = kit::now_of(self_);
   set_again_ = now + 20 * (now - order.began_at);
   in_set_ = manifest.counters.revision;
@@ -184,7 +189,7 @@ void Backup::on_made(const SetMade& made) {
   if (!log_busy_ && goes_on_) look();
 }
 
-void Backup::report_set(const MadeSet& made, double seconds) {
+void Backup::report_set(const backup::MadeSet& made, double seconds) {
   const SetName name = SetName::of(made.manifest);
   std::uint64_t bytes = 0;
   for (const backup::FileEntry& file : made.manifest.files) bytes += file.bytes;

@@ -1,4 +1,4 @@
-#include "actors/services/backup/archiver.hpp"
+#include "runtime/backup/archive/archiver.hpp"
 
 #include <gmock/gmock.h>
 
@@ -28,15 +28,15 @@ class ArchiverTest : public store::StoreTest {
   static consensus::Entry entry(Index index, std::uint64_t millis = 1'700'000'000'000) {
     return batch_entry(index, 1, {store::put("op" + std::to_string(index), "A", "1")}, millis);
   }
-  std::unique_ptr<Archiver> make() {
-    ArchiverParts parts;
+  std::unique_ptr<backup::Archiver> make() {
+    backup::ArchiverParts parts;
     parts.place = std::make_unique<MemoryPlace>(repository);
     parts.node = node_.get();
     parts.cluster = store::test_cluster;
     parts.recipients = {log_key.recipient()};
     parts.stopping = &stopping;
     parts.file_bytes = file_bytes;
-    auto made = std::make_unique<Archiver>(std::move(parts));
+    auto made = std::make_unique<backup::Archiver>(std::move(parts));
     MemoryPlace place{repository};
     made->continue_after(backup::list_segments(place, store::test_cluster).value(),
                          backup::list_sets(place).value());
@@ -67,7 +67,7 @@ class ArchiverTest : public store::StoreTest {
   Repository repository;
   std::atomic<bool> stopping{false};
   std::size_t file_bytes = 4 << 20;
-  std::unique_ptr<Archiver> archiver;
+  std::unique_ptr<backup::Archiver> archiver;
 };
 
 TEST_F(ArchiverTest, WhatIsAppliedIsSavedOnceAndNothingElse) {
@@ -196,7 +196,7 @@ TEST_F(ArchiverTest, AHoleIsNamedAndNoSetBeforeItCounts) {
   ASSERT_TRUE(log().compact(5));
   EXPECT_EQ(save().message, "");
   EXPECT_THAT(files(), ElementsAre("3-3", "6-6")) << "what is left is saved";
-  const SavedLog& saved = archiver->log();
+  const backup::SavedLog& saved = archiver->log();
   ASSERT_TRUE(saved.hole);
   EXPECT_EQ(saved.hole->first, 4U);
   EXPECT_EQ(saved.hole->last, 5U);

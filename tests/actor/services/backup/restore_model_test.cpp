@@ -80,13 +80,13 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     repository.refused.clear();
     repository.log_uploads = Repository::Uploads::kept;
     const std::atomic<bool> never{false};
-    ArchiverParts parts;
+    backup::ArchiverParts parts;
     parts.place = std::make_shared<MemoryPlace>(repository, false);
     parts.node = cluster.node.get();
     parts.cluster = cluster.id();
     parts.recipients = {(draws(2) ? keys.front() : key(draw.between(0, 2))).recipient()};
     parts.stopping = &never;
-    Archiver archiver{parts};
+    backup::Archiver archiver{parts};
     auto segments = backup::list_segments(*parts.place, parts.cluster).value();
     backup::sort(segments);
     archiver.continue_after(segments, backup::list_sets_of(*parts.place, parts.cluster)->sets);
@@ -96,7 +96,7 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
       wait(1);
       write();
       if (draws(3)) make_older_backup(parts);
-      const Archiver::Saved saved = archiver.save().value();
+      const backup::Archiver::Saved saved = archiver.save().value();
       for (const char* time : {"at", "restorable_until"})
         row.set(time, json::Value::string(time_text(clock.wall())));
       row.set("entry", json::Value::number(saved.entry));
@@ -105,14 +105,14 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     }
     start();
   }
-  void make_older_backup(const ArchiverParts& parts) {
-    SetOrder order;
+  void make_older_backup(const backup::ArchiverParts& parts) {
+    backup::SetOrder order;
     order.increment = draws(2);
     order.recipients = parts.recipients;
     order.at = clock.wall();
     order.digest = cluster.node->directory() / "backups/vault.digest";
     order.stopping = parts.stopping;
-    const MadeSet made = make_set(*parts.place, *cluster.node, order).value();
+    const backup::MadeSet made = backup::make_set(*parts.place, *cluster.node, order).value();
     erase_files(backup::SetName::of(made.manifest).folder() + "/contents.json");
   }
   void forget_log() {

@@ -1,4 +1,4 @@
-#include "actors/services/backup/key_choice.hpp"
+#include "runtime/backup/archive/key_choice.hpp"
 
 #include <set>
 #include <utility>
@@ -9,29 +9,28 @@
 #include "runtime/placement/rows.hpp"
 #include "runtime/record/rows.hpp"
 
-namespace mainstay::services {
+namespace mainstay::backup {
 
 namespace {
 
-json::Value key_list(const std::vector<backup::Recipient>& recipients) {
+json::Value key_list(const std::vector<Recipient>& recipients) {
   json::Array names;
-  for (const std::string& name : backup::recipient_names(recipients))
+  for (const std::string& name : recipient_names(recipients))
     names.push_back(json::Value::string(name));
   return json::Value::array(std::move(names));
 }
 
-std::vector<backup::Recipient> keys_at(const json::Value& stored, const char* field) {
-  std::vector<backup::Recipient> recipients;
+std::vector<Recipient> keys_at(const json::Value& stored, const char* field) {
+  std::vector<Recipient> recipients;
   for (const json::Value& name : json::items_at(stored, field))
-    if (auto recipient = backup::Recipient::parse(name.text()))
-      recipients.push_back(*std::move(recipient));
+    if (auto recipient = Recipient::parse(name.text())) recipients.push_back(*std::move(recipient));
   return recipients;
 }
 
 }  // namespace
 
 KeyChoice choose_keys(const json::Value* stored, NodeId node,
-                      const std::vector<backup::Recipient>& configured, bool nodes_agree) {
+                      const std::vector<Recipient>& configured, bool nodes_agree) {
   KeyChoice choice{configured, true, {}};
   const json::Value own = key_list(configured);
   if (stored != nullptr && !nodes_agree && !MUTANT(keys_follow_the_node)) {
@@ -61,4 +60,4 @@ bool definitions_agree(const record::StateReader& view, const std::string& servi
   return hashes.size() <= 1;
 }
 
-}  // namespace mainstay::services
+}  // namespace mainstay::backup

@@ -18,7 +18,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/store/node_store.hpp"
 
-namespace mainstay::services {
+namespace mainstay::backup {
 
 // Entries that are lost to the repository.
 struct LogHole {
@@ -28,19 +28,19 @@ struct LogHole {
 // What the repository has of the log.
 struct SavedLog {
   consensus::Index first = 0;  // from here to `end` nothing is missing
-  backup::LogPoint end;
+  LogPoint end;
   consensus::Index needed_from = 0;  // what the archiver still wants of this node's log
   std::optional<LogHole> hole;       // before `first`, if it was found by this archiver
 
   // Whether it leads on from that set, now or as soon as it is saved so far.
-  bool goes_on_from(const backup::SetName& set) const { return set.entry + 1 >= first; }
+  bool goes_on_from(const SetName& set) const { return set.entry + 1 >= first; }
 };
 
 struct ArchiverParts {
-  std::shared_ptr<backup::Place> place;
+  std::shared_ptr<Place> place;
   store::NodeStore* node = nullptr;
   ClusterId cluster;
-  std::vector<backup::Recipient> recipients;
+  std::vector<Recipient> recipients;
   const std::atomic<bool>* stopping = nullptr;  // save() ends behind the file under way
   std::size_t file_bytes = 4 * limits::mib;
   // A restore reads one file after the other. So what is in many small ones is written once more,
@@ -58,8 +58,7 @@ class Archiver {
 
   // The first call, which may be repeated: what the repository has. `segments`: in the order of
   // their first entries; `sets`: newest first.
-  void continue_after(const std::vector<backup::SegmentName>& segments,
-                      const std::vector<backup::SetName>& sets);
+  void continue_after(const std::vector<SegmentName>& segments, const std::vector<SetName>& sets);
 
   struct Saved {
     // Everything is there that was applied when the first of these calls began. Else it goes on
@@ -74,8 +73,8 @@ class Archiver {
   const SavedLog& log() const { return log_; }
 
   struct Written {
-    backup::SegmentName name;
-    std::optional<backup::FileEntry> file;  // as write_segment() returns it
+    SegmentName name;
+    std::optional<FileEntry> file;  // as write_segment() returns it
     bool is_large = false;
   };
   // The segments that were written since the last call.
@@ -93,8 +92,8 @@ class Archiver {
   Result<void> announce_downgrades(const std::vector<consensus::Entry>& entries) const;
   // Returns whether there is more to save.
   Result<bool> save_piece(const Goal& goal);
-  Result<void> write(const backup::LogPoint& before, std::vector<consensus::Entry> entries,
-                     const Goal& goal, backup::LogPoint& end);
+  Result<void> write(const LogPoint& before, std::vector<consensus::Entry> entries,
+                     const Goal& goal, LogPoint& end);
   Result<void> write_large(const Goal& goal);
   std::vector<consensus::Entry> entries_behind(consensus::Index entry) const;
   void pass_hole();
@@ -104,8 +103,8 @@ class Archiver {
   std::vector<Written> written_;
   std::optional<Goal> goal_;
 
-  backup::LogPoint large_end_;                     // of the last large file
+  LogPoint large_end_;                             // of the last large file
   std::size_t small_bytes_ = 0, small_files_ = 0;  // behind it
 };
 
-}  // namespace mainstay::services
+}  // namespace mainstay::backup

@@ -1,4 +1,4 @@
-#include "actors/services/backup/archiver.hpp"
+#include "runtime/backup/archive/archiver.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -9,11 +9,8 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/wire/codec.hpp"
 
-namespace mainstay::services {
+namespace mainstay::backup {
 
-using backup::LogPoint;
-using backup::SegmentName;
-using backup::SetName;
 using consensus::Entry;
 using consensus::EntryKind;
 using consensus::Index;
@@ -40,7 +37,7 @@ bool is_worth_a_file(const std::vector<Entry>& entries) {
 void Archiver::continue_after(const std::vector<SegmentName>& segments,
                               const std::vector<SetName>& sets) {
   SavedLog found;
-  if (const auto stretches = backup::stretches_of(segments); !stretches.empty()) {
+  if (const auto stretches = stretches_of(segments); !stretches.empty()) {
     found.first = stretches.back().first;
     found.end = stretches.back().end;
   } else if (!sets.empty()) {  // nothing was written since, or it did not arrive
@@ -115,11 +112,11 @@ Result<void> Archiver::write(const LogPoint& before, std::vector<Entry> entries,
                              LogPoint& end) {
   std::optional<Hash128> hash;
   if (entries.back().index == goal.entry) hash = goal.hash;
-  TRY_ASSIGN(const backup::Segment segment,
-             backup::segment_behind(parts_.cluster, before, std::move(entries), hash));
-  TRY_ASSIGN(const auto file, backup::write_segment(*parts_.place, segment, parts_.recipients));
+  TRY_ASSIGN(const Segment segment,
+             segment_behind(parts_.cluster, before, std::move(entries), hash));
+  TRY_ASSIGN(const auto file, write_segment(*parts_.place, segment, parts_.recipients));
   if (file && !MUTANT(upload_not_confirmed))
-    TRY(backup::confirm_stored(*parts_.place, segment.name, *file));
+    TRY(confirm_stored(*parts_.place, segment.name, *file));
   written_.push_back({segment.name, file});
   end = segment.name.end;
   return {};
@@ -169,4 +166,4 @@ void Archiver::pass_hole() {
   small_bytes_ = small_files_ = 0;
 }
 
-}  // namespace mainstay::services
+}  // namespace mainstay::backup

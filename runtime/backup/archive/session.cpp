@@ -1,4 +1,4 @@
-#include "actors/services/backup/session.hpp"
+#include "runtime/backup/archive/session.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -7,9 +7,8 @@
 
 #include "runtime/base/mutant.hpp"
 
-namespace mainstay::services {
+namespace mainstay::backup {
 
-using backup::SegmentName;
 using consensus::Index;
 
 namespace {
@@ -20,17 +19,16 @@ constexpr int receipt_cost = 10, receipt_credit_max = 300;
 
 }  // namespace
 
-RepositorySession::RepositorySession(ArchiverParts parts, std::shared_ptr<backup::Guard> guard)
+RepositorySession::RepositorySession(ArchiverParts parts, std::shared_ptr<Guard> guard)
     : guard_{std::move(guard)},
       place_{parts.place},
       node_{*parts.node},
       cluster_{parts.cluster},
-      recipients_{backup::recipient_names(parts.recipients)},
+      recipients_{recipient_names(parts.recipients)},
       archiver_{guarded(std::move(parts), guard_)},
       receipt_credit_{receipt_credit_max} {}
 
-ArchiverParts RepositorySession::guarded(ArchiverParts parts,
-                                         const std::shared_ptr<backup::Guard>& guard) {
+ArchiverParts RepositorySession::guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard) {
   parts.before_downgrade = [guard, place = parts.place](Index entry) {
     return MUTANT(downgrade_ignored) ? Result<void>{} : guard->require_sets_from(*place, entry);
   };
@@ -41,13 +39,13 @@ Result<RepositorySession::Seen> RepositorySession::look() {
   TRY(guard_->look(*place_));
   Seen seen;
   TRY_ASSIGN(seen.other_keys, guard_->find_other_keys(*place_));
-  TRY_ASSIGN(backup::SetListing listing, backup::list_sets_of(*place_, cluster_));
+  TRY_ASSIGN(SetListing listing, list_sets_of(*place_, cluster_));
   seen.sets = std::move(listing.sets);
-  TRY_ASSIGN(seen.base, backup::find_base(*place_, seen.sets, recipients_));
-  TRY_ASSIGN(const auto head, backup::read_head(*place_, cluster_));
+  TRY_ASSIGN(seen.base, find_base(*place_, seen.sets, recipients_));
+  TRY_ASSIGN(const auto head, read_head(*place_, cluster_));
   const Index known = std::max(guard_->remembered().head, head ? head->end.entry : 0);
-  backup::SegmentSizes sizes;
-  TRY_ASSIGN(unchecked_, backup::list_log_since(*place_, cluster_, seen.base.set, known, sizes));
+  SegmentSizes sizes;
+  TRY_ASSIGN(unchecked_, list_log_since(*place_, cluster_, seen.base.set, known, sizes));
   if (seen.base.set) {
     TRY_ASSIGN(seen.base.damage,
                size_check_.find_damage(*place_, unchecked_, sizes, seen.base.set->entry));
@@ -55,12 +53,12 @@ Result<RepositorySession::Seen> RepositorySession::look() {
   }
   archiver_.continue_after(unchecked_, seen.sets);
   if (seen.base.set) {
-    const auto plan = backup::make_plan({{*seen.base.set}, unchecked_}, {});
+    const auto plan = make_plan({{*seen.base.set}, unchecked_}, {});
     if (plan) seen.base.gap = plan->hole;
   }
   seen.lost_head = archiver_.log().end.entry < known;
   seen.needs_claim = !guard_->has_claim();
-  last_receipt_ = head ? backup::receipt_path(*head) : "";
+  last_receipt_ = head ? receipt_path(*head) : "";
   return seen;
 }
 
@@ -72,12 +70,12 @@ Result<Index> RepositorySession::check_history() {
   const Index applied = counters.applied_index;
   // A challenger's log may look like ours, but this instance knows how far it has written.
   const Index limit = guard_->is_challenged() ? guard_->remembered().head : applied;
-  const backup::Archive listed{{}, std::exchange(unchecked_, {})};
-  if (const auto fork = backup::find_fork(listed); fork && !MUTANT(line_not_compared))
+  const Archive listed{{}, std::exchange(unchecked_, {})};
+  if (const auto fork = find_fork(listed); fork && !MUTANT(line_not_compared))
     return guard_->refuse_foreign_log(*place_, fork->common,
                                       "its log has two histories that contradict each other");
   for (const SegmentName& segment : listed.segments) {
-    const backup::LogPoint& end = segment.end;
+    const LogPoint& end = segment.end;
     const auto term = node_.log().term(end.entry);
     std::string here;
     if (end.entry > applied)
@@ -106,7 +104,7 @@ Result<bool> RepositorySession::is_undisturbed() {
   TRY_ASSIGN(const bool has_claim, guard_->finds_own_claim(*place_));
   if (!has_claim) return false;
   if (!last_receipt_.empty()) {
-    TRY_ASSIGN(const bool has_head, backup::has_file(*place_, last_receipt_));
+    TRY_ASSIGN(const bool has_head, has_file(*place_, last_receipt_));
     if (!has_head) return false;
   }
   return guard_->finds_no_later_claim(*place_);
@@ -136,8 +134,8 @@ Result<RepositorySession::Step> RepositorySession::save() {
 // A large segment always gets a receipt, because pruning needs its checksum.
 Result<void> RepositorySession::write_receipts(bool is_complete) {
   const auto write = [this](const Archiver::Written& segment) -> Result<void> {
-    TRY(backup::write_receipt(*place_, segment.name, segment.file));
-    last_receipt_ = backup::receipt_path(segment.name);
+    TRY(write_receipt(*place_, segment.name, segment.file));
+    last_receipt_ = receipt_path(segment.name);
     without_receipt_.reset();
     return {};
   };
@@ -153,4 +151,4 @@ Result<void> RepositorySession::write_receipts(bool is_complete) {
   return write(*without_receipt_);
 }
 
-}  // namespace mainstay::services
+}  // namespace mainstay::backup

@@ -12,20 +12,20 @@
 #include "runtime/consensus/types.hpp"
 #include "runtime/record/state.hpp"
 
-namespace mainstay::services {
+namespace mainstay::backup {
 
 struct KeyChoice {
-  std::vector<backup::Recipient> recipients;
+  std::vector<Recipient> recipients;
   bool is_configured = true;  // they are those in this node's file
   json::Value stored;         // the field "keys" of the service's row
 };
 
 // `stored`: that of the last choice; null if it is unknown.
 KeyChoice choose_keys(const json::Value* stored, NodeId node,
-                      const std::vector<backup::Recipient>& configured, bool nodes_agree);
+                      const std::vector<Recipient>& configured, bool nodes_agree);
 
 // Whether all members that define the service, including those that are down, have the same file.
 bool definitions_agree(const record::StateReader& view, const std::string& service,
                        const consensus::Membership& members);
 
-}  // namespace mainstay::services
+}  // namespace mainstay::backup

@@ -8,22 +8,22 @@
 #include <string>
 #include <vector>
 
-#include "actors/services/backup/archiver.hpp"
+#include "runtime/backup/archive/archiver.hpp"
 #include "runtime/backup/archive/guard.hpp"
 #include "runtime/backup/survey.hpp"
 
-namespace mainstay::services {
+namespace mainstay::backup {
 
 class RepositorySession {
  public:
-  RepositorySession(ArchiverParts parts, std::shared_ptr<backup::Guard> guard);
+  RepositorySession(ArchiverParts parts, std::shared_ptr<Guard> guard);
 
   struct Seen {
-    std::vector<backup::SetName> sets;  // of this cluster
-    backup::Base base;
-    backup::ClaimsByService other_keys;  // as Guard::find_other_keys()
-    bool lost_head = false;              // the log ends before the entry that the cluster remembers
-    bool needs_claim = false;            // State::remembered must be committed before save()
+    std::vector<SetName> sets;  // of this cluster
+    Base base;
+    ClaimsByService other_keys;  // as Guard::find_other_keys()
+    bool lost_head = false;      // the log ends before the entry that the cluster remembers
+    bool needs_claim = false;    // State::remembered must be committed before save()
   };
   // The first call, which is repeated from time to time. Errors: those of Guard::look().
   Result<Seen> look();
@@ -43,32 +43,31 @@ class RepositorySession {
   Result<Step> save();
 
   struct State {
-    backup::Remembered remembered;
+    Remembered remembered;
     SavedLog log;
-    consensus::Index sets_from = 0;  // as in backup::Claim
+    consensus::Index sets_from = 0;  // as in Claim
   };
   State state() const { return {guard_->remembered(), archiver_.log(), guard_->sets_from()}; }
 
  private:
-  static ArchiverParts guarded(ArchiverParts parts, const std::shared_ptr<backup::Guard>& guard);
+  static ArchiverParts guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard);
   // Returns the last applied entry.
   Result<consensus::Index> check_history();
   Result<bool> is_undisturbed();
   Result<void> write_receipts(bool is_complete);
 
-  const std::shared_ptr<backup::Guard> guard_;
-  const std::shared_ptr<backup::Place> place_;
+  const std::shared_ptr<Guard> guard_;
+  const std::shared_ptr<Place> place_;
   store::NodeStore& node_;
   const ClusterId cluster_;
   const std::vector<std::string> recipients_;
   Archiver archiver_;
 
-  std::vector<backup::SegmentName>
-      unchecked_;  // listed by look(), and not compared with the log yet
+  std::vector<SegmentName> unchecked_;  // listed by look(), and not compared with the log yet
   std::optional<Archiver::Written> without_receipt_;  // the newest segment
-  backup::SizeCheck size_check_;
+  SizeCheck size_check_;
   std::string last_receipt_;
   int receipt_credit_;
 };
 
-}  // namespace mainstay::services
+}  // namespace mainstay::backup

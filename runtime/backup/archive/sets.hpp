@@ -5,37 +5,39 @@
 #include <atomic>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "runtime/backup/format/set.hpp"
 #include "runtime/store/change_tracker.hpp"
 #include "runtime/store/node_store.hpp"
 
-namespace mainstay::services {
+namespace mainstay::backup {
 
 // A full backup of this node, and a tracker that was started before it.
 struct TrackedBackup {
-  backup::Manifest full;
+  Manifest full;
   std::shared_ptr<store::ChangeTracker> changes;
 };
 
 struct SetOrder {
   bool increment = false;  // without a full set that it could follow, it is one itself
-  std::vector<backup::Recipient> recipients;
+  std::vector<Recipient> recipients;
   WallTime at{};
   sys::Path digest;                             // of the last full set
   const std::atomic<bool>* stopping = nullptr;  // gives up
-  sys::Path spool;                              // as in backup::Spool; "": upload in this thread
+  sys::Path spool;                              // as in Spool; "": upload in this thread
   std::optional<TrackedBackup> tracked;
+  std::string release;  // of this program
 };
 
 struct MadeSet {
-  backup::Manifest manifest;
+  Manifest manifest;
   bool has_scanned = true;  // all rows were read
 };
 
-// Nothing is left of it after an error. Errors: storage_full, here or there; busy: later; those of
-// the place.
-Result<MadeSet> make_set(backup::Place& place, store::NodeStore& node, const SetOrder& order);
+// REQUIRES: nobody else uses the digest. Nothing is left of it after an error. Errors:
+// storage_full, here or there; busy: later; those of the place.
+Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& order);
 
-}  // namespace mainstay::services
+}  // namespace mainstay::backup
