@@ -4,7 +4,11 @@
 
 #include "runtime/backup/format/catalogue.hpp"
 #include "runtime/backup/restore/rebuild.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/record/time_state.hpp"
 
 namespace mainstay::backup {
 
@@ -73,6 +77,22 @@ bool overtakes(const Landmark& landmark, const RescuedDisk& disk) {
   return landmark.is_exact && last_write_of(disk.counters) > landmark.point.at;
 }
 
+// A backup service reports progress only in a repository whose log matches its own.
+consensus::Index last_entry_archived_in(const std::vector<std::string>& ids,
+                                        const store::RowExport& rows) {
+  consensus::Index archived = 0;
+  record::scan_rows(rows.stopped_state(), cluster::backups::states, "",
+                    [&](std::string_view, const json::Value& row) {
+                      const json::Value* catalogue = row.find("catalogue");
+                      if (catalogue != nullptr &&
+                          text_of(row, "cluster") == to_string(rows.identity().cluster) &&
+                          std::ranges::count(ids, text_of(*catalogue, "id")) != 0)
+                        archived = std::max(archived, json::number_at(row, "archived_entry"));
+                      return true;
+                    });
+  return archived;
+}
+
 }  // namespace
 
 Result<Archive> read_committed_history(Place& place, ClusterId cluster) {
@@ -104,6 +124,24 @@ Result<Continuity> check_continuity(const Archive& history, const RescuedDisk& d
   TRY_ASSIGN(const Continuity::Kind kind,
              compare_at(reached, !time_stood_still(landmarks, reached.point), disk));
   return Continuity{kind, reached.point, end};
+}
+
+Result<Continuity> compare_with_repository(Place& repository, const std::string& data,
+                                           const store::RowExport& rows) {
+  TRY_ASSIGN(const Archive history, read_committed_history(repository, rows.identity().cluster));
+  TRY_ASSIGN(const auto root, repository.list(""));
+  RescuedDisk disk;
+  disk.counters = rows.counters();
+  disk.archived = last_entry_archived_in(repository_ids(root), rows);
+  disk.find_entry = [&data, &rows](consensus::Index entry) {
+    return store::find_in_stopped_log(data, rows.identity(), entry);
+  };
+  disk.has_commit_at = [&state = rows.stopped_state()](WallTime time) {
+    const auto millis =
+        static_cast<std::uint64_t>(std::chrono::floor<Millis>(time).time_since_epoch().count());
+    return record::last_commit_by(state, record::read_time_state(state), millis) == millis;
+  };
+  return check_continuity(history, disk);
 }
 
 }  // namespace mainstay::backup

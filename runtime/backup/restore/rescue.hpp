@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "runtime/backup/restore/rebuild_plan.hpp"
+#include "runtime/store/row_export.hpp"
 #include "runtime/store/stopped_log.hpp"
 
 namespace mainstay::backup {
@@ -41,5 +42,8 @@ Result<Archive> read_committed_history(Place& place, ClusterId cluster);
 
 // Errors: those of RescuedDisk::find_entry.
 Result<Continuity> check_continuity(const Archive& history, const RescuedDisk& disk);
+// The same for the data directory `data` of a stopped node, whose export is `rows`.
+Result<Continuity> compare_with_repository(Place& repository, const std::string& data,
+                                           const store::RowExport& rows);
 
 }  // namespace mainstay::backup

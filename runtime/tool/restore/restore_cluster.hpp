@@ -4,9 +4,11 @@
 #include "runtime/config/config.hpp"
 #include "runtime/tool/restore/restore_source.hpp"
 
-namespace mainstay::tool {
-
+namespace mainstay::backup {
 struct RestorePlan;
+}
+
+namespace mainstay::tool {
 
 struct RestoredCluster {
   ClusterId cluster;        // the new one
@@ -25,6 +27,6 @@ struct RestoredCluster {
 // With a `plan`, the node instead forms the cluster with the other nodes of that plan.
 Result<RestoredCluster> restore_cluster(const Run& run, const config::Config& config,
                                         OpenedSource& source, const RestoreSource* options,
-                                        const RestorePlan* plan = nullptr);
+                                        const backup::RestorePlan* plan = nullptr);
 
 }  // namespace mainstay::tool

@@ -1,35 +1,18 @@
-// What a restored cluster leaves alone until somebody takes over: whoever had the records before
-// may still run, and counterparts may know more than the records do.
+// The command `restore resume`, and the definitions on this host that a restore must pause.
 #pragma once
 
-#include <set>
-#include <string>
-#include <vector>
-
+#include "runtime/backup/restore/last_actions.hpp"
 #include "runtime/config/config.hpp"
-#include "runtime/record/state.hpp"
-#include "runtime/record/types.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {
 
-// The names of the adapters and services that have a definition file on a host.
-struct DefinedNames {
-  std::set<std::string> adapters, services;
-};
+using backup::DefinedNames;
+using backup::forget_peer_state;
+using backup::left_running;
+using backup::rest_everything;
+
 DefinedNames defined_on_host(const config::Config& config);
-
-// Adapters and services rest, those of the records and those of `defined`, and all adapters are in
-// doubt (runtime/integration/hub/doubt.hpp).
-std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined);
-
-// A new region pauses nothing, because its peer stays the primary. It only forgets the peer's
-// upgrade and backups, so that it does not pass for the peer's successor in a shared repository.
-std::vector<record::Action> forget_peer_state(const record::StateReader& view);
-
-// The adapters and services of `on_host` that rest_everything(view, planned) does not know.
-std::vector<std::string> left_running(const record::StateReader& view, DefinedNames planned,
-                                      const DefinedNames& on_host);
 
 void add_take_over_command(CLI::App& restore, Run& run);
 
