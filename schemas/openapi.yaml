@@ -3717,6 +3717,21 @@ components:
           type: array
           description: The clusters from whose backups this cluster was restored, the oldest first.
           items: {type: string}
+        inherited:
+          type: array
+          description: The last log entry and revision that this cluster took over from each ancestor.
+          items:
+            type: object
+            additionalProperties: false
+            required: [cluster, entry, revision]
+            properties:
+              cluster: {type: string}
+              entry: {type: integer}
+              revision: {type: integer}
+        rivals:
+          type: array
+          description: Related clusters in the repository that are neither replaced nor retired.
+          items: {type: string}
         catalogue:
           type: object
           description: What the cluster remembers in order to recognize its repository.

@@ -1,7 +1,6 @@
 #include "runtime/backup/survey.hpp"
 
 #include <algorithm>
-#include <map>
 #include <tuple>
 
 #include "runtime/backup/format/rows.hpp"
@@ -210,51 +209,6 @@ Result<std::string> SizeCheck::find_damage(Place& place, const std::vector<Segme
       return "'" + segment->path() + "' has the wrong size";
   }
   return std::string{};
-}
-
-bool ClusterSeen::descends_from(ClusterId other) const {
-  return std::find(ancestors.begin(), ancestors.end(), other) != ancestors.end();
-}
-
-bool ClusterSeen::replaces(const ClusterSeen& other) const {
-  // The names of backups have whole seconds.
-  return descends_from(other.cluster) &&
-         std::chrono::floor<std::chrono::seconds>(other.last_activity) <= first_backup;
-}
-
-Result<std::vector<ClusterSeen>> survey_clusters(Place& place, const std::vector<SetName>& sets) {
-  std::map<ClusterId, ClusterSeen> by_id;
-  for (const SetName& set : sets) {
-    ClusterSeen& seen =
-        by_id.try_emplace(set.cluster, ClusterSeen{set.cluster, {}, set.taken_at, set.taken_at})
-            .first->second;
-    seen.first_backup = std::min(seen.first_backup, set.taken_at);
-    seen.last_activity = std::max(seen.last_activity, set.taken_at);
-  }
-  std::vector<ClusterSeen> clusters;
-  for (auto& [id, seen] : by_id) {
-    TRY_ASSIGN(seen.ancestors, read_ancestors(place, id));
-    TRY_ASSIGN(const auto head, read_head(place, id));
-    if (head) seen.last_activity = std::max(seen.last_activity, head->end.at);
-    clusters.push_back(std::move(seen));
-  }
-  return clusters;
-}
-
-Result<std::optional<ClusterId>> find_successor_without_backup(Place& place,
-                                                               const ClusterSeen& own) {
-  TRY_ASSIGN(const auto clusters, list_clusters(place));
-  for (const ClusterId cluster : clusters) {
-    if (cluster == own.cluster) continue;
-    const auto listing = list_sets_of(place, cluster);
-    if (!listing && listing.error().code != Errc::unauthorized) return Failure{listing.error()};
-    if (!listing || !listing->sets.empty()) continue;
-    TRY_ASSIGN(const auto ancestors, read_ancestors(place, cluster));
-    if (std::find(ancestors.begin(), ancestors.end(), own.cluster) == ancestors.end()) continue;
-    TRY_ASSIGN(const auto head, read_head(place, cluster));
-    if (head && head->end.at > own.last_activity) return std::optional{cluster};
-  }
-  return std::optional<ClusterId>{};
 }
 
 Result<WallTime> restorable_until(const Archive& archive) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "runtime/backup/format/catalogue.hpp"
+#include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/rebuild_plan.hpp"
 
 namespace mainstay::backup {
@@ -68,24 +69,6 @@ class SizeCheck {
  private:
   SegmentSizes known_;
 };
-
-// --- several clusters ---
-
-struct ClusterSeen {
-  ClusterId cluster;
-  std::vector<ClusterId> ancestors;
-  WallTime first_backup{}, last_activity{};
-
-  bool descends_from(ClusterId other) const;
-  // Whether this cluster was restored from `other`, which has written nothing since then.
-  bool replaces(const ClusterSeen& other) const;
-};
-// The clusters that `sets` belong to.
-Result<std::vector<ClusterSeen>> survey_clusters(Place& place, const std::vector<SetName>& sets);
-// A cluster that was restored from `own` and has archived later writes, but has no complete backup.
-// Folders that this user may not read are skipped.
-Result<std::optional<ClusterId>> find_successor_without_backup(Place& place,
-                                                               const ClusterSeen& own);
 
 // The time of the newest state that the archive can restore. Errors: as make_plan().
 Result<WallTime> restorable_until(const Archive& archive);

@@ -5,6 +5,7 @@
 
 #include "actors/kit/deadline.hpp"
 #include "runtime/backup/archive/key_choice.hpp"
+#include "runtime/backup/restore/last_actions.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
@@ -13,6 +14,7 @@
 namespace mainstay::services {
 
 namespace backups = cluster::backups;
+using backups::Cause;
 using consensus::Index;
 using json::Value;
 using std::chrono::duration;
@@ -46,6 +48,13 @@ Value catalogue_of(const backup::Remembered& remembered, const backup::PlaceOpti
   Value catalogue = remembered.to_value();
   catalogue.set("location", Value::string(name_of(place)));
   return catalogue;
+}
+
+// Null if there are none.
+Value ids_value(const std::vector<ClusterId>& clusters) {
+  json::Array ids;
+  for (const ClusterId& one : clusters) ids.push_back(Value::string(to_string(one)));
+  return ids.empty() ? Value{} : Value::array(std::move(ids));
 }
 
 }  // namespace
@@ -142,10 +151,10 @@ void Backup::on_written(const service::Submitted& written) {
 std::shared_ptr<backup::Guard> Backup::make_guard() {
   backup::Guard::Parts parts;
   parts.cluster = cluster_;
-  parts.ancestors = backups::ancestors_in(*service::must(self_.view()), cluster_);
-  json::Array ancestors;
-  for (const ClusterId& one : parts.ancestors) ancestors.push_back(Value::string(to_string(one)));
-  if (!ancestors.empty()) report_.set("ancestors", Value::array(std::move(ancestors)));
+  parts.ancestors = backup::ancestry_in(*service::must(self_.view()), cluster_);
+  report_.set("ancestors", ids_value(parts.ancestors.clusters));
+  if (!parts.ancestors.inherited.empty())
+    report_.set("inherited", backup::to_value(parts.ancestors.inherited));
   parts.service = self_.service();
   parts.token = hex_of({self_.random().next(), self_.random().next()});
   parts.recipients = backup::recipient_names(recipients_);
@@ -182,7 +191,7 @@ bool Backup::update_keys() {
                     "but its 'recipients' are not the keys that the backups use, so the service "
                     "keeps the previous keys. Copy the correct {1}.toml to every node",
                     node.value, self_.service()),
-        self_.wall()};
+        self_.wall(), Cause::definitions_differ};
     self_.log(LogLevel::warn, other_keys_.text);
   }
   const auto before = std::exchange(recipients_, std::move(choice.recipients));
@@ -255,6 +264,7 @@ void Backup::on_seen(const RepositorySeen& message) {
   const Millis took = std::chrono::floor<Millis>(now - look_began_);
   look_again_ = now + std::clamp(look_share * took, look_every_min, look_every_max);
   adopt(message.state);
+  if (seen.rivals) report_.set("rivals", ids_value(*seen.rivals));
   base_ = seen.base.set;
   if (new_set_ == checked_set_) {
     check_new_set(seen);
@@ -303,7 +313,10 @@ void Backup::end_session(const std::string& what, const Error& error) {
   session_.reset();
   look_again_ = {};
   log_busy_ = goes_on_ = false;
-  failed(log_trouble_, what, error);
+  const Cause conflict =
+      guard_->is_diverged() ? Cause::repository_diverged : Cause::repository_wrong;
+  failed(log_trouble_, what, error,
+         error.code == Errc::conflict ? conflict : Cause::repository_error);
   report_.write();
 }
 
@@ -375,7 +388,7 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
     limit_promise(gap ? gap->until.at : log_.end.at);
   if (loss.empty() || !loss_.text.empty()) return;
   loss_ = {"the repository has lost files: " + loss + ". The service is saving the data again",
-           self_.wall()};
+           self_.wall(), Cause::files_lost};
   self_.log(LogLevel::error, loss_.text);
   show_trouble();
 }
@@ -434,7 +447,8 @@ void Backup::show_gap(Index first, Index last) {
 
 // --- what goes wrong ---
 
-void Backup::failed(Trouble& trouble, const std::string& what, const Error& error) {
+void Backup::failed(Trouble& trouble, const std::string& what, const Error& error, Cause cause) {
+  trouble.cause = cause;
   trouble.again = kit::now_of(self_) + trouble.waits.next();
   self_.count("failures_total", "Failed attempts to archive the log or to create a backup", 1);
   const std::string text = what + ": " + to_string(error);
@@ -465,7 +479,7 @@ void Backup::watch_hands(MonotonicTime now) {
                          "mounted again",
                          name_of(settings_.place),
                          (log_hangs ? log_call_max : set_call_max).count() / 1000),
-             self_.wall()};
+             self_.wall(), Cause::repository_error};
     self_.log(LogLevel::warn, hang_.text);
   }
   show_trouble();
@@ -474,12 +488,13 @@ void Backup::watch_hands(MonotonicTime now) {
 void Backup::show_trouble() {
   Notice worst = hang_;
   for (const Trouble* trouble : {&log_trouble_, &set_trouble_})
-    if (worst.text.empty()) worst = {trouble->text, trouble->since};
+    if (worst.text.empty()) worst = {trouble->text, trouble->since, trouble->cause};
   for (const Notice* notice : {&loss_, &other_keys_})
     if (worst.text.empty()) worst = *notice;
   const bool any = !worst.text.empty();
   report_.set("problem", any ? Value::string(worst.text) : Value{});
   report_.set("problem_since", any ? Value::string(time_text(worst.since)) : Value{});
+  report_.set("problem_cause", any ? backups::stored_cause(worst.cause, worst.since) : Value{});
   show_problem_gauge(any);
 }
 

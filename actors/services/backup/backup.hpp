@@ -19,6 +19,7 @@
 #include "runtime/backup/archive/session.hpp"
 #include "runtime/backup/archive/sets.hpp"
 #include "runtime/backup/places/watched_place.hpp"
+#include "runtime/cluster/backup_cause.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/pacing.hpp"
 
@@ -70,6 +71,7 @@ class Backup {
     integration::Backoff waits;
     std::string text;
     WallTime since{};
+    cluster::backups::Cause cause{};
     MonotonicTime again{};
   };
 
@@ -121,7 +123,8 @@ class Backup {
   void flush_trackers();
 
   // --- what goes wrong ---
-  void failed(Trouble& trouble, const std::string& what, const Error& error);
+  void failed(Trouble& trouble, const std::string& what, const Error& error,
+              cluster::backups::Cause cause = cluster::backups::Cause::repository_error);
   void is_over(Trouble& trouble);
   void watch_hands(MonotonicTime now);
   void show_trouble();
@@ -162,6 +165,7 @@ class Backup {
   struct Notice {
     std::string text;
     WallTime since{};
+    cluster::backups::Cause cause{};
   };
   Notice hang_, loss_, other_keys_;
   backup::CallWatch log_watch_, set_watch_;

@@ -29,7 +29,7 @@ Report::Report(service::Self& self, const char* collection, const std::string& r
     row_.erase(passing);
   if (text_of(row_, "repository") != repository)
     for (const char* of_another : {"restorable_until", "entry", "archived_entry", "catalogue",
-                                   "full", "increment", "hole", "last_gap"})
+                                   "full", "increment", "hole", "last_gap", "rivals"})
       row_.erase(of_another);
   row_.set("cluster", Value::string(cluster));
   row_.set("repository", Value::string(repository));

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "runtime/backup/archive/mark.hpp"
 #include "runtime/backup/restore/rebuild_plan.hpp"
 #include "runtime/backup/survey.hpp"
 #include "runtime/base/mutant.hpp"
@@ -71,6 +72,7 @@ Result<Archiver::Saved> Archiver::save() {
 Result<Archiver::Goal> Archiver::begin() {
   TRY_ASSIGN(const auto view, parts_.node->records().read());
   const record::Counters applied = view->state().counters();
+  mark_ = mark_of(view->state(), mark_);
   if (log_.end.entry == 0) {
     const auto at = Millis{static_cast<Millis::rep>(applied.stamp.millis)};
     log_.end = large_end_ = {applied.applied_index, applied.applied_term, WallTime{at}};

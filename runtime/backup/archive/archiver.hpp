@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/backup/format/catalogue.hpp"
 #include "runtime/backup/format/keys.hpp"
 #include "runtime/backup/format/segment.hpp"
 #include "runtime/backup/format/set_name.hpp"
@@ -72,6 +73,13 @@ class Archiver {
 
   const SavedLog& log() const { return log_; }
 
+  // Describes the end of the log after a complete save().
+  const Mark& mark() const { return mark_; }
+  // Spares the first save() from reading the commits before a mark of this cluster.
+  void learn(const Mark& own) {
+    if (mark_.revision == 0) mark_ = own;
+  }
+
   struct Written {
     SegmentName name;
     std::optional<FileEntry> file;  // as write_segment() returns it
@@ -100,6 +108,7 @@ class Archiver {
 
   const ArchiverParts parts_;
   SavedLog log_;
+  Mark mark_;
   std::vector<Written> written_;
   std::optional<Goal> goal_;
 

@@ -55,6 +55,7 @@ void Guard::forget() {
 }
 
 Result<void> Guard::look(Place& place) {
+  is_diverged_ = false;
   TRY(identify(place));
   TRY_ASSIGN(const auto fork, read_fork(place, parts_.cluster));
   if (fork)
@@ -124,8 +125,12 @@ void Guard::remember_token() {
 Result<bool> Guard::claim(Place& place, Index applied) {
   // A challenger has not written anything, so the log is still as this instance left it.
   const std::optional<Claim>& before = is_challenged_ ? mine_ : last_;
+  // A cluster that remembers no claim, such as the second one from a restore plan, may find a log
+  // that is too old to be compared with its own.
   const bool log_continues =
       !parts_.remembered.needs_backup && before && before->number >= parts_.remembered.claim &&
+      (is_challenged_ || is_among(parts_.remembered.writers, before->writer) ||
+       MUTANT(unknown_claim_continued)) &&
       (before->recipients == parts_.recipients || MUTANT(log_recipients_ignored));
   const bool must_wait = last_ && !is_incumbent_;
   TRY(write_ancestors(place, parts_.cluster, parts_.ancestors));
@@ -173,12 +178,19 @@ Failure Guard::refuse_foreign_log(Place& place, Index common, const std::string&
   return shared_with_copy(place, evidence);
 }
 
-Failure Guard::shared_with_copy(const Place& place, const std::string& evidence) const {
+Failure Guard::shared_with_copy(Place& place, const std::string& evidence) {
+  is_diverged_ = true;
+  // Nothing tells an original that was stopped from its copy, so a restore must hear of both. An
+  // instance whose claim was answered knows that it is the copy. A failed write is repeated with
+  // the next attempt.
+  if (!mine_ && !MUTANT(refusal_not_recorded))
+    static_cast<void>(write_refusal(place, parts_.cluster, parts_.remembered.head));
   return fail(
       Errc::conflict,
       fmt::format(
           "backups are stopped because the repository '{}' does not match this "
-          "cluster: {}. Either a copy of this cluster uses the same repository, or "
+          "cluster: {}. Either a copy of this cluster (a cloned host, or a cluster from the same "
+          "restore plan) has used the repository, or "
           "this cluster's disks are older than the backups. If the nodes were reverted to older "
           "disks, the repository has writes that the cluster has lost: recover them with `mainstay "
           "restore cluster`. If this cluster is the "

@@ -37,7 +37,7 @@ class Guard {
  public:
   struct Parts {
     ClusterId cluster;
-    std::vector<ClusterId> ancestors;
+    Ancestry ancestors;
     std::string service;
     std::string token;  // 32 hexadecimal digits; also the ID of a repository that has none yet
     std::vector<std::string> recipients;
@@ -65,6 +65,8 @@ class Guard {
   Result<ClaimsByService> find_other_keys(Place& place) const;
   // Whether a copy of the cluster has claimed the repository while this instance was writing to it.
   bool is_challenged() const { return is_challenged_; }
+  // Whether another history was found in the repository since look() was last called.
+  bool is_diverged() const { return is_diverged_; }
   // `applied`: the last entry that the node has applied. Returns true if the caller must wait and
   // look() again before it writes.
   Result<bool> claim(Place& place, consensus::Index applied);
@@ -85,12 +87,13 @@ class Guard {
   bool is_foreign(const Claim& claim) const;
   void remember_token();
   Result<void> put_claim(Place& place, std::uint64_t number, consensus::Index sets_from);
-  Failure shared_with_copy(const Place& place, const std::string& evidence) const;
+  Failure shared_with_copy(Place& place, const std::string& evidence);
 
   Parts parts_;
   std::optional<Claim> last_, mine_;
   bool is_incumbent_ = false;  // this instance's claim has outlasted the wait
   bool is_challenged_ = false;
+  bool is_diverged_ = false;
   bool has_archived_ = false;
   bool accepts_any_ = false;  // since forget()
 };

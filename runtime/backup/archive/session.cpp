@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "runtime/backup/archive/mark.hpp"
+#include "runtime/backup/lineage.hpp"
 #include "runtime/base/mutant.hpp"
 
 namespace mainstay::backup {
@@ -13,9 +15,9 @@ using consensus::Index;
 
 namespace {
 
-// Each round of archiving earns one credit. A short burst of writes gets a receipt in every round,
-// and a cluster that writes all the time gets one in every tenth round.
-constexpr int receipt_cost = 10, receipt_credit_max = 300;
+constexpr unsigned rounds_between_cluster_listings = 4;
+// The last segment of a writer that has crashed may have no receipt.
+constexpr std::size_t marks_compared_max = 3;
 
 }  // namespace
 
@@ -26,7 +28,7 @@ RepositorySession::RepositorySession(ArchiverParts parts, std::shared_ptr<Guard>
       cluster_{parts.cluster},
       recipients_{recipient_names(parts.recipients)},
       archiver_{guarded(std::move(parts), guard_)},
-      receipt_credit_{receipt_credit_max} {}
+      compared_to_{guard_->remembered().head} {}
 
 ArchiverParts RepositorySession::guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard) {
   parts.before_downgrade = [guard, place = parts.place](Index entry) {
@@ -59,7 +61,68 @@ Result<RepositorySession::Seen> RepositorySession::look() {
   seen.lost_head = archiver_.log().end.entry < known;
   seen.needs_claim = !guard_->has_claim();
   last_receipt_ = head ? receipt_path(*head) : "";
+  base_ = seen.base.set;
+  TRY(read_marks(head));
+  // The folders of other clusters must not keep this one from being saved.
+  if (auto rivals = find_rivals(*place_, cluster_)) seen.rivals = *std::move(rivals);
   return seen;
+}
+
+// A host that is resumed from a memory snapshot keeps its claim and its term, and soon passes the
+// end of the archived log. The head is then its own, so the segments before it are compared too.
+Result<void> RepositorySession::read_marks(const std::optional<SegmentName>& head) {
+  std::vector<SegmentName> added;
+  for (const SegmentName& segment : unchecked_)
+    if (segment.end.entry > compared_to_ && !written_.contains(segment.text()) &&
+        !MUTANT(only_head_compared))
+      added.push_back(segment);
+  if (head && std::ranges::count(added, *head) == 0) added.push_back(*head);
+  marks_.clear();
+  if (!added.empty()) common_ = std::min(compared_to_, added.front().first - 1);
+  for (std::size_t i = 1; i <= std::min(added.size(), marks_compared_max); ++i) {
+    const SegmentName& segment = added[added.size() - i];
+    TRY_ASSIGN(const auto mark, read_mark(*place_, segment));
+    if (mark) marks_.emplace_back(segment, *mark);
+  }
+  return {};
+}
+
+Result<void> RepositorySession::check_content(const record::StateReader& view) {
+  for (const auto& [segment, mark] : std::exchange(marks_, {})) {
+    const auto is_own = is_own_mark(view, mark);
+    if (is_own.value_or(false)) archiver_.learn(mark);
+    if (is_own.value_or(true) || MUTANT(content_not_compared)) continue;
+    guard_->note_foreign(segment);  // The commit that proves it will expire.
+    return guard_->refuse_foreign_log(
+        *place_, common_,
+        fmt::format("the repository has a write with revision {} that this cluster never made",
+                    mark.revision));
+  }
+  // A commit precedes each claim, so every backup of this cluster is older than the view.
+  const record::Counters own = view.counters();
+  if (!guard_->has_claim() && base_ &&
+      (base_->entry >= own.applied_index || base_->term > own.applied_term))
+    return guard_->refuse_foreign_log(*place_, compared_to_,
+                                      "this cluster never made the backup " + base_->text());
+  return {};
+}
+
+// A descendant that appears while this cluster is archiving is no successor. A site that boots
+// after its replacement finds the descendant already there.
+Result<void> RepositorySession::note_copies() {
+  if (known_clusters_ && ++rounds_ % rounds_between_cluster_listings != 0) return {};
+  TRY_ASSIGN(const auto clusters, list_clusters(*place_));
+  if (!known_clusters_) known_clusters_ = clusters;
+  if (MUTANT(successor_taken_for_copy)) known_clusters_->clear();
+  for (const ClusterId other : clusters) {
+    if (std::ranges::count(*known_clusters_, other) != 0) continue;
+    // The folder appears before its first file does, and may belong to another user.
+    const auto ancestry = read_ancestors(*place_, other);
+    if (!ancestry || std::ranges::count(ancestry->clusters, cluster_) == 0) continue;
+    if (!MUTANT(copy_taken_for_successor)) TRY(write_copy(*place_, cluster_, other));
+    known_clusters_->push_back(other);
+  }
+  return {};
 }
 
 // Everything that an instance of this service has archived was committed, so this node has applied
@@ -96,6 +159,11 @@ Result<Index> RepositorySession::check_history() {
         fmt::format("the repository has log entry {} of term {}, but this cluster {}", end.entry,
                     end.term, here));
   }
+  TRY(check_content(view->state()));
+  if (!listed.segments.empty()) {
+    compared_to_ = archiver_.log().end.entry;
+    written_.clear();
+  }
   return applied;
 }
 
@@ -123,6 +191,7 @@ Result<RepositorySession::Step> RepositorySession::save() {
   guard_->note_head(archiver_.log().end.entry);
   if (!saved) return Failure{saved.error()};
   TRY(write_receipts(saved->complete));
+  TRY(note_copies());
   if (archiver_.log().end.entry != before && !MUTANT(checked_at_look_only)) {
     // The share may have been unmounted while the files were written.
     TRY_ASSIGN(const bool has_claim, guard_->finds_own_claim(*place_));
@@ -131,23 +200,25 @@ Result<RepositorySession::Step> RepositorySession::save() {
   return Step{saved->complete ? Next::promise : Next::save, *saved};
 }
 
-// A large segment always gets a receipt, because pruning needs its checksum.
+// A large segment always gets a receipt, because pruning needs its checksum. So does the last one
+// before each promise, so that a restore notices if it is missing.
 Result<void> RepositorySession::write_receipts(bool is_complete) {
-  const auto write = [this](const Archiver::Written& segment) -> Result<void> {
-    TRY(write_receipt(*place_, segment.name, segment.file));
+  const auto write = [this, is_complete](const Archiver::Written& segment) -> Result<void> {
+    std::optional<Mark> mark;
+    if (is_complete && segment.name.end == archiver_.log().end) mark = archiver_.mark();
+    TRY(write_receipt(*place_, segment.name, segment.file, mark));
     last_receipt_ = receipt_path(segment.name);
     without_receipt_.reset();
     return {};
   };
   for (const Archiver::Written& segment : archiver_.take_written()) {
     guard_->note_archived();
+    written_.insert(segment.name.text());
     if (segment.file) size_check_.note_written(segment.name, segment.file->bytes);
     without_receipt_ = segment;
     if (segment.is_large) TRY(write(segment));
   }
-  receipt_credit_ = std::min(receipt_credit_ + 1, receipt_credit_max);
-  if (!without_receipt_ || !is_complete || receipt_credit_ < receipt_cost) return {};
-  receipt_credit_ -= receipt_cost;
+  if (!without_receipt_ || !is_complete) return {};
   return write(*without_receipt_);
 }
 

@@ -5,7 +5,9 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "runtime/backup/archive/archiver.hpp"
@@ -21,9 +23,10 @@ class RepositorySession {
   struct Seen {
     std::vector<SetName> sets;  // of this cluster
     Base base;
-    ClaimsByService other_keys;  // as Guard::find_other_keys()
-    bool lost_head = false;      // the log ends before the entry that the cluster remembers
-    bool needs_claim = false;    // State::remembered must be committed before save()
+    ClaimsByService other_keys;                    // as Guard::find_other_keys()
+    std::optional<std::vector<ClusterId>> rivals;  // as find_rivals(); empty if that failed
+    bool lost_head = false;    // the log ends before the entry that the cluster remembers
+    bool needs_claim = false;  // State::remembered must be committed before save()
   };
   // The first call, which is repeated from time to time. Errors: those of Guard::look().
   Result<Seen> look();
@@ -53,6 +56,9 @@ class RepositorySession {
   static ArchiverParts guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard);
   // Returns the last applied entry.
   Result<consensus::Index> check_history();
+  Result<void> read_marks(const std::optional<SegmentName>& head);
+  Result<void> check_content(const record::StateReader& view);
+  Result<void> note_copies();
   Result<bool> is_undisturbed();
   Result<void> write_receipts(bool is_complete);
 
@@ -67,7 +73,18 @@ class RepositorySession {
   std::optional<Archiver::Written> without_receipt_;  // the newest segment
   SizeCheck size_check_;
   std::string last_receipt_;
-  int receipt_credit_;
+
+  // What look() has found for check_content().
+  std::vector<std::pair<SegmentName, Mark>> marks_;
+  std::optional<SetName> base_;
+  consensus::Index common_ = 0;  // the entry before the first segment that another writer has added
+  // The end of the log at the last comparison, and the segments that this session has written
+  // since.
+  consensus::Index compared_to_;
+  std::set<std::string> written_;
+
+  std::optional<std::vector<ClusterId>> known_clusters_;  // that note_copies() has dealt with
+  unsigned rounds_ = 0;
 };
 
 }  // namespace mainstay::backup

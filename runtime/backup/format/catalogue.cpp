@@ -28,6 +28,10 @@ std::string ancestors_path(ClusterId cluster) {
   return catalogue_folder(cluster) + "/ancestors.json";
 }
 
+std::string numbered_path(ClusterId cluster, std::string_view prefix, std::uint64_t number) {
+  return fmt::format("{}/{}{:016x}.json", catalogue_folder(cluster), prefix, number);
+}
+
 // The middle of "<prefix><middle>.json".
 std::optional<std::string_view> middle_of(std::string_view name, std::string_view prefix) {
   if (!name.starts_with(prefix)) return std::nullopt;
@@ -248,8 +252,7 @@ Result<Index> sets_required_from(Place& place, ClusterId cluster) {
 }
 
 Result<void> write_fork(Place& place, ClusterId cluster, Index common) {
-  return put_unless_present(place,
-                            fmt::format("{}/fork-{:016x}.json", catalogue_folder(cluster), common),
+  return put_unless_present(place, numbered_path(cluster, "fork-", common),
                             json::Value::object({{"common_entry", json::Value::number(common)}}));
 }
 
@@ -258,25 +261,80 @@ Result<std::optional<Index>> read_fork(Place& place, ClusterId cluster) {
   return numbers.empty() ? std::optional<Index>{} : std::optional{numbers.front()};
 }
 
-Result<void> write_ancestors(Place& place, ClusterId cluster,
-                             const std::vector<ClusterId>& ancestors) {
-  if (ancestors.empty()) return {};
+Result<void> write_refusal(Place& place, ClusterId cluster, Index entry) {
+  return put_unless_present(place, numbered_path(cluster, "refused-", entry),
+                            json::Value::object());
+}
+
+Result<std::optional<Index>> read_refusal(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto numbers, numbered_files(place, cluster, "refused-"));
+  return numbers.empty() ? std::optional<Index>{} : std::optional{numbers.back()};
+}
+
+json::Value to_value(const Positions& positions) {
+  json::Array items;
+  for (const auto& [cluster, position] : positions)
+    items.push_back(json::Value::object({{"cluster", json::Value::string(to_string(cluster))},
+                                         {"entry", json::Value::number(position.entry)},
+                                         {"revision", json::Value::number(position.revision)}}));
+  return json::Value::array(std::move(items));
+}
+
+void add_inherited(const json::Value& object, Positions& positions) {
+  for (const json::Value& item : json::items_at(object, "inherited"))
+    if (const auto words = words_of_hex(text_of(item, "cluster")))
+      positions[ClusterId{*words}] = {json::number_at(item, "entry"),
+                                      json::number_at(item, "revision")};
+}
+
+Result<void> write_ancestors(Place& place, ClusterId cluster, const Ancestry& ancestry) {
+  if (ancestry.clusters.empty()) return {};
   TRY_ASSIGN(const bool is_written, has_file(place, ancestors_path(cluster)));
   if (is_written) return {};
   std::vector<std::string> ids;
-  ids.reserve(ancestors.size());
-  for (const ClusterId& ancestor : ancestors) ids.push_back(to_string(ancestor));
+  ids.reserve(ancestry.clusters.size());
+  for (const ClusterId& ancestor : ancestry.clusters) ids.push_back(to_string(ancestor));
   return put_unless_present(place, ancestors_path(cluster),
-                            json::Value::object({{"ancestors", string_array(ids)}}));
+                            json::Value::object({{"ancestors", string_array(ids)},
+                                                 {"inherited", to_value(ancestry.inherited)}}));
 }
 
-Result<std::vector<ClusterId>> read_ancestors(Place& place, ClusterId cluster) {
+Result<Ancestry> read_ancestors(Place& place, ClusterId cluster) {
   TRY_ASSIGN(const auto document, get_document(place, ancestors_path(cluster)));
-  std::vector<ClusterId> ancestors;
-  if (!document) return ancestors;
+  Ancestry ancestry;
+  if (!document) return ancestry;
   for (const std::string& id : strings_at(*document, "ancestors"))
-    if (const auto words = words_of_hex(id)) ancestors.push_back(ClusterId{*words});
-  return ancestors;
+    if (const auto words = words_of_hex(id)) ancestry.clusters.push_back(ClusterId{*words});
+  add_inherited(*document, ancestry.inherited);
+  return ancestry;
+}
+
+Result<void> write_copy(Place& place, ClusterId cluster, ClusterId copy) {
+  return put_unless_present(place, catalogue_folder(cluster) + "/copy-" + to_string(copy) + ".json",
+                            json::Value::object());
+}
+
+Result<std::vector<ClusterId>> read_copies(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto files, place.list(catalogue_folder(cluster)));
+  std::vector<ClusterId> copies;
+  for (const PlacedFile& file : files)
+    if (const auto words = words_of_hex(middle_of(file.name, "copy-").value_or("")))
+      copies.push_back(ClusterId{*words});
+  return copies;
+}
+
+Result<void> write_retirement(Place& place, ClusterId cluster, const Position& end) {
+  return put_unless_present(place, numbered_path(cluster, "retired-", end.entry),
+                            json::Value::object({{"revision", json::Value::number(end.revision)}}));
+}
+
+Result<std::optional<Position>> read_retirement(Place& place, ClusterId cluster) {
+  TRY_ASSIGN(const auto entries, numbered_files(place, cluster, "retired-"));
+  if (entries.empty()) return std::optional<Position>{};
+  TRY_ASSIGN(const auto document,
+             get_document(place, numbered_path(cluster, "retired-", entries.back())));
+  return std::optional{
+      Position{entries.back(), document ? json::number_at(*document, "revision") : 0}};
 }
 
 std::string receipt_path(const SegmentName& segment) {
@@ -286,9 +344,22 @@ std::string receipt_path(const SegmentName& segment) {
 }
 
 Result<void> write_receipt(Place& place, const SegmentName& segment,
-                           const std::optional<FileEntry>& file) {
-  return put_unless_present(place, receipt_path(segment),
-                            file ? checksum_document(*file) : json::Value::object());
+                           const std::optional<FileEntry>& file, const std::optional<Mark>& mark) {
+  json::Value document = file ? checksum_document(*file) : json::Value::object();
+  if (mark) {
+    document.set("revision", json::Value::number(mark->revision));
+    document.set("commit", json::Value::string(mark->commit));
+    document.set("last_write", json::Value::number(mark->last_write));
+  }
+  return put_unless_present(place, receipt_path(segment), document);
+}
+
+Result<std::optional<Mark>> read_mark(Place& place, const SegmentName& segment) {
+  TRY_ASSIGN(const auto document, get_document(place, receipt_path(segment)));
+  if (!document || json::find(*document, "last_write", json::Type::number) == nullptr)
+    return std::optional<Mark>{};
+  return std::optional{Mark{json::number_at(*document, "revision"), text_of(*document, "commit"),
+                            json::number_at(*document, "last_write")}};
 }
 
 Result<std::optional<FileEntry>> read_receipt(Place& place, const SegmentName& segment) {

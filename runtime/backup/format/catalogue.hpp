@@ -18,6 +18,7 @@
 #include "runtime/backup/format/segment.hpp"
 #include "runtime/backup/format/set_name.hpp"
 #include "runtime/backup/places/place.hpp"
+#include "runtime/base/json.hpp"
 
 namespace mainstay::backup {
 
@@ -81,19 +82,54 @@ Result<consensus::Index> sets_required_from(Place& place, ClusterId cluster);
 Result<void> write_fork(Place& place, ClusterId cluster, consensus::Index common);
 Result<std::optional<consensus::Index>> read_fork(Place& place, ClusterId cluster);
 
-// The clusters from whose backups this one was restored, the oldest first.
-Result<void> write_ancestors(Place& place, ClusterId cluster,
-                             const std::vector<ClusterId>& ancestors);
-Result<std::vector<ClusterId>> read_ancestors(Place& place, ClusterId cluster);
+// Records that another cluster with this ID was shut out. It had archived the log up to `entry`.
+Result<void> write_refusal(Place& place, ClusterId cluster, consensus::Index entry);
+// The highest such entry.
+Result<std::optional<consensus::Index>> read_refusal(Place& place, ClusterId cluster);
+
+// A place in the history of one cluster.
+struct Position {
+  consensus::Index entry = 0;
+  std::uint64_t revision = 0;
+};
+using Positions = std::map<ClusterId, Position>;
+json::Value to_value(const Positions& positions);
+// Adds the positions in the field "inherited" of an object.
+void add_inherited(const json::Value& object, Positions& positions);
+
+struct Ancestry {
+  std::vector<ClusterId> clusters;  // from whose backups a cluster was restored, the oldest first
+  Positions inherited = {};  // How much of each it took over. Release 0.6.0 does not record this.
+};
+Result<void> write_ancestors(Place& place, ClusterId cluster, const Ancestry& ancestry);
+Result<Ancestry> read_ancestors(Place& place, ClusterId cluster);
+
+// Records that `cluster` was still archiving when its descendant `copy` began to.
+Result<void> write_copy(Place& place, ClusterId cluster, ClusterId copy);
+Result<std::vector<ClusterId>> read_copies(Place& place, ClusterId cluster);
+
+// Records that an operator has given up the cluster's writes up to `end`.
+Result<void> write_retirement(Place& place, ClusterId cluster, const Position& end);
+Result<std::optional<Position>> read_retirement(Place& place, ClusterId cluster);
 
 // --- the log ---
+
+// What the cluster had committed at the end of a segment (archive/mark.hpp).
+struct Mark {
+  std::uint64_t revision = 0;
+  std::string commit;            // a fingerprint of the commit with that revision
+  std::uint64_t last_write = 0;  // No later revision has changed the users' data.
+};
 
 // A receipt states that a segment was written. The receipt with the highest entry is the head of
 // the log. Not every segment has a receipt.
 std::string receipt_path(const SegmentName& segment);
 // `file` is empty if another writer stored the segment first.
 Result<void> write_receipt(Place& place, const SegmentName& segment,
-                           const std::optional<FileEntry>& file);
+                           const std::optional<FileEntry>& file,
+                           const std::optional<Mark>& mark = {});
+// Empty if there is no receipt, or if it has no mark.
+Result<std::optional<Mark>> read_mark(Place& place, const SegmentName& segment);
 // Empty if there is no receipt, or if it has no checksum.
 Result<std::optional<FileEntry>> read_receipt(Place& place, const SegmentName& segment);
 Result<std::optional<SegmentName>> read_head(Place& place, ClusterId cluster);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/doubt.hpp"
@@ -38,6 +39,33 @@ std::vector<record::Action> rest_everything(const record::StateReader& view, Def
   }
   add(forget_upgrade(view));
   return all;
+}
+
+std::vector<record::Action> note_restore_point(const record::StateReader& view, ClusterId source,
+                                               const record::Counters& restored) {
+  Positions inherited = ancestry_in(view, source).inherited;
+  inherited[source] = {restored.applied_index, restored.revision};
+  std::vector<record::Action> actions;
+  record::scan_rows(
+      view, cluster::backups::states, "", [&](std::string_view service, json::Value row) {
+        row.set("inherited", to_value(inherited));
+        actions.push_back(record::put_action(cluster::backups::states, std::string{service}, row));
+        return true;
+      });
+  return actions;
+}
+
+Ancestry ancestry_in(const record::StateReader& view, ClusterId own) {
+  Ancestry ancestry{cluster::backups::ancestors_in(view, own)};
+  record::scan_rows(view, cluster::backups::states, "",
+                    [&ancestry](std::string_view, const json::Value& row) {
+                      add_inherited(row, ancestry.inherited);
+                      return true;
+                    });
+  // A cluster that was lost before it was resumed has not written a row of its own.
+  for (const auto& [id, position] : ancestry.inherited)
+    if (std::ranges::count(ancestry.clusters, id) == 0) ancestry.clusters.push_back(id);
+  return ancestry;
 }
 
 std::vector<record::Action> forget_peer_state(const record::StateReader& view) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/backup/format/catalogue.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
 
@@ -19,6 +20,12 @@ struct DefinedNames {
 // Adapters and services rest, those of the records and those of `defined`, and all adapters are in
 // doubt (runtime/integration/hub/doubt.hpp).
 std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined);
+
+// Notes in the rows of the backup services that the records are those of `source` at `restored`.
+std::vector<record::Action> note_restore_point(const record::StateReader& view, ClusterId source,
+                                               const record::Counters& restored);
+// What those rows tell of the origin of the cluster `own`.
+Ancestry ancestry_in(const record::StateReader& view, ClusterId own);
 
 // A new region pauses nothing, because its peer stays the primary. It only forgets the peer's
 // upgrade and backups, so that it does not pass for the peer's successor in a shared repository.

@@ -162,6 +162,10 @@ Result<int> verify_folders(const Run& run, backup::Place& repository,
         std::any_of(sets.begin(), sets.end(),
                     [cluster](const backup::SetName& set) { return set.cluster == cluster; }))
       continue;
+    // Pruning leaves the drill reports of a former cluster.
+    TRY_ASSIGN(const auto left, repository.list(to_string(cluster)));
+    TRY_ASSIGN(const auto seen, backup::survey_cluster(repository, cluster));
+    if (seen.is_retired || (left.size() == 1 && left.front().name == "evidence")) continue;
     tell_problem(run, {Errc::corrupt, "cluster " + to_string(cluster) +
                                           " has a folder in the repository, but no complete "
                                           "backup, so it cannot be restored. Run `mainstay backup "
@@ -260,6 +264,7 @@ void add_backup_commands(CLI::App& app, Run& run) {
   add_max_age(check, options->max_age);
   on(run, check, [&run, options] { return verify(run, *options); });
   add_prune_command(*backup, run);
+  add_retire_command(*backup, run);
   add_kit_command(*backup, run);
 }
 

@@ -133,17 +133,17 @@ Result<std::vector<backup::LogPoint>> reach_of(backup::Place& repository,
 Result<int> verify_logs(const Run& run, backup::Place& repository, const std::vector<SetName>& sets,
                         const std::vector<backup::SecretKey>& keys, const std::string& max_age) {
   TRY_ASSIGN(auto archives, archives_of(repository, sets));
-  TRY_ASSIGN(const auto clusters, backup::survey_clusters(repository, sets));
+  // Without the other clusters, each one counts as current, which is the stricter check.
+  const auto clusters = backup::survey_clusters(repository).value_or(backup::Clusters{});
   LogVerifier verifier{run, repository, keys};
-  for (const backup::ClusterSeen& seen : clusters) {
-    Archive& archive = archives[seen.cluster];
-    TRY(verifier.verify(seen.cluster, archive));
+  for (auto& [cluster, archive] : archives) {
+    TRY(verifier.verify(cluster, archive));
     const auto until = backup::current_until(repository, archive, keys);
-    // A cluster that was restored as another one has stopped for good.
-    if (!until || std::any_of(clusters.begin(), clusters.end(),
-                              [&seen](const auto& other) { return other.replaces(seen); }))
+    const auto seen = std::ranges::find(clusters, cluster, &backup::ClusterSeen::cluster);
+    if (!until ||
+        (archives.size() > 1 && seen != clusters.end() && !backup::is_current(clusters, *seen)))
       continue;
-    if (const auto fresh = check_age(run, seen.cluster, *until, max_age); !fresh)
+    if (const auto fresh = check_age(run, cluster, *until, max_age); !fresh)
       verifier.problem(fresh.error());
   }
   return verifier.exit_code();

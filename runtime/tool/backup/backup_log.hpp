@@ -18,6 +18,7 @@ Result<int> verify_logs(const Run& run, backup::Place& repository,
                         const std::vector<backup::SetName>& sets,
                         const std::vector<backup::SecretKey>& keys, const std::string& max_age);
 
+void add_retire_command(CLI::App& backup, Run& run);
 void add_prune_command(CLI::App& backup, Run& run);
 
 }  // namespace mainstay::tool

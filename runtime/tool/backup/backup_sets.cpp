@@ -127,7 +127,7 @@ Result<void> check_age(const Run& run, ClusterId cluster, WallTime until,
                   " is too old: it can be restored only up to " + time_text(until) +
                   ", and --max-age is " + max_age +
                   ". Run `mainstay backup status` to check the backup service. If that cluster was "
-                  "only a test copy, choose the production cluster with --cluster");
+                  "only a test copy, or is shut down for good, run `mainstay backup retire`");
 }
 
 Result<SetReader> open_set(backup::Place& repository, const SetName& name,

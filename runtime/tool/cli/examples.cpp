@@ -96,6 +96,7 @@ constexpr Example examples[] = {
     {"backup list", "s3://backups/plant --s3-region eu-central-1 --s3-credentials s3.ini"},
     {"backup verify", "/mnt/backups --identity recovery.key"},
     {"backup verify", "/mnt/backups --identity recovery.key --max-age 2h"},
+    {"backup retire", "/mnt/backups --cluster 6f1c2a9e8b7d4c3fa0e15d2b9c8a7f64"},
     {"backup prune", "/mnt/backups --keep 35d --dry-run"},
     {"backup kit", "--config /etc/mainstay/mainstayd.toml --out kit.txt"},
     {"restore cluster", "--from /mnt/backups --identity recovery.key --config mainstayd.toml"},

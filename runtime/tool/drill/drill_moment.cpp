@@ -55,6 +55,7 @@ Result<int> drill_moment(const Run& run, const DrillOptions& options) {
     const json::Value moment = backup::figures_of(*done, run.world.clock.monotonic() - began);
     std::string problem = source->damage->empty() ? done->damage : *source->damage;
     if (problem.empty()) problem = loss_text(*source, source->rebuild.plan().hole);
+    if (problem.empty()) problem = source->successor;
     return end_drill(run, options, "moment", at, {moment, problem},
                      text_of_moment(*source, moment));
   } catch (const Ended&) {

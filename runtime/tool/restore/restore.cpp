@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <iterator>
 #include <optional>
 
 #include <pwd.h>
@@ -185,8 +186,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
                                         const RestorePlan* plan) {
   TRY_ASSIGN(const backup::Rebuilt rebuilt, read_records(run, config, source.rebuild));
   // A corrupted file shows only when it is read.
-  std::string loss =
-      options != nullptr ? cluster_loss(source, rebuilt.hole) : loss_text(source, rebuilt.hole);
+  std::string loss = cluster_loss(source, rebuilt.hole);
   if (plan != nullptr) TRY(check_loss_is_planned(*plan, missing_since_plan(*plan, source)));
   if (plan != nullptr) TRY(check_loss_is_planned(*plan, loss));
   if (options != nullptr) TRY(check_loss(*options, loss));
@@ -200,9 +200,14 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   const bool joins = options != nullptr && !options->as_region.empty();
   if (joins) TRY(rebuilt.import->join_as(options->as_region, source.rebuild.plan().set.cluster));
   std::uint64_t user_records = 0;
-  const auto rest = [&run, &config, plan, joins, &user_records](const record::StateReader& view) {
+  const auto rest = [&](const record::StateReader& view) {
     user_records = user_records_in(view);
-    return joins ? forget_peer_state(view) : pause_actions(run, config, view, plan);
+    if (joins) return forget_peer_state(view);
+    std::vector<record::Action> actions = pause_actions(run, config, view, plan);
+    std::ranges::move(
+        backup::note_restore_point(view, source.rebuild.plan().set.cluster, rebuilt.counters),
+        std::back_inserter(actions));
+    return actions;
   };
   const auto first_membership = [&config, plan, &formed](const record::Counters& last) {
     if (plan == nullptr || plan->nodes.size() == 1) return formed.initial;

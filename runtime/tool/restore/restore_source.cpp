@@ -52,7 +52,10 @@ class Bars {
 using backup::ClusterSeen;
 
 std::string cluster_text(const ClusterSeen& seen) {
-  return to_string(seen.cluster) + " (last backup " + time_text(seen.last_activity) + ")";
+  const std::vector<ClusterId>& ancestors = seen.ancestry.clusters;
+  return to_string(seen.cluster) + " (last backup " + time_text(seen.last_activity) +
+         (ancestors.empty() ? "" : ", restored from " + to_string(ancestors.back())) +
+         (seen.is_retired ? ", retired)" : ")");
 }
 
 std::string clusters_text(const std::vector<ClusterSeen>& clusters) {
@@ -61,41 +64,51 @@ std::string clusters_text(const std::vector<ClusterSeen>& clusters) {
   return all;
 }
 
-Result<void> note_lost_successor(backup::Place& repository, const ClusterSeen& own,
-                                 ChosenCluster& chosen) {
-  TRY_ASSIGN(const auto lost, backup::find_successor_without_backup(repository, own));
-  if (!lost) return {};
-  chosen.is_replaced = true;
-  chosen.notice = "cluster " + to_string(*lost) + " was restored from cluster " +
-                  to_string(own.cluster) +
-                  " and has later writes, but the repository has no complete backup of it" +
-                  hint_of(repository);
-  return {};
-}
+constexpr const char* retire_advice =
+    ". If one of these clusters was a test or is shut down for good, record that with `mainstay "
+    "backup retire`";
 
 // A recovery kit that was printed before a restore names the cluster that the restore replaced.
-Result<void> note_later_clusters(backup::Place& repository, ChosenCluster& chosen) {
-  std::vector<ClusterId> closed;
-  TRY_ASSIGN(const auto all, backup::list_sets(repository, &closed));
-  TRY_ASSIGN(const auto clusters, backup::survey_clusters(repository, all));
-  const auto own = std::find_if(clusters.begin(), clusters.end(), [&chosen](const auto& seen) {
-    return seen.cluster == chosen.sets.front().cluster;
-  });
-  if (own == clusters.end()) return {};
-  std::vector<ClusterSeen> successors, later;
-  for (const ClusterSeen& seen : clusters) {
-    if (seen.replaces(*own)) successors.push_back(seen);
-    if (seen.first_backup > own->last_activity) later.push_back(seen);
+void note_later_clusters(backup::Place& repository, const backup::Clusters& all,
+                         ChosenCluster& chosen) {
+  const auto own = std::ranges::find(all, chosen.sets.front().cluster, &ClusterSeen::cluster);
+  if (own == all.end()) return;
+  backup::Clusters successors, later;
+  for (const ClusterSeen& seen : all) {
+    if (!seen.has_backup || seen.is_retired) continue;
+    if (seen.succeeds(*own)) successors.push_back(seen);
+    if (seen.descends_from(own->cluster) || seen.first_backup > own->last_activity)
+      later.push_back(seen);
   }
-  chosen.is_replaced = !successors.empty();
-  if (chosen.is_replaced)
-    chosen.notice = "cluster " + to_string(own->cluster) +
-                    " was restored before, and all later writes are in the backups of cluster " +
-                    clusters_text(successors) + ". To restore them, give that ID with --cluster";
-  else if (!later.empty())
-    chosen.notice = "the repository also contains later backups of cluster " + clusters_text(later);
-  if (chosen.is_replaced) return {};
-  return note_lost_successor(repository, *own, chosen);
+  const std::string name = "cluster " + to_string(own->cluster);
+  if (!successors.empty()) {
+    chosen.succeeded_at =
+        std::ranges::min_element(successors, {}, &ClusterSeen::first_backup)->first_backup;
+    chosen.notice = name +
+                    " was restored before, and there are later writes in the backups of cluster " +
+                    clusters_text(successors) + ". To restore them, give that ID with --cluster" +
+                    retire_advice;
+  } else if (const ClusterSeen* lost = backup::find_successor_without_backup(all, *own)) {
+    chosen.succeeded_at = lost->last_activity;
+    chosen.notice = "cluster " + to_string(lost->cluster) + " was restored from " + name +
+                    " and has later writes, but the repository has no complete backup of it" +
+                    hint_of(repository);
+  } else if (!later.empty()) {
+    chosen.notice =
+        "the repository also contains backups of the newer cluster " + clusters_text(later);
+  }
+}
+
+void tell_of_refused_cluster(const Run& run, backup::Place& repository, ClusterId cluster) {
+  const auto entry = backup::read_refusal(repository, cluster).value_or(std::nullopt);
+  if (!entry) return;
+  tell_notice(
+      run,
+      "two clusters with this ID have used the repository, and it has the writes of only one. If a "
+      "cloned host or a test came first, these are not your production data" +
+          (*entry == 0 ? ""
+                       : fmt::format(". To restore a state that both clusters had, add --entry {}",
+                                     *entry)));
 }
 
 Result<void> keep_related(const backup::Place& repository, const RestoreSource& source,
@@ -188,34 +201,42 @@ Result<ChosenCluster> choose_cluster(backup::Place& repository, const RestoreSou
   ChosenCluster chosen;
   std::vector<ClusterId> closed;
   TRY_ASSIGN(chosen.sets, find_sets(repository, source.place, &closed));
+  const auto all = backup::survey_clusters(repository);
   if (!source.place.cluster.empty()) {
     // The other clusters are only a hint, so their problems do not stop a restore.
-    if (const auto noted = note_later_clusters(repository, chosen); !noted)
-      chosen.notice = "cannot check the repository for later clusters: " + noted.error().message;
+    if (all)
+      note_later_clusters(repository, *all, chosen);
+    else
+      chosen.notice = "cannot check the repository for later clusters: " + all.error().message;
     return chosen;
   }
+  if (!all) return Failure{all.error()};
   TRY(keep_related(repository, source, chosen.sets));
-  TRY_ASSIGN(const auto clusters, backup::survey_clusters(repository, chosen.sets));
-  const auto latest = std::find_if(clusters.begin(), clusters.end(), [&](const ClusterSeen& one) {
-    return std::all_of(clusters.begin(), clusters.end(), [&one](const ClusterSeen& other) {
-      return other.cluster == one.cluster || one.replaces(other);
-    });
+  for (const SetName& set : chosen.sets)
+    if (std::ranges::count(*all, set.cluster, &ClusterSeen::cluster) == 0)
+      return Failure{closed_folder(repository, set.cluster)};
+  backup::Clusters clusters = *all;
+  std::erase_if(clusters, [&chosen](const ClusterSeen& one) {
+    return std::ranges::count(chosen.sets, one.cluster, &SetName::cluster) == 0;
   });
-  if (latest == clusters.end() || (!closed.empty() && source.related.empty())) {
+  const ClusterSeen* latest = backup::find_default(clusters);
+  for (const ClusterSeen& one : clusters)
+    if (!source.related.empty() && one.cluster == source.related.front()) latest = &one;
+  if (latest == nullptr || (!closed.empty() && source.related.empty())) {
     std::string choices = clusters_text(clusters);
     for (const ClusterId cluster : closed) choices += ", " + to_string(cluster) + " (not readable)";
-    return fail(
-        Errc::invalid_argument,
-        "'" + repository.text() +
-            "' contains backups of several clusters. Choose one with --cluster: " + choices);
+    return fail(Errc::invalid_argument,
+                "'" + repository.text() +
+                    "' contains backups of several clusters. Choose one with --cluster: " +
+                    choices + retire_advice);
   }
   std::erase_if(chosen.sets, [&](const SetName& set) { return set.cluster != latest->cluster; });
   if (clusters.size() > 1)
-    chosen.notice = "using the latest cluster, " + to_string(latest->cluster) +
+    chosen.notice = "using the current cluster, " + to_string(latest->cluster) +
                     ". To restore a time before this cluster was created, choose an earlier "
                     "cluster with --cluster: " +
                     clusters_text(clusters);
-  TRY(note_lost_successor(repository, *latest, chosen));
+  note_later_clusters(repository, *all, chosen);
   return chosen;
 }
 
@@ -232,6 +253,7 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   TRY_ASSIGN(ChosenCluster chosen, choose_cluster(*repository, source));
   if (!chosen.notice.empty()) tell_notice(run, chosen.notice);
   std::vector<SetName>& sets = chosen.sets;
+  tell_of_refused_cluster(run, *repository, sets.front().cluster);
   if (!source.max_age.empty()) {
     TRY_ASSIGN(const auto archive, backup::read_archive(*repository, sets.front().cluster, sets));
     TRY_ASSIGN(const WallTime until, backup::current_until(*repository, archive, keys));
@@ -240,7 +262,8 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   backup::Moment moment = asked;
   if (source.history != 0) moment.history = source.history;
   const bool is_set_alone = moment_text(asked).empty();
-  const bool misses_successor = chosen.is_replaced && is_set_alone && source.place.set.empty();
+  const bool misses_successor = chosen.succeeded_at && source.place.set.empty() &&
+                                (is_set_alone || (asked.at && *asked.at > *chosen.succeeded_at));
   if (!source.place.set.empty() && is_set_alone) moment.entry = sets.front().entry;
   const auto damage = std::make_shared<std::string>();
   backup::Watcher watcher = watcher_of(run, look);

@@ -21,7 +21,8 @@ struct RestoreSource {
   std::string max_age;
   bool accept_loss = false;
   std::string as_region;  // of `restore cluster`: the region to join as, or empty
-  // If no cluster is named, only the backups of these clusters are used; empty: of any.
+  // If no cluster is named, only the backups of these clusters are used; empty: of any. The first
+  // one is preferred.
   std::vector<ClusterId> related;
 };
 void add_moment(CLI::App* command, RestoreSource& source);
@@ -38,10 +39,11 @@ std::string moment_text(const backup::Moment& moment);
 struct ChosenCluster {
   std::vector<backup::SetName> sets;  // newest first
   std::string notice;                 // about the other clusters in the repository; may be empty
-  bool is_replaced = false;           // by a cluster that was restored from it
+  // If a cluster that was restored from it has later writes, the time of its first backup.
+  std::optional<WallTime> succeeded_at;
 };
-// The named cluster, or the only one, or the one that has replaced all others. Errors: not_found;
-// invalid_argument: the user must choose.
+// The named cluster, or the only one, or the only current one (runtime/backup/lineage.hpp). Errors:
+// not_found; invalid_argument: the user must choose.
 Result<ChosenCluster> choose_cluster(backup::Place& repository, const RestoreSource& source);
 // Only its backups.
 Result<std::vector<backup::SetName>> sets_of(backup::Place& repository,

@@ -134,25 +134,31 @@ TEST_F(SurveyTest, ABackupThatWasEncryptedAgainOpensWithTheNewKey) {
 }
 
 TEST_F(SurveyTest, ASuccessorIsFoundEvenIfItsBackupsAreMissing) {
+  const auto is_found = [this](const ClusterSeen& own) {
+    return find_successor_without_backup(survey_clusters(place_).value(), own) != nullptr;
+  };
   const ClusterSeen earlier{ClusterId{{1, 2}}, {}, ago(9), ago(5)};
   ASSERT_TRUE(write_receipt(place_, segment(11, 12, 1), std::nullopt));
-  EXPECT_FALSE(find_successor_without_backup(place_, earlier).value()) << "it is unrelated";
-  ASSERT_TRUE(write_ancestors(place_, cluster_, {earlier.cluster}));
-  EXPECT_TRUE(find_successor_without_backup(place_, earlier).value() == cluster_);
-  const ClusterSeen still_running{earlier.cluster, {}, ago(9), ago(0)};
-  EXPECT_FALSE(find_successor_without_backup(place_, still_running).value());
+  EXPECT_FALSE(is_found(earlier)) << "it is unrelated";
+  ASSERT_TRUE(write_ancestors(place_, cluster_, {{earlier.cluster}}));
+  EXPECT_TRUE(is_found(earlier));
+  EXPECT_FALSE(is_found({earlier.cluster, {}, ago(9), ago(0)})) << "it still runs";
   full(10, 2);
-  EXPECT_FALSE(find_successor_without_backup(place_, earlier).value());
+  EXPECT_FALSE(is_found(earlier));
 }
 
-TEST(ClusterSeenTest, ATestRestoreDoesNotReplaceAClusterThatGoesOn) {
+TEST(ClusterSeenTest, TimesDecideOnlyForARestoreOfAnOlderRelease) {
   const auto day = [](int number) { return WallTime{std::chrono::days{number}}; };
-  ClusterSeen first{ClusterId{{1, 1}}, {}, day(1), day(4)};
-  const ClusterSeen second{ClusterId{{2, 2}}, {first.cluster}, day(5), day(6)};
+  ClusterSeen first{ClusterId{{1, 1}}, {}, day(1), day(4), true, 10};
+  ClusterSeen second{ClusterId{{2, 2}}, {{first.cluster}}, day(5), day(6), true, 20};
   EXPECT_TRUE(second.replaces(first));
   EXPECT_FALSE(first.replaces(second));
   first.last_activity = day(7);
   EXPECT_FALSE(second.replaces(first));
+  second.ancestry.inherited[first.cluster] = {10, 8};
+  EXPECT_TRUE(second.replaces(first));
+  first.end = 11;
+  EXPECT_FALSE(second.replaces(first)) << "without a mark, any entry may be a write";
 }
 
 }  // namespace

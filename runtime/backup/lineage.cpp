@@ -1,0 +1,142 @@
+#include "runtime/backup/lineage.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "runtime/backup/repository.hpp"
+#include "runtime/base/mutant.hpp"
+
+namespace mainstay::backup {
+
+namespace {
+
+Result<void> add_end_of_log(Place& place, ClusterSeen& seen) {
+  TRY_ASSIGN(auto head, read_head(place, seen.cluster));
+  if (head) {
+    TRY_ASSIGN(seen.mark, read_mark(place, *head));
+  }
+  if (!seen.mark) {
+    // Older releases do not write a receipt for every promise.
+    TRY_ASSIGN(const auto newest, newest_segment(place, seen.cluster));
+    if (newest && (!head || newest->end.entry > head->end.entry)) head = newest;
+  }
+  if (head) {
+    seen.end = head->end.entry;
+    seen.last_activity = head->end.at;
+  }
+  return {};
+}
+
+// Release 0.6.0 records no restore point. Its restores keep the meaning that they had for it.
+bool began_after(const ClusterSeen& later, const ClusterSeen& earlier) {
+  if (!later.has_backup) return later.last_activity > earlier.last_activity;
+  // The names of backups have whole seconds.
+  return std::chrono::floor<std::chrono::seconds>(earlier.last_activity) <= later.first_backup;
+}
+
+}  // namespace
+
+bool ClusterSeen::ends_by(const Position& position) const {
+  return end <= position.entry || (mark && mark->last_write <= position.revision);
+}
+
+bool ClusterSeen::descends_from(ClusterId other) const {
+  return std::ranges::count(ancestry.clusters, other) != 0;
+}
+
+bool ClusterSeen::succeeds(const ClusterSeen& other) const {
+  const auto is_origin = [this](ClusterId copy) { return copy == cluster || descends_from(copy); };
+  if (is_retired || end == 0 || !descends_from(other.cluster)) return false;
+  if (other.is_retired) return true;
+  if (std::ranges::any_of(other.copies, is_origin)) return false;
+  return (ancestry.inherited.contains(other.cluster) && !MUTANT(succession_by_time)) ||
+         began_after(*this, other);
+}
+
+bool ClusterSeen::replaces(const ClusterSeen& other) const {
+  if (!has_backup || !succeeds(other)) return false;
+  const auto point = ancestry.inherited.find(other.cluster);
+  return point == ancestry.inherited.end() || other.ends_by(point->second) ||
+         MUTANT(restore_point_ignored);
+}
+
+Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster) {
+  ClusterSeen seen;
+  seen.cluster = cluster;
+  TRY_ASSIGN(const SetListing listing, list_sets_of(place, cluster));
+  TRY(add_end_of_log(place, seen));
+  seen.has_backup = !listing.sets.empty();
+  for (const SetName& set : listing.sets) {
+    seen.first_backup = set.taken_at;  // The oldest comes last.
+    seen.last_activity = std::max(seen.last_activity, set.taken_at);
+    if (set.entry > seen.end) seen.mark.reset();
+    seen.end = std::max(seen.end, set.entry);
+  }
+  TRY_ASSIGN(seen.ancestry, read_ancestors(place, cluster));
+  TRY_ASSIGN(seen.copies, read_copies(place, cluster));
+  TRY_ASSIGN(const auto retirement, read_retirement(place, cluster));
+  seen.is_retired = retirement && seen.ends_by(*retirement);
+  return seen;
+}
+
+Result<Clusters> survey_clusters(Place& place) {
+  TRY_ASSIGN(const auto ids, list_clusters(place));
+  Clusters all;
+  for (const ClusterId id : ids) {
+    auto seen = survey_cluster(place, id);
+    if (!seen && seen.error().code != Errc::unauthorized) return Failure{seen.error()};
+    if (seen) all.push_back(*std::move(seen));
+  }
+  return all;
+}
+
+bool is_current(const Clusters& all, const ClusterSeen& one) {
+  return !one.is_retired && std::ranges::none_of(all, [&one](const ClusterSeen& other) {
+    return other.replaces(one);
+  });
+}
+
+const ClusterSeen* find_default(const Clusters& all) {
+  std::vector<const ClusterSeen*> found;
+  for (const ClusterSeen& one : all)
+    if (one.has_backup) found.push_back(&one);
+  if (found.size() > 1)
+    std::erase_if(found, [&all](const ClusterSeen* one) { return !is_current(all, *one); });
+  return found.size() == 1 ? found.front() : nullptr;
+}
+
+const ClusterSeen* find_successor_without_backup(const Clusters& all, const ClusterSeen& own) {
+  for (const ClusterSeen& one : all)
+    if (!one.has_backup && one.succeeds(own) && is_current(all, one)) return &one;
+  return nullptr;
+}
+
+Result<std::vector<ClusterId>> find_rivals(Place& place, ClusterId own) {
+  TRY_ASSIGN(const auto ids, list_clusters(place));
+  std::vector<ClusterId> rivals;
+  if (ids.size() < 2) return rivals;
+  TRY_ASSIGN(const Ancestry own_ancestry, read_ancestors(place, own));
+  const auto is_in_line = [own, &own_ancestry](ClusterId id) {
+    return id == own || own_ancestry.inherited.contains(id);
+  };
+  Clusters family;
+  for (const ClusterId id : ids) {
+    const auto ancestry = read_ancestors(place, id);
+    if (!ancestry && ancestry.error().code == Errc::unauthorized) continue;
+    if (!ancestry) return Failure{ancestry.error()};
+    if (!is_in_line(id) &&
+        std::ranges::none_of(ancestry->inherited, is_in_line, &Positions::value_type::first))
+      continue;
+    TRY_ASSIGN(ClusterSeen seen, survey_cluster(place, id));
+    // A new cluster replaces its ancestor only with its first backup.
+    if (id == own && !seen.has_backup) return rivals;
+    family.push_back(std::move(seen));
+  }
+  for (const ClusterSeen& one : family)
+    if (one.cluster != own && one.has_backup && is_current(family, one))
+      rivals.push_back(one.cluster);
+  return rivals;
+}
+
+}  // namespace mainstay::backup

@@ -1,0 +1,55 @@
+// backup retire: records that a cluster in a repository is not the production cluster.
+#include <algorithm>
+#include <memory>
+#include <string>
+
+#include "runtime/backup/lineage.hpp"
+#include "runtime/tool/backup/backup_log.hpp"
+#include "runtime/tool/backup/backup_sets.hpp"
+#include "runtime/tool/print.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+Result<int> retire_cluster(const Run& run, const BackupPlace& place) {
+  using backup::ClusterSeen;
+  TRY_ASSIGN(const auto repository, backup::open_place(place.repository));
+  TRY_ASSIGN(const backup::Clusters all, backup::survey_clusters(*repository));
+  const ClusterId id{words_of_hex(place.cluster).value_or(Hash128{})};
+  const auto own = std::ranges::find(all, id, &ClusterSeen::cluster);
+  if (own == all.end())
+    return fail(Errc::not_found, "'" + repository->text() + "' contains no cluster " +
+                                     place.cluster + ". Run `mainstay backup list` to see the IDs");
+  if (std::ranges::none_of(all, [id](const ClusterSeen& one) {
+        return one.cluster != id && one.has_backup && !one.is_retired;
+      }))
+    return fail(Errc::precondition_failed,
+                "cannot retire cluster " + place.cluster +
+                    ", because no other cluster would remain to be restored. Wait for the first "
+                    "backup of the new cluster");
+  const std::string what =
+      "cluster " + place.cluster + ", which was last backed up at " + time_text(own->last_activity);
+  if (run.plan) return tell_plan(run, "retire " + what);
+  TRY(backup::write_retirement(*repository, id, {own->end, own->mark ? own->mark->revision : 0}));
+  return print(run,
+               json::Value::object({{"cluster", text(place.cluster)}, {"entry", number(own->end)}}),
+               "retired " + what);
+}
+
+}  // namespace
+
+void add_retire_command(CLI::App& backup, Run& run) {
+  const auto place = std::make_shared<BackupPlace>();
+  CLI::App* command = backup.add_subcommand(
+      "retire",
+      "Record that a cluster was only a test, or is shut down for good. A restore then uses it "
+      "only with --cluster, and `backup prune` deletes its last backup after the retention period. "
+      "The retirement ends if the cluster backs up new writes.");
+  add_repository(command, "repository", *place);
+  command->add_option("--cluster", place->cluster, "ID of the cluster to retire.")->required();
+  add_plan(run, command);
+  on(run, command, [&run, place] { return retire_cluster(run, *place); });
+}
+
+}  // namespace mainstay::tool
