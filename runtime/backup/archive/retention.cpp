@@ -143,6 +143,31 @@ Result<void> add_files(Place& place, const SetName& set, std::vector<std::string
   return {};
 }
 
+Result<void> add_tree(Place& place, const std::string& folder, std::vector<std::string>& files) {
+  TRY_ASSIGN(const std::vector<PlacedFile> found, place.list(folder));
+  for (const PlacedFile& one : found)
+    if (one.is_folder) TRY(add_tree(place, folder + "/" + one.name, files));
+  for (const PlacedFile& one : found)
+    if (!one.is_folder) files.push_back(folder + "/" + one.name);
+  return {};
+}
+
+// A replacement that only timestamps suggest is no reason to delete.
+Result<bool> has_heir_since(Place& place, const Clusters& all, const ClusterSeen& former,
+                            WallTime begin) {
+  for (const ClusterSeen& heir : all) {
+    const bool inherits = heir.replaces(former) && heir.ancestry.inherited.contains(former.cluster);
+    if (!is_current(all, heir) || (!former.is_retired && !inherits)) continue;
+    TRY_ASSIGN(const SetListing listing, list_sets_of(place, heir.cluster));
+    for (const SetName& set : listing.sets) {
+      if (set.taken_at > begin) continue;
+      TRY_ASSIGN(const SetCheck check, check_set(place, set, Depth::checksums));
+      if (check.is_proven) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chrono::days window,
@@ -219,6 +244,32 @@ Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<
     }
   }
   return pruning;
+}
+
+Result<std::optional<Pruning>> plan_expiry(Place& place, const Clusters& all,
+                                           const ClusterSeen& former, WallTime now,
+                                           std::chrono::days window) {
+  const WallTime begin = now - window - clocks_differ_max;
+  if (former.last_activity > begin) return std::optional<Pruning>{};
+  TRY_ASSIGN(const auto fork, read_fork(place, former.cluster));
+  if (fork && !former.is_retired) return std::optional<Pruning>{};
+  Pruning pruning;
+  const std::string root = to_string(former.cluster);
+  TRY_ASSIGN(const std::vector<PlacedFile> folders, place.list(root));
+  // In this order, differential backups go before full ones.
+  for (auto folder = folders.rbegin(); folder != folders.rend(); ++folder)
+    if (const auto set = SetName::parse(former.cluster, folder->name)) {
+      TRY(add_files(place, *set, pruning.files));
+      ++pruning.sets;
+    }
+  const std::size_t of_sets = pruning.files.size();
+  TRY(add_tree(place, log_folder(former.cluster), pruning.files));
+  pruning.segments = pruning.files.size() - of_sets;
+  // The catalogue goes last, so that an interrupted run can be repeated.
+  TRY(add_tree(place, root + "/catalogue", pruning.files));
+  if (pruning.files.empty()) return std::optional<Pruning>{};
+  TRY_ASSIGN(const bool has_heir, has_heir_since(place, all, former, begin));
+  return has_heir ? std::optional{std::move(pruning)} : std::nullopt;
 }
 
 }  // namespace mainstay::backup

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/rebuild_plan.hpp"
 
 namespace mainstay::backup {
@@ -33,5 +35,12 @@ struct Pruning {
 // replace it are intact. Errors: also conflict: the archive is forked; those of Place.
 Result<Pruning> plan_pruning(Place& place, ClusterId cluster, const std::vector<SetName>& sets,
                              WallTime now, std::chrono::days window);
+
+// All files of a cluster that was replaced or retired before the window, except its drill reports.
+// Empty if the cluster must stay: it is current, it has run within the window, or no current
+// cluster has an intact backup from before the window. Errors: those of Place.
+Result<std::optional<Pruning>> plan_expiry(Place& place, const Clusters& all,
+                                           const ClusterSeen& former, WallTime now,
+                                           std::chrono::days window);
 
 }  // namespace mainstay::backup

@@ -1,4 +1,7 @@
 // backup prune: what no moment of a window needs any more.
+#include <algorithm>
+#include <utility>
+
 #include "runtime/backup/archive/retention.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
@@ -23,9 +26,24 @@ Result<std::chrono::days> window_of(const std::string& keep) {
 }
 
 Result<backup::Pruning> pruning_of(const Run& run, backup::Place& repository, ClusterId cluster,
-                                   std::chrono::days window) {
+                                   const backup::Clusters& all, std::chrono::days window) {
+  const WallTime now = run.world.clock.wall();
+  if (const auto seen = std::ranges::find(all, cluster, &backup::ClusterSeen::cluster);
+      seen != all.end() && all.size() > 1) {
+    TRY_ASSIGN(auto expired, backup::plan_expiry(repository, all, *seen, now, window));
+    const std::string ended = "cluster " + to_string(cluster) + " was last backed up at " +
+                              time_text(seen->last_activity);
+    if (expired) {
+      tell_notice(run, ended + " and is replaced or retired, so all its backups have expired");
+      return *std::move(expired);
+    }
+    if (seen->has_backup && !seen->is_retired && seen->last_activity < now - window)
+      tell_notice(
+          run,
+          ended + ", but its last backup is kept. To let it expire, run `mainstay backup retire`");
+  }
   TRY_ASSIGN(const backup::SetListing listing, backup::list_sets_of(repository, cluster));
-  return backup::plan_pruning(repository, cluster, listing.sets, run.world.clock.wall(), window);
+  return backup::plan_pruning(repository, cluster, listing.sets, now, window);
 }
 
 // A problem with one cluster does not keep the others from being pruned. It sets `exit_code`.
@@ -37,9 +55,11 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Place& repository
   };
   TRY(backup::dispensable({}, {}, window));  // checks the window
   TRY_ASSIGN(const auto clusters, backup::list_clusters(repository));
+  // If a folder cannot be read, no cluster expires, and the loop reports that folder.
+  const auto lineage = backup::survey_clusters(repository).value_or(backup::Clusters{});
   backup::Pruning all;
   for (const ClusterId cluster : clusters) {
-    const auto one = pruning_of(run, repository, cluster, window);
+    const auto one = pruning_of(run, repository, cluster, lineage, window);
     if (!one) {
       problem({one.error().code,
                "cannot prune cluster " + to_string(cluster) + ": " + one.error().message});
@@ -93,7 +113,8 @@ void add_prune_command(CLI::App& backup, Run& run) {
   CLI::App* command = backup.add_subcommand(
       "prune",
       "Delete backups that are older than the retention period. Every point in time within the "
-      "period stays restorable. The latest full backup is always kept. Older backups are deleted "
+      "period stays restorable. The latest full backup is kept unless its cluster was replaced or "
+      "retired before the period. Older backups are deleted "
       "only if the backup that replaces them passes an integrity check.");
   add_repository(command, "repository", options->place);
   command->add_option("--keep", options->keep, "Set the retention period in days, such as 35d.")
