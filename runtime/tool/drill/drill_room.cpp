@@ -16,8 +16,8 @@ constexpr std::uint64_t left_memory_bytes = 512 * limits::mib;
 // Of each node, beside its records.
 constexpr std::uint64_t node_memory_bytes = 256 * limits::mib;
 constexpr std::uint64_t node_log_bytes = 64 * limits::mib;
-// Pages are not full, and who joins is sent a snapshot, which is a copy.
-constexpr std::uint64_t bytes_for_one = 3;
+// Pages are not full.
+constexpr std::uint64_t bytes_for_one = 2;
 
 bool is_in_memory(const std::filesystem::path& directory) {
   struct ::statfs status {};

@@ -45,20 +45,42 @@ Result<config::Config> configuration_of(const Run& run, const std::string& file)
   return config;
 }
 
+// An interrupted restore leaves files that the next one deletes.
+Result<std::uint64_t> room_for_restore(const fs::path& directory) {
+  TRY_ASSIGN(std::uint64_t room, free_bytes_at(directory));
+  std::error_code error;
+  for (fs::directory_iterator at{directory / "records", error}, end; !error && at != end;
+       at.increment(error))
+    if (struct ::stat status{}; ::stat(at->path().c_str(), &status) == 0)
+      room += static_cast<std::uint64_t>(status.st_blocks) * S_BLKSIZE;
+  return room;
+}
+
+// How full the pages get and what the log adds is known only afterwards.
+void warn_of_little_room(const Run& run, const config::Config& config,
+                         const backup::Manifest& manifest) {
+  constexpr std::uint64_t new_log_bytes = 64 * limits::mib;
+  const std::uint64_t ample = 2 * manifest.row_bytes + new_log_bytes + config.storage_free_min;
+  if (const auto room = room_for_restore(config.data_directory); room && *room < ample)
+    tell_notice(
+        run, "'" + config.data_directory + "' has only " + size_text(*room) +
+                 " of free disk space. Depending on the sizes of the records, the node may need " +
+                 size_text(ample));
+}
+
 // Everything that can be refused before anything is written.
 Result<void> check_target(const config::Config& config, const backup::Manifest& manifest) {
   const fs::path directory = config.data_directory;
   if (doctor::is_locked(directory / "lock"))
     return fail(Errc::conflict, "'" + config.data_directory + "' is in use. Stop the node first");
   TRY(store::RowImport::check_empty(directory));
-  // Pages are not full, and who joins is sent a snapshot, which is a copy.
-  const std::uint64_t wanted = 3 * manifest.row_bytes + config.storage_free_min;
-  TRY_ASSIGN(const std::uint64_t free, free_bytes_at(directory));
+  const std::uint64_t wanted = manifest.row_bytes + config.storage_free_min;
+  TRY_ASSIGN(const std::uint64_t free, room_for_restore(directory));
   if (free >= wanted) return {};
   return fail(Errc::storage_full,
               "'" + config.data_directory + "' has " + size_text(free) +
-                  " of free disk space, which is not enough for the restore. Including a snapshot "
-                  "and the reserve set by 'storage.free_min', the restore needs up to " +
+                  " of free disk space, which is not enough for the restore. Including the reserve "
+                  "set by 'storage.free_min', the restore needs at least " +
                   size_text(wanted));
 }
 
@@ -330,6 +352,7 @@ Result<int> run_restore(const Run& run, RestoreOptions options) {
     TRY_ASSIGN(loss, planned_loss(run, *plan, options.source, source));
   }
   TRY(check_target(config, source.rebuild.manifest()));
+  warn_of_little_room(run, config, source.rebuild.manifest());
   if (plan) TRY(check_founder_is_new(options.plan_file, *plan, config.node_id));
   if (run.plan)
     preview_restore(run, config, source, loss, options.source.as_region, plan.has_value());
