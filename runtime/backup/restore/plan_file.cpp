@@ -92,4 +92,8 @@ Result<void> check_plan_is_unused(Place& repository, const RestorePlan& plan) {
                   "plan with `mainstay restore plan`");
 }
 
+std::string plan_marker(const RestorePlan& plan) {
+  return "plan-" + to_string(plan.new_cluster) + ".used";
+}
+
 }  // namespace mainstay::backup

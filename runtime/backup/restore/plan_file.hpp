@@ -40,5 +40,7 @@ std::optional<RestorePlan> restore_plan_in(const json::Value& document);
 Result<void> check_loss_is_planned(const RestorePlan& plan, const std::string& loss);
 // Errors: conflict: the planned cluster has already run and written backups.
 Result<void> check_plan_is_unused(Place& repository, const RestorePlan& plan);
+// The file in the repository that records the restore of the node with the lowest ID.
+std::string plan_marker(const RestorePlan& plan);
 
 }  // namespace mainstay::backup

@@ -353,7 +353,7 @@ Result<int> run_restore(const Run& run, RestoreOptions options) {
   }
   TRY(check_target(config, source.rebuild.manifest()));
   warn_of_little_room(run, config, source.rebuild.manifest());
-  if (plan) TRY(check_founder_is_new(options.plan_file, *plan, config.node_id));
+  if (plan) TRY(check_founder_is_new(*source.repository, options.plan_file, *plan, config.node_id));
   if (run.plan)
     preview_restore(run, config, source, loss, options.source.as_region, plan.has_value());
   if (plan) TRY(check_loss_is_planned(*plan, loss));
@@ -362,7 +362,8 @@ Result<int> run_restore(const Run& run, RestoreOptions options) {
   TRY(make_data_directory(run, config.data_directory, options.configuration));
   TRY_ASSIGN(const RestoredCluster restored,
              restore_cluster(run, config, source, &options.source, plan ? &*plan : nullptr));
-  if (plan) mark_founder_restored(run, options.plan_file, *plan, config.node_id);
+  if (plan)
+    mark_founder_restored(run, *source.repository, options.plan_file, *plan, config.node_id);
   return report_restored(run, config, source, restored, plan.has_value());
 }
 

@@ -1,5 +1,6 @@
 #include "runtime/tool/restore/restore_plan.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 
@@ -104,31 +105,38 @@ Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
   return files.hole ? loss_text(latest, files.hole) : latest.successor;
 }
 
-Result<void> check_founder_is_new(const std::string& file, const RestorePlan& plan,
-                                  std::uint64_t node) {
+Result<void> check_founder_is_new(backup::Place& repository, const std::string& file,
+                                  const RestorePlan& plan, std::uint64_t node) {
   if (node != *plan.nodes.begin()) return {};
   const auto marker = sys::read_file(file + ".used", restore_plan_bytes_max);
   if (!marker && marker.error().code != Errc::not_found) return Failure{marker.error()};
-  if (!marker || !marker->starts_with(to_string(plan.new_cluster))) return {};
+  TRY_ASSIGN(const auto root, repository.list(""));
+  const bool is_in_repository =
+      std::ranges::count(root, plan_marker(plan), &backup::PlacedFile::name) != 0;
+  if (!is_in_repository && (!marker || !marker->starts_with(to_string(plan.new_cluster))))
+    return {};
   return fail(
       Errc::conflict,
-      fmt::format("this plan has already been used to restore node {}, as '{}.used' records. Using "
+      fmt::format("this plan has already been used to restore node {}, as '{}' records. Using "
                   "it again could found a second cluster with the same ID and revisions. If the "
                   "cluster is running, start this node with an empty data directory. Otherwise, "
                   "create a new plan with `mainstay restore plan` and restore all nodes with it",
-                  node, file));
+                  node,
+                  is_in_repository ? repository.text() + "/" + plan_marker(plan) : file + ".used"));
 }
 
-void mark_founder_restored(const Run& run, const std::string& file, const RestorePlan& plan,
-                           std::uint64_t node) {
+void mark_founder_restored(const Run& run, backup::Place& repository, const std::string& file,
+                           const RestorePlan& plan, std::uint64_t node) {
   if (node != *plan.nodes.begin()) return;
+  const auto shared = repository.put(plan_marker(plan), to_string(plan.new_cluster) + "\n");
   std::error_code error;
   const std::filesystem::path marker = std::filesystem::absolute(file + ".used", error);
   // A plan from standard input has no directory for a marker.
   if (marker.parent_path() != "/dev" &&
       sys::write_file_durably(marker, to_string(plan.new_cluster) + "\n"))
     return;
-  tell_notice(run, "cannot write '" + marker.string() +
+  if (shared) return;
+  tell_notice(run, "cannot write to the repository or to '" + marker.string() +
                        "' to mark the plan as used. Do not restore this node with it again: for "
                        "another attempt, create a new plan with `mainstay restore plan`");
 }

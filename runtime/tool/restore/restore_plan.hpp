@@ -27,11 +27,11 @@ Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
                                      RestoreSource options);
 
 // Only the node with the lowest ID can found the cluster. Its restore leaves a marker next to the
-// plan file, because the new cluster writes nothing to the repository before `restore resume`.
+// plan file and one in the repository, because either place may be read-only.
 // Errors: conflict: that node has already been restored with this plan.
-Result<void> check_founder_is_new(const std::string& file, const RestorePlan& plan,
-                                  std::uint64_t node);
-void mark_founder_restored(const Run& run, const std::string& file, const RestorePlan& plan,
-                           std::uint64_t node);
+Result<void> check_founder_is_new(backup::Place& repository, const std::string& file,
+                                  const RestorePlan& plan, std::uint64_t node);
+void mark_founder_restored(const Run& run, backup::Place& repository, const std::string& file,
+                           const RestorePlan& plan, std::uint64_t node);
 
 }  // namespace mainstay::tool

@@ -88,7 +88,8 @@ class PlanTest(unittest.TestCase):
             self.assertIn(b"\nmainstay_snapshots_installed_total 0\n", metrics)
 
         # Node 1 has formed the cluster. It must neither do so again nor return as the same member.
-        # The tool refuses a plan that is marked as used, so this takes a copy.
+        # The tool refuses a plan that is marked as used, so this takes a copy, and removes the marker from the repository.
+        (self.place / "backups" / f"plan-{plan['new_cluster']}.used").unlink()
         self.cluster.kill(1)
         shutil.copy(self.place / "plan.json", self.place / "copy.json")
         self.restore_and_start(1, "copy.json")

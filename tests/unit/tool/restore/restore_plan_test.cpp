@@ -89,6 +89,9 @@ TEST_F(RestorePlanTest, TheFounderIsRestoredOnlyOncePerPlan) {
   ok(plan({}));
   for (const int id : {1, 2, 2}) ok(restore(node(id)));
   expect_refused(restore(node(1)), Errc::conflict, "a second cluster with the same ID");
+  // A pod reads the plan from a read-only config map.
+  ASSERT_TRUE(std::filesystem::remove(path("plan.json.used")));
+  expect_refused(restore(node(1)), Errc::conflict, "a second cluster with the same ID");
   ok(plan({}));
   ok(restore(node(1)));
 }
