@@ -18,4 +18,17 @@ void inherit_access(const Path& path) {
     ::fchmodat(AT_FDCWD, path.c_str(), (own.st_mode & ALLPERMS) | shared, AT_SYMLINK_NOFOLLOW);
 }
 
+bool is_stored_inside(const std::filesystem::path& path, const std::filesystem::path& directory) {
+  struct ::stat outer {};
+  if (::stat(directory.c_str(), &outer) != 0) return false;
+  std::error_code error;
+  for (auto at = std::filesystem::canonical(path, error); at.has_relative_path();
+       at = at.parent_path()) {
+    struct ::stat status {};
+    if (::stat(at.c_str(), &status) != 0 || status.st_dev != outer.st_dev) return false;
+    if (status.st_ino == outer.st_ino) return true;
+  }
+  return false;
+}
+
 }  // namespace mainstay::sys

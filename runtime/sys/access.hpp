@@ -10,4 +10,8 @@ namespace mainstay::sys {
 // is not an error.
 void inherit_access(const Path& path);
 
+// Whether `path` leads to `directory` or below it, without another file system in between. False if
+// either is missing.
+bool is_stored_inside(const std::filesystem::path& path, const std::filesystem::path& directory);
+
 }  // namespace mainstay::sys

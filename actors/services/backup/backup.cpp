@@ -5,6 +5,7 @@
 
 #include "actors/kit/deadline.hpp"
 #include "runtime/backup/archive/key_choice.hpp"
+#include "runtime/backup/places/directory_place.hpp"
 #include "runtime/backup/restore/last_actions.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
@@ -249,8 +250,10 @@ void Backup::look() {
   log_busy_ = true;
   look_began_ = kit::now_of(self_);
   checked_set_ = new_set_;
-  log_hand_.give([session = session_, answer = AnswerTo<RepositorySeen>{self_}] {
-    auto seen = session->look();
+  log_hand_.give([session = session_, url = settings_.place.url, data = self_.store().directory(),
+                  answer = AnswerTo<RepositorySeen>{self_}] {
+    const auto outside = backup::check_outside_data(url, data);
+    auto seen = outside ? session->look() : Failure{outside.error()};
     answer({std::move(seen), session->state()});
   });
 }

@@ -122,4 +122,12 @@ Result<void> DirectoryPlace::remove(const std::string& name) {
   return {};
 }
 
+Result<void> check_outside_data(const std::string& repository, const sys::Path& data) {
+  if (!sys::is_stored_inside(repository, data)) return {};
+  return fail(
+      Errc::conflict,
+      "'" + repository + "' is inside the data directory '" + data.string() +
+          "', so it would be lost with the node. Set 'repository' to storage outside the cluster");
+}
+
 }  // namespace mainstay::backup

@@ -25,4 +25,7 @@ class DirectoryPlace final : public Place {
   const sys::Path root_;
 };
 
+// Errors: conflict: the repository is a directory inside `data`, on the same file system.
+Result<void> check_outside_data(const std::string& repository, const sys::Path& data);
+
 }  // namespace mainstay::backup
