@@ -49,8 +49,14 @@ const char* first_in(const path& directory, const char* const (&names)[count]) {
 
 record::Batch batch_of(const std::vector<Action>& actions, const Counters& counters) {
   record::Batch batch;
-  for (std::size_t at = 0; at < actions.size(); at += limits::transaction_actions_max) {
-    const std::size_t end = std::min(actions.size(), at + limits::transaction_actions_max);
+  // A declaration must be the only action of its command.
+  const auto declares = [&actions](std::size_t i) {
+    return actions[i].kind == record::ActionKind::declare;
+  };
+  for (std::size_t at = 0, end = 0; at < actions.size(); at = end) {
+    const std::size_t limit = std::min(actions.size(), at + limits::transaction_actions_max);
+    end = at + 1;
+    while (end < limit && !declares(at) && !declares(end)) ++end;
     record::Command& command = batch.commands.emplace_back();
     // The same for the same rows, so that two restores of them end with the same state hash.
     command.operation = fmt::format("restore-{}-{}", hex_of(counters.hash), at);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "runtime/cluster/backups.hpp"
+#include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/placement/pause.hpp"
 #include "runtime/record/rows.hpp"
@@ -27,16 +28,18 @@ std::vector<record::Action> rest_everything(const record::StateReader& view, Def
   const auto add = [&all](std::vector<record::Action> more) {
     std::move(more.begin(), more.end(), std::back_inserter(all));
   };
-  // Without its collection nothing of a kind ever ran.
-  if (view.find_collection(placement::adapters.placed)) {
-    defined.adapters.merge(placement::defined_in(view, placement::adapters));
-    add(placement::pause_all(view, placement::adapters, defined.adapters));
-    add(integration::begin_doubt(view, defined.adapters));
-  }
-  if (view.find_collection(placement::services.placed)) {
-    defined.services.merge(placement::defined_in(view, placement::services));
-    add(placement::pause_all(view, placement::services, defined.services));
-  }
+  // The records may be from before the first adapter or service ran.
+  const auto provide = [&view, &add](const std::string& name, const std::string& declaration) {
+    if (!view.find_collection(name)) add(record::declare_rows(name, declaration).actions);
+  };
+  defined.adapters.merge(placement::defined_in(view, placement::adapters));
+  defined.services.merge(placement::defined_in(view, placement::services));
+  if (!defined.adapters.empty())
+    for (const auto& one : integration::hub_collections()) provide(one.name, one.declaration);
+  if (!defined.services.empty()) provide(placement::services.placed, "{}");
+  add(placement::pause_all(view, placement::adapters, defined.adapters));
+  add(integration::begin_doubt(view, defined.adapters));
+  add(placement::pause_all(view, placement::services, defined.services));
   add(forget_upgrade(view));
   return all;
 }

@@ -91,7 +91,11 @@ Result<int> take_over(Run& run, const Names& wanted) {
 }  // namespace
 
 DefinedNames defined_on_host(const config::Config& config) {
-  return {definitions_in(config.adapters_directory), definitions_in(config.services_directory)};
+  DefinedNames names{definitions_in(config.adapters_directory),
+                     definitions_in(config.services_directory)};
+  if (!config.services_directory.empty())
+    names.services.merge(definitions_in(config.services_directory + "/actors"));
+  return names;
 }
 
 void add_take_over_command(CLI::App& restore, Run& run) {

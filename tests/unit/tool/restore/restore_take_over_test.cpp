@@ -86,7 +86,7 @@ TEST_F(TakeOverTest, ServicesAloneSayNothingAboutVerification) {
 
 TEST_F(TakeOverTest, AClusterWithoutAdaptersHasNothingToRest) {
   const FakeNode other;
-  EXPECT_TRUE(rest_everything(*other.backend.state, defined_on_host(config_)).empty());
+  EXPECT_TRUE(rest_everything(*other.backend.state, {}).empty());
   EXPECT_THAT(left_running(*other.backend.state, {{"erp"}, {}}, {{"erp", "wms"}, {"backup"}}),
               testing::ElementsAre("wms", "backup"));
 }
