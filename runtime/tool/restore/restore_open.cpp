@@ -3,10 +3,13 @@
 #include <map>
 #include <mutex>
 #include <ostream>
+#include <utility>
 
 #include "runtime/api/api.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/http/problem.hpp"
 #include "runtime/http/server.hpp"
+#include "runtime/tls/digest.hpp"
 #include "runtime/tool/held_signals.hpp"
 #include "runtime/tool/restore/restore_scratch.hpp"
 
@@ -21,6 +24,7 @@ constexpr Millis look_for_end_every{200};
 struct OpenOptions {
   RestoreSource source;
   std::string listen = "127.0.0.1:0", scratch;
+  bool require_token = false;
 };
 
 // One moment behind the API: a cluster of one, in which nothing happens.
@@ -104,7 +108,7 @@ class PastNode final : public api::Backend {
   std::multimap<MonotonicTime, std::function<void(Result<Revision>)>> waiting_;
 };
 
-// Whoever reaches it reads everything, without a token.
+// The server has no TLS, and by default no authentication.
 Result<config::Endpoint> address_of(const std::string& text) {
   TRY_ASSIGN(const config::Endpoint address, config::parse_endpoint(text));
   if (address.host == "127.0.0.1" || address.host == "::1") return address;
@@ -122,7 +126,30 @@ Result<std::unique_ptr<http::Server>> listen_at(const config::Endpoint& address,
   return http::Server::start(options, clock, std::move(handler));
 }
 
-Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::Endpoint& listen) {
+// "" if clients need none.
+Result<std::string> required_token(const Run& run, const OpenOptions& options) {
+  if (!options.require_token) return std::string{};
+  TRY_ASSIGN(const Context context, find_context(run.flags, run.world.environment));
+  if (!context.token.empty()) return context.token;
+  return fail(Errc::invalid_argument,
+              "--require-token needs a token. Give it with --token-file or MAINSTAY_TOKEN_FILE");
+}
+
+// The API's own check would accept the tokens in the backup, which may have been revoked since.
+http::Server::Handler with_token(const http::Router& router, const std::string& token) {
+  if (token.empty()) return std::ref(router);
+  return [&router, hash = tls::sha256_hex(token)](http::Request request,
+                                                  const http::Responder& responder) {
+    const std::string_view given = request.headers.find("Authorization").value_or("");
+    if (tls::sha256_hex(given.substr(given.rfind(' ') + 1)) == hash)
+      return router(std::move(request), responder);
+    responder.answer(http::problem(
+        {Errc::unauthorized, "send the token that `mainstay restore open` was started with"}));
+  };
+}
+
+Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::Endpoint& listen,
+                          const std::string& token) {
   const record::Counters moment = node.records().read().value()->state().counters();
   const std::string last_write = mainstay::time_text(backup::last_write_of(moment));
   PastNode past{
@@ -132,7 +159,7 @@ Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::
   options.auth_enabled = options.metrics = false;
   http::Router router;
   api::add_routes(router, past, run.world.clock, options);
-  TRY_ASSIGN(const auto server, listen_at(listen, run.world.clock, std::ref(router)));
+  TRY_ASSIGN(const auto server, listen_at(listen, run.world.clock, with_token(router, token)));
   const std::string address = to_string(server->endpoint());
   print(run,
         json::Value::object({{"endpoint", text(address)},
@@ -152,6 +179,7 @@ Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::
 
 Result<int> restore_open(const Run& run, const OpenOptions& options) {
   TRY_ASSIGN(const config::Endpoint listen, address_of(options.listen));
+  TRY_ASSIGN(const std::string token, required_token(run, options));
   // A port that is taken is told before all records are read.
   http::Router nothing;
   if (const auto tried = listen_at(listen, run.world.clock, std::ref(nothing)); !tried)
@@ -162,7 +190,7 @@ Result<int> restore_open(const Run& run, const OpenOptions& options) {
     return tell_plan(run, "show " + work_text(source));
   }
   TRY(open_backup(run, options.source, options.scratch,
-                  [&](store::NodeStore& node) { return answer_reads(run, node, listen); }));
+                  [&](store::NodeStore& node) { return answer_reads(run, node, listen, token); }));
   return 0;
 }
 
@@ -184,13 +212,16 @@ void add_restore_open_command(CLI::App& restore, Run& run) {
   add_cluster(open, options->source);
   add_accept_loss(open, options->source);
   open->add_option("--listen", options->listen,
-                   "Loopback address (`host:port`) on which to serve the backup. Clients need no "
-                   "token. Port 0 selects a free port.")
+                   "Loopback address (`host:port`) on which to serve the backup. Port 0 selects a "
+                   "free port.")
       ->capture_default_str();
   open->add_option(
       "--scratch", options->scratch,
       "Directory in which to store the restored data temporarily. The directory needs space for "
       "all records in the backup. Default: the system's temporary directory.");
+  open->add_flag("--require-token", options->require_token,
+                 "Accept only requests with the token that this command runs with. Without this "
+                 "option, every user of the machine can read all records.");
   add_plan(run, open);
   on(run, open, [&run, options] { return restore_open(run, *options); });
 }
