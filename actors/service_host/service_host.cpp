@@ -9,6 +9,7 @@
 
 #include "actors/kit/errors.hpp"
 #include "actors/service_host/instance.hpp"
+#include "runtime/backup/restore/new_adapter.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
@@ -234,6 +235,11 @@ void ServiceHost::place(const record::StateReader& view, const cluster::Standing
             });
   input.steady = steadiness_.update(input, parts_.clock->monotonic(), parts_.failback_delay);
   for (Placement& row : placement::plan(input)) {
+    const bool is_adapter = std::string_view{tables.placed} == placement::adapters.placed;
+    if (auto pause = is_adapter ? backup::rest_new_adapter(view, row.name) : std::nullopt) {
+      writes.push_back(*std::move(pause));
+      continue;
+    }
     row.since = time_text(parts_.clock->wall());
     log_info(parts_.name, "{} '{}' is assigned to node {} (epoch {})", tables.one, row.name,
              row.node, row.epoch);

@@ -1,0 +1,47 @@
+#include "runtime/backup/restore/new_adapter.hpp"
+
+#include <utility>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/placement/pause.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::backup {
+
+namespace {
+
+// An operator who has resumed a backup service by name has put the cluster into operation, too.
+bool awaits_resume(const record::StateReader& view) {
+  bool rests = false, is_saved = false;
+  record::scan_rows(view, placement::services.placed, "",
+                    [&](std::string_view name, const json::Value& row) {
+                      const bool is_paused = json::flag_at(row, "paused");
+                      if (is_paused && text_of(row, "paused_by") == placement::by_restore)
+                        rests = true;
+                      if (!is_paused && record::find_value(view, cluster::backups::states, name))
+                        is_saved = true;
+                      return true;
+                    });
+  return rests && !is_saved;
+}
+
+}  // namespace
+
+std::optional<record::Command> rest_new_adapter(const record::StateReader& view,
+                                                const std::string& adapter) {
+  const placement::Tables& tables = placement::adapters;
+  if (record::find_value(view, tables.placed, adapter) || !awaits_resume(view)) return std::nullopt;
+  placement::Placement row;
+  row.name = adapter;
+  row.paused = true;
+  row.paused_by = placement::by_restore;
+  record::Command command =
+      record::guarded_put(view, tables.placed, adapter, to_value(tables, row));
+  for (record::Action& action : integration::begin_doubt(view, {adapter}))
+    if (action.key.starts_with(adapter + "/")) command.actions.push_back(std::move(action));
+  return command;
+}
+
+}  // namespace mainstay::backup
