@@ -10,7 +10,7 @@ replicas: 3
 # To lower `replicas`, list the nodes that you have removed with `mainstay member remove`, such as [4, 5].
 removedNodes: []
 
-# Each node's volume. Kubernetes does not let you change these two values after the installation. Write the size as 20Gi or 20G.
+# Each node's volume. Write the size as 20Gi or 20G. To change it later, follow "Enlarge the volumes" in docs/kubernetes.md.
 storage:
   className: ""
   size: 20Gi
@@ -19,6 +19,8 @@ resources:
   requests: {cpu: "2", memory: 1Gi}
 nodeSelector: {}
 tolerations: []
+priorityClassName: ""
+podAnnotations: {}
 
 # Node settings from docs/configuration.md, under the names of their environment variables. A change restarts the pods one at a time.
 settings: {}
@@ -33,6 +35,8 @@ zones:
 # Definition files and mappings, as file name: content. The nodes load changes without a restart.
 services: {}
 adapters: {}
+# The files of the subdirectory `actors` of the services. Adding or removing a file restarts the pods.
+actors: {}
 
 # A secret whose files appear in /etc/mainstay-credentials, such as the passwords of adapters and the credentials for backups.
 credentialsSecret: ""

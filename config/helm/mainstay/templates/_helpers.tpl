@@ -22,7 +22,7 @@ capabilities: {drop: [ALL]}
 {{- end }}
 
 {{- define "mainstay.placement" -}}
-{{- range $name := list "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- range $name := list "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
 {{- with index $.Values $name }}
       {{ $name }}: {{ toJson . }}
 {{- end }}
@@ -56,5 +56,18 @@ resources:
 
 {{/* Not empty if the pods mount definitions. */}}
 {{- define "mainstay.hasDefinitions" -}}
-{{ if or .Values.services .Values.adapters .Values.backup }}true{{ end }}
+{{ if or .Values.services .Values.actors .Values.adapters .Values.backup }}true{{ end }}
+{{- end }}
+
+{{- define "mainstay.servicesVolume" -}}
+{{- if .Values.actors }}
+{{- $items := list }}
+{{- range $file, $_ := .Values.actors }}
+{{- $items = append $items (dict "key" $file "path" (print "actors/" $file)) }}
+{{- end -}}
+{name: services, projected: {sources: [
+  {{- "" }}{configMap: {name: {{ .Release.Name }}-services}}, {configMap: {name: {{ .Release.Name }}-actors, items: {{ toJson $items }}}}]}}
+{{- else -}}
+{name: services, configMap: {name: {{ .Release.Name }}-services}}
+{{- end }}
 {{- end }}

@@ -18,6 +18,25 @@
 {{- end }}
 {{- end }}
 
+{{- $repository := toString (dig "repository" "" (.Values.backup | default dict)) }}
+{{- if and $repository (not (contains "://" $repository)) }}
+{{- $local := list "data" "scratch" }}
+{{- range .Values.extraVolumes }}
+{{- if or (hasKey . "emptyDir") (hasKey . "ephemeral") }}
+{{- $local = append $local .name }}
+{{- end }}
+{{- end }}
+{{- $lasts := false }}
+{{- range .Values.extraVolumeMounts }}
+{{- if and (hasPrefix (print (clean .mountPath) "/") (print (clean $repository) "/")) (not (has .name $local)) }}
+{{- $lasts = true }}
+{{- end }}
+{{- end }}
+{{- if not $lasts }}
+{{- fail (printf "The backup repository %q would be lost with a pod or its volume. Use S3 or SFTP, or mount a shared volume there with `extraVolumeMounts`." $repository) }}
+{{- end }}
+{{- end }}
+
 {{- $nodes := lookup "apps/v1" "StatefulSet" $namespace $name }}
 {{- if .Values.restore.enabled }}
 {{- if dig "spec" "replicas" 0 $nodes }}

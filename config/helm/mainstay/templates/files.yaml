@@ -24,7 +24,7 @@ data:
 {{- end }}
 {{- $_ := set $services "backup.toml" (printf "%s\n" (join "\n" $lines)) }}
 {{- end }}
-{{- range $name, $files := dict "services" $services "adapters" .Values.adapters }}
+{{- range $name, $files := dict "services" $services "actors" .Values.actors "adapters" .Values.adapters }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -18,8 +18,12 @@ spec:
   template:
     metadata:
       labels: {{ include "mainstay.labels" . }}
+      {{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
       {{- with .Values.settings }}
-      annotations: {checksum/settings: {{ toJson . | sha256sum | quote }}}
+      {{- $_ := set $annotations "checksum/settings" (toJson . | sha256sum) }}
+      {{- end }}
+      {{- with $annotations }}
+      annotations: {{ toJson . }}
       {{- end }}
     spec:
       {{- include "mainstay.placement" . }}
@@ -127,7 +131,7 @@ spec:
         - name: scratch
           emptyDir: {}
         {{- if include "mainstay.hasDefinitions" . }}
-        - {name: services, configMap: {name: {{ .Release.Name }}-services}}
+        - {{ include "mainstay.servicesVolume" . }}
         - {name: adapters, configMap: {name: {{ .Release.Name }}-adapters}}
         {{- end }}
         {{- with .Values.credentialsSecret }}

@@ -17,6 +17,9 @@ metadata:
 spec:
   backoffLimit: 0
   template:
+    {{- with .Values.podAnnotations }}
+    metadata: {annotations: {{ toJson . }}}
+    {{- end }}
     spec:
       {{- include "mainstay.placement" . }}
       restartPolicy: Never
@@ -36,6 +39,11 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - {name: MAINSTAY_NODE_ID, value: "1"}
             {{- include "mainstay.variables" . | nindent 12 }}
+            {{- /* The restore pauses every adapter and service whose definition it sees. */}}
+            {{- if include "mainstay.hasDefinitions" . }}
+            - {name: MAINSTAY_SERVICES_DIRECTORY, value: /etc/mainstay-services}
+            - {name: MAINSTAY_ADAPTERS_DIRECTORY, value: /etc/mainstay-adapters}
+            {{- end }}
           securityContext:
             {{- include "mainstay.containerSecurity" . | nindent 12 }}
           volumeMounts:
@@ -43,6 +51,10 @@ spec:
             - {name: secrets, mountPath: /etc/mainstay, readOnly: true}
             - {name: scratch, mountPath: /tmp}
             - {name: recovery, mountPath: /etc/mainstay-recovery, readOnly: true}
+            {{- if include "mainstay.hasDefinitions" . }}
+            - {name: services, mountPath: /etc/mainstay-services, readOnly: true}
+            - {name: adapters, mountPath: /etc/mainstay-adapters, readOnly: true}
+            {{- end }}
             {{- if .Values.credentialsSecret }}
             - {name: credentials, mountPath: /etc/mainstay-credentials, readOnly: true}
             {{- end }}
@@ -54,6 +66,10 @@ spec:
         - {name: secrets, secret: {secretName: {{ .Release.Name }}-certificates, defaultMode: 0440}}
         - {name: scratch, emptyDir: {}}
         - {name: recovery, secret: {secretName: {{ .Release.Name }}-recovery, defaultMode: 0440}}
+        {{- if include "mainstay.hasDefinitions" . }}
+        - {{ include "mainstay.servicesVolume" . }}
+        - {name: adapters, configMap: {name: {{ .Release.Name }}-adapters}}
+        {{- end }}
         {{- with .Values.credentialsSecret }}
         - {name: credentials, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
         {{- end }}

@@ -197,6 +197,30 @@ class ChartTest(unittest.TestCase):
             self.assertIn("Choose another release name", self.helm("template", release=name, succeeds=False))
         self.helm("install", *RESTORE, release="b" * 52)
 
+    def test_values_of_a_parent_chart_and_of_the_pods_are_accepted(self):
+        self.api("POST", "/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": "plant"}, "value": 1000})
+        self.install("--set", "enabled=true,priorityClassName=plant,podAnnotations.team=a: b,actors.order\\.toml=x")
+        pod = self.start_pods()["mainstay-1"]
+        self.assertEqual((1000, "a: b"), (pod["spec"]["priority"], pod["metadata"]["annotations"]["team"]))
+        self.assertIn("checksum/settings", pod["metadata"]["annotations"])
+        self.assertIn("actors/order.toml", str(pod["spec"]["volumes"]))
+
+    def test_a_repository_must_outlast_the_pods(self):
+        share = "extraVolumeMounts[0].name=share,extraVolumeMounts[0].mountPath=/mnt/share,extraVolumes[0].name=share,backup.repository="
+        for path in ("/tmp", "/var/lib/mainstay/b", "b", "/mnt/shared", "/mnt/share/..", "/mnt/share,extraVolumes[0].emptyDir.medium="):
+            self.assertIn("would be lost", self.helm("template", "--set", share + path, succeeds=False))
+        self.helm("template", "--set", share + "/mnt/share/plant,extraVolumes[0].persistentVolumeClaim.claimName=share")
+
+    def test_a_larger_size_is_applied_without_replacing_the_pods(self):
+        self.install()
+        before = [pod["metadata"]["uid"] for pod in self.start_pods().values()]
+        sets = f"/apis/apps/v1/namespaces/{self.namespace}/statefulsets"
+        self.api("DELETE", f"{sets}/mainstay?propagationPolicy=Orphan")
+        wait_until(lambda: not self.api("GET", sets)["items"], 60, "the StatefulSet is gone", pause=0.2)
+        self.install("--set", "storage.size=200Gi")
+        wait_until(lambda: self.api("GET", f"{sets}/mainstay")["status"].get("updatedReplicas") == 3, 60, "the pods are adopted", pause=0.2)
+        self.assertEqual(before, [pod["metadata"]["uid"] for pod in self.pods().values()])
+
     def test_a_copy_of_the_chart_loads(self):
         subprocess.run(["cp", "-rL", CHART, self.place / "copy"], check=True, timeout=30)
         self.assertIn("MainstayUpgradeWaits", self.helm("template", "--set", "prometheus.enabled=true", chart=self.place / "copy"))
