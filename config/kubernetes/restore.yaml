@@ -1,5 +1,8 @@
 # Restores a backup into the volume of pod mainstay-1. This file is not part of the base. Copy it, edit the lines marked "Edit", and
 # follow "Restore the cluster" in docs/kubernetes.md.
+#
+# For a restore of all nodes, run `mainstay restore plan --nodes 1,2,3`, and store plan.json in the config map mainstay-plan. Uncomment
+# --plan-file, and apply one copy of this file for each node, with its number in the claim's name, the job's name and MAINSTAY_NODE_ID.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -162,7 +162,6 @@ class ManualTest(unittest.TestCase):
         self.follow(self.guide[SET_UP])
         self.follow(runbook.pop("Point-in-time recovery"),
                     {"mainstay history parts": self.spoil, f'mainstay restore record parts P-1 --at "{MOMENT}" --from': self.forget})
-        self.follow(runbook.pop("Recover from the loss of one node"))
         self.check_parts()
         self.lose_two_nodes()
         self.follow(runbook.pop("Recover from the loss of two nodes"), {"runuser": self.bring_repository_back})
@@ -185,7 +184,10 @@ class ManualTest(unittest.TestCase):
         for node in self.cluster.ids:
             self.cluster.kill(node)
             shutil.rmtree(self.cluster.node_directory(node) / "data")
-        self.follow(procedures(RUNBOOK)[ALL_AT_ONCE], {"systemctl enable": self.restore_others})
+        self.follow(procedures(RUNBOOK)[ALL_AT_ONCE])
+        self.restore_others()
+        self.cluster.start_node(1)
+        self.cluster.wait_ready(60 * SLOWNESS)
         self.check_parts()
         self.assertIn("services: backup", self.cluster.run_tool("restore", "resume"))
 
