@@ -11,7 +11,7 @@ import time
 import unittest
 
 from tests.system.lab import scratch
-from tests.system.lab.backups import Backups
+from tests.system.lab.backups import Backups, restore
 from tests.system.lab.cases import run_tests
 from tests.system.lab.client import Client
 from tests.system.lab.cluster import Cluster
@@ -80,6 +80,22 @@ class FullTest(unittest.TestCase):
         self.assertLess(self.backups.restorable_until(), full + 2 * SLOWNESS)
         self.repository.make_room()
         self.assert_saved()
+
+    def test_a_restore_needs_little_more_room_than_the_records(self) -> None:
+        close_books(self.books)
+        self.cluster.declare("large")
+        client = Client(self.cluster.endpoints)
+        for number in range(LARGE_RECORDS // 2):
+            self.assertEqual(201, client.put("large", f"L-{number}", "x" * LARGE_BYTES).status)
+        self.assertEqual(0, self.make_set().returncode)
+        made = Cluster(self.place / "elsewhere", nodes=1, build=OPTIONS.build, options={"storage.free_min": f"{RESERVE_BYTES // MIB}MiB"})
+        made.prepare()
+        self.addCleanup(SmallDisk(made.node_directory(1) / "data", RESERVE_BYTES + 70 * MIB).remove)  # The log takes 32 MiB.
+        self.addCleanup(made.stop)
+        restore(made, self.backups.repository, self.backups.key)
+        made.start_node(1)
+        made.wait_ready()
+        self.assertEqual(201, Client(made.endpoints).put("large", "new", 1).status)
 
     def make_set(self) -> "subprocess.CompletedProcess[str]":
         return self.cluster.run_tool("backup", "run", "--full", "--wait", check=False)

@@ -3,6 +3,7 @@
     python3 -m tests.system.backup.lineage_test --build DIR [-k name]
 """
 import argparse
+import datetime
 import json
 import os
 import pathlib
@@ -10,6 +11,7 @@ import shutil
 import time
 import unittest
 
+from tests.system.docs_commands.docs_commands import ADAPTERS
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups
 from tests.system.lab.cases import run_tests
@@ -61,8 +63,65 @@ class LineageTest(unittest.TestCase):
         refused = self.restore("--cluster", first)
         self.assertEqual(4, refused.returncode, refused.stderr)
         self.assertIn(second, refused.stderr)
+        self.assertEqual(4, self.restore("--cluster", first, "--at", datetime.datetime.now(datetime.UTC).isoformat()).returncode)
+        self.assertEqual(1, self.cluster.run_tool("drill", "pitr", *self.source, "--cluster", first, check=False).returncode)
         told = json.loads(self.restore().stdout)
         self.assertEqual((True, 2), (told["complete"], told["user_records"]))
+
+    def test_a_restore_to_an_earlier_time_needs_a_choice_until_the_old_cluster_is_retired(self):
+        entry = self.backups.status()["entry"]
+        self.save("P-2", "mistake")
+        self.backups.lose_site()
+        retire = ("backup", "retire", self.backups.repository, "--cluster", self.backups.saved)
+        self.assertEqual(4, self.cluster.run_tool(*retire, check=False).returncode, "it is the only cluster")
+        self.backups.restore_site("--entry", entry)
+        self.cluster.run_tool("restore", "resume")
+        self.save("P-1", "second")
+        self.assertEqual([self.backups.saved], self.backups.status()["rivals"])
+        self.cluster.run_tool("restore", "record", "parts", "P-1", "--entry", self.backups.status()["entry"], *self.source)
+        self.backups.lose_site()
+        self.cluster.run_tool(*retire, "--dry-run")
+        self.assertIn("Choose one with --cluster", self.restore().stderr)
+        self.cluster.run_tool(*retire)
+        self.assertEqual(1, json.loads(self.restore().stdout)["user_records"])
+
+    def define_adapter(self):
+        shutil.copytree(ADAPTERS, self.place / "adapters", dirs_exist_ok=True)
+        (self.place / "exchange/in").mkdir(parents=True)
+
+    def lose_site_and_enable_adapters(self):
+        self.backups.lose_site()
+        (self.place / "adapters").mkdir()
+        self.cluster.options["adapters.directory"] = str(self.place / "adapters")
+        self.cluster.write_configuration(1)
+
+    def assert_adapter_waits_for_the_operator(self):
+        def adapter():
+            return self.client.request("GET", "/v1/adapters/wms").json()
+        wait_until(lambda: adapter().get("paused_by") == "restore", 30 * SLOWNESS, lambda: str(adapter()))
+        self.assertIn("adapters: wms;", self.cluster.run_tool("restore", "resume"))
+        wait_until(lambda: adapter().get("node") == 1, 30 * SLOWNESS, lambda: str(adapter()))
+        self.assertEqual("running", self.client.list_all("hub-commands")["wms/restore/doubt"]["value"]["state"])
+
+    def test_an_adapter_that_is_newer_than_the_backup_is_paused(self):
+        self.lose_site_and_enable_adapters()
+        self.define_adapter()
+        self.backups.restore_site()
+        self.assert_adapter_waits_for_the_operator()
+
+    def test_an_adapter_that_the_restore_could_not_see_is_paused(self):
+        self.lose_site_and_enable_adapters()
+        self.backups.restore_site()
+        self.define_adapter()
+        self.assert_adapter_waits_for_the_operator()
+
+    def test_a_repository_in_the_data_directory_is_rejected(self):
+        inside, definition = self.cluster.node_directory(1) / "data/saved", self.place / "services/backup.toml"
+        inside.mkdir()
+        (self.place / "link").symlink_to(inside)
+        definition.write_text(definition.read_text(encoding="utf-8").replace('/repository"', '/link"'), encoding="utf-8")
+        wait_until(lambda: "inside the data directory" in self.backups.status().get("problem", ""), 30 * SLOWNESS, "the problem")
+        self.assertEqual(([], 0), (list(inside.iterdir()), self.backups.restorable_until()))
 
     def test_a_deleted_collection_is_offered_with_its_declaration(self):
         self.cluster.declare("tools", description="kept for years")

@@ -23,5 +23,5 @@ mainstay_mutation_gate(mainstay-backup-mutants
     restore/rebuild_test.cpp ../placement/pause_test.cpp ../store/row_import_test.cpp ../store/store_fixture.cpp
     ${services}/archiver_test.cpp ${services}/backup_test.cpp ${services}/model_test.cpp restore/rescue_test.cpp archive/guard_test.cpp
     survey_test.cpp ${services}/accidents_test.cpp ${services}/restore_model_test.cpp archive/tracked_changes_test.cpp
-    ${services}/drill_test.cpp
+    ${services}/drill_test.cpp ${services}/lineage_model_test.cpp
   DEPENDS mainstay_actors_service_host mainstay_api Boost::json)

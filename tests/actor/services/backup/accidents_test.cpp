@@ -204,6 +204,30 @@ TEST_F(AccidentTest, ARestoreKnowsWhenTheLastFileIsMissing) {
   EXPECT_TRUE(restore(key(0)).value().has_loss);
 }
 
+TEST_F(AccidentTest, EveryPromiseHasAReceiptUnderContinuousWrites) {
+  MemoryPlace place{repository};
+  for (int round = 0; round < 60; ++round) {
+    write();
+    wait(1);
+    ASSERT_GE(backup::read_head(place, cluster.id()).value().value().end.entry,
+              std::stoull(told("archived_entry")));
+  }
+}
+
+// The instance, its claim and the term are the same as in the future that the host has lost.
+TEST_F(AccidentTest, AHostThatResumesFromAMemorySnapshotNoticesItsLostLog) {
+  MemoryPlace place{repository};
+  const consensus::Index next = cluster.past.size() + 1;
+  const backup::SegmentName lost{
+      cluster.id(), next, {next, cluster.term, clock.wall() + Millis{7}}};
+  ASSERT_TRUE(place.put(lost.path(), std::string(300, 'x')));
+  ASSERT_TRUE(
+      backup::write_receipt(place, lost, {}, backup::Mark{cluster.revision() + 1, "lost", 0}));
+  save(35);
+  EXPECT_THAT(told("problem_cause"), HasSubstr("repository_diverged"));
+  EXPECT_LT(backup::read_fork(place, cluster.id()).value().value(), next);
+}
+
 TEST_F(AccidentTest, ARunningOriginalShutsItsCopyOut) {
   EXPECT_THAT(run_copy(8), HasSubstr("a copy of this cluster"));
   save(3);
@@ -230,6 +254,7 @@ TEST_F(AccidentTest, TheLogOfACopyIsNoticedWithoutItsClaim) {
   stop(service);
   EXPECT_EQ(run_copy(8), "");
   erase_files("/claim-");
+  erase_files("/receipts/");  // Only the names of the segments remain as evidence.
   // The original also elects itself, in the same term, and then writes more than the copy did.
   cluster.append(store::noop(cluster.past.size() + 1, ++cluster.term));
   start();

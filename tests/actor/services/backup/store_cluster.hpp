@@ -43,7 +43,7 @@ class StoreCluster final : public cluster::Cluster {
     for (std::size_t i = entries_.size(); i < other.entries_.size(); ++i) append(other.entries_[i]);
     term = other.term + 1;
     made_ = other.made_ + 1'000'000;
-    append(store::noop(entries_.size() + 1, term));
+    append(store::noop(past.size() + 1, term));
   }
 
   // Makes the other node the one that `node` points to.
@@ -75,6 +75,8 @@ class StoreCluster final : public cluster::Cluster {
     term = past.back().counters.applied_term + 1;
     append(store::noop(past.size() + 1, term));
   }
+  // Clusters with a common past must not repeat each other's idempotency keys.
+  void number_operations_from(int first) { made_ = first; }
   ClusterId id() const { return node->identity().cluster; }
 
   void submit(record::Command command, MonotonicTime /*deadline*/,

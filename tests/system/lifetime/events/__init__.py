@@ -1,11 +1,10 @@
 """The events, by who causes them. Importing a module registers its events."""
-from . import administrator, application, business, environment, operator, regions, releases  # noqa: F401
+from . import administrator, application, business, environment, lineage, operator, regions, releases  # noqa: F401
 from . import supervision  # noqa: F401
 
 # The generator leaves these events out, because they fail through a known fault. Remove an entry together with its fault.
 OFF = {
     "disk-runs-low": "A low disk stops the backup service.",
-    "old-site-boots": "An abandoned cluster that runs for a moment is no longer recognized as replaced.",
     "gateway-fails": "The HTTP adapter takes a gateway's 404 page as proof that an operation was not applied.",
     "reopen-without-sequence": "Without a sequence, the hub skips a return to an earlier status, and only logs that.",
 }

@@ -101,22 +101,6 @@ def disk_runs_low(world, _):
     world.boot(world.site)
 
 
-@event("one-node restored !repository-away !old-version", clears="restored")
-def old_site_boots(world, _):
-    """The power returns at the abandoned site, which still reaches the repository."""
-    world.wait_protected()
-    with world.spare_host() as old:
-        (world.directory / "abandoned/1").rename(old.data(1))
-        shutil.copy(world.site.cluster.services / "backup.toml", old.cluster.services)
-        booted = world.clock.now()
-        world.boot(old)
-
-        def has_tried():
-            status = old.ask("/v1/backups")["backups"][0]
-            return status.get("problem") or (status.get("restorable_until") and time_of(status["restorable_until"]) > booted)
-        world.wait(has_tried, "the old site's backup service has run")
-
-
 def step_clock(world, seconds):
     world.clock.advance(seconds)
     reached = world.clock.now() - 60

@@ -86,6 +86,27 @@ TEST_F(RestoreOpenTest, EverythingCanBeReadAndNothingWritten) {
   EXPECT_TRUE(std::filesystem::is_empty(path("scratch")));
 }
 
+TEST_F(RestoreOpenTest, ATokenCanBeRequired) {
+  const std::string address = closed_address();
+  const std::vector<std::string> command{"restore",       "open",       "--from",
+                                         path("backups"), "--identity", path("key"),
+                                         "--listen",      address,      "--require-token"};
+  EXPECT_THAT(run_tool(command).err, HasSubstr("needs a token"));
+  const auto before = std::signal(SIGINT, [](int) {});
+  const Ran ran = run_tool(command, {{"MAINSTAY_TOKEN", "right"}}, "", false, [&address](Millis) {
+    EXPECT_THAT(told(address, {"get", "orders", "A-1"}), HasSubstr("unauthorized"));
+    const auto get_with = [&address](const char* token) {
+      return run_tool({"get", "orders", "A-1"},
+                      {{"MAINSTAY_ENDPOINTS", address}, {"MAINSTAY_TOKEN", token}});
+    };
+    EXPECT_THAT(get_with("wrong").err, HasSubstr("unauthorized"));
+    EXPECT_EQ(get_with("right").out, "{\"a\":2}\n");
+    std::raise(SIGINT);
+  });
+  std::signal(SIGINT, before);
+  EXPECT_EQ(ran.code, 0) << ran.err;
+}
+
 TEST_F(RestoreOpenTest, ThePlanReadsNothing) {
   const Ran ran = run_tool({"restore", "open", "--from", path("backups"), "--identity", path("key"),
                             "--scratch", path("scratch"), "--plan"});
