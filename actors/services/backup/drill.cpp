@@ -76,6 +76,21 @@ std::optional<record::Revision> saved_in(const std::string& repository, service:
   return saved;
 }
 
+// Whether a backup service encrypts for other keys only.
+bool lacks_key(const DrillSettings& settings, service::Self& self) {
+  const auto view = self.view();
+  if (!view) return false;
+  const auto savers = savers_of(name_of(settings.place), **view, self.store().identity().cluster);
+  return std::ranges::any_of(savers, [&settings](const auto& saver) {
+    const Value* keys = saver.second.find("keys");
+    return keys != nullptr &&
+           std::ranges::none_of(settings.keys, [keys](const backup::SecretKey& key) {
+             return std::ranges::count(json::items_at(*keys, "in_use"),
+                                       Value::string(key.recipient().text())) != 0;
+           });
+  });
+}
+
 Value with_newest(const Value& result, const Value* history) {
   constexpr std::size_t results_max = 20;
   json::Array results{result};
@@ -164,6 +179,8 @@ void Drill::watch_hand() {
 // The first one is not left to the schedule, but to the first set.
 bool Drill::is_due(WallTime now) {
   if (kit::now_of(self_) < not_before_) return false;
+  // A drill and its key are added together, and the backup service may load its definition later.
+  if (kit::now_of(self_) < started_ + catch_up_time && lacks_key(settings_, self_)) return false;
   if (report_.find("last") == nullptr)
     if (const auto saved = saved_in(name_of(settings_.place), self_)) return *saved != 0;
   // A drill that a wrong clock dated in the future would look recent until then.

@@ -73,6 +73,16 @@ TEST_F(DrillTest, WhatIsSavedIsRestoredAsATestAtOnceAndEveryNight) {
   EXPECT_TRUE(json::flag_at(last(), "passed"));
 }
 
+TEST_F(DrillTest, ANewDrillWaitsBrieflyForItsKey) {
+  const std::string other = key_file + ".new";
+  ASSERT_TRUE(backup::write_key_file(other, backup::SecretKey::generate()));
+  drill = run_service<Drill>("drill", "night", {{"identity", json::Value::string(other)}});
+  pass(Millis{60'000});
+  EXPECT_EQ(last(), json::Value::object());
+  pass(Millis{70'000});
+  EXPECT_THAT(text_of(last(), "problem"), HasSubstr("different key"));
+}
+
 TEST_F(DrillTest, ADrillThatIsDatedInTheFutureIsRepeatedAtOnce) {
   start();
   pass(Millis{5'000});
