@@ -7,6 +7,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/config/toml.hpp"
+#include "runtime/placement/shards.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
@@ -146,6 +147,10 @@ Result<Kit> kit_of(const Run& run, const std::string& file) {
                                    &config.api_tls_certificate, &config.api_tls_key})
     if (!named->empty()) files.insert(*named);
   TRY_ASSIGN(const auto services, definitions_in(config.services_directory, files));
+  const fs::path actors = fs::path{config.services_directory} / placement::actors_subdirectory;
+  if (std::error_code absent;
+      !config.services_directory.empty() && fs::is_directory(actors, absent))
+    TRY(definitions_in(actors.string(), files));
   TRY(definitions_in(config.adapters_directory, files));
   const std::vector<KitKey> known = keys_of_drills(services);
   for (const NamedDefinition& service : services)
