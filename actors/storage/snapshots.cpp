@@ -60,7 +60,7 @@ caf::behavior Snapshots::make_behavior() {
   };
 }
 
-// Read views and staged rows must not outlive the store.
+// Streams and staged rows must not outlive the store.
 void Snapshots::on_exit() {
   rows_.reset();
   row_server_->close_all();
@@ -133,7 +133,7 @@ void Snapshots::on_frame(const peer_link::FrameReceived& received) {
     take(received.frame.from, *chunk);
 }
 
-// A file transfer resumes after the peer is back, but the peer's read view may be gone.
+// A file transfer resumes after the peer is back, but the peer's stream may be gone.
 void Snapshots::on_peer_down(NodeId peer) {
   row_server_->close(peer);
   if (rows_ && rows_->source() == peer)
@@ -153,7 +153,7 @@ void Snapshots::serve_rows(NodeId to, const wire::SnapshotRequest& request) {
   if (!chunk) return;
   metrics_.snapshot_bytes_sent.add(static_cast<double>(chunk->data.size()));
   listeners_->send(to, *std::move(chunk));
-  if (getf(is_detached_flag)) serving_pace_.rest_if_busy(store_, shared_->applied);
+  if (getf(is_detached_flag)) serving_pace_.rest_if_busy(shared_->applied);
 }
 
 void Snapshots::take_rows(NodeId from, const wire::SnapshotChunk& chunk) {
@@ -300,7 +300,6 @@ void Snapshots::on_snapshot_tick() {
   const MonotonicTime now = kit::now_of(*this);
   shared_->served.forget_before(now - served_for);
   row_server_->expire(now);
-  row_server_->protect_disk();
   if (now >= next_space_check_) {
     next_space_check_ = now + space_check_every;
     watch_space();

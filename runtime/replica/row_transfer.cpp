@@ -17,11 +17,6 @@ constexpr std::size_t row_streams_max = 16;
 constexpr std::size_t chunks_kept = limits::snapshot_chunks_in_flight_max;
 // The offset in a farewell, which is a request for no bytes.
 constexpr std::uint64_t farewell_plain = 0, farewell_corrupted = 1;
-// More than the record file can grow between two checks of the disk.
-constexpr std::uint64_t reserve_margin = 256 * limits::mib;
-constexpr const char* disk_too_full =
-    "the record store grows during a transfer, and the free disk space is close to "
-    "'storage.free_min'. Free some space on this node's disk, or enlarge the disk";
 
 // The size of a stream is unknown, and its ID differs from that of an earlier attempt.
 consensus::SnapshotMeta stream_for(const consensus::SnapshotMeta& offer, MonotonicTime now) {
@@ -64,11 +59,9 @@ std::optional<wire::SnapshotChunk> RowServer::answer(NodeId to,
 Result<void> RowServer::open(const Key& key, std::size_t chunk_bytes) {
   if (streams_.size() >= row_streams_max)
     return fail(Errc::busy, "too many transfers are in progress");
-  if (lacks_space_) return fail(Errc::storage_full, disk_too_full);
   Stream stream;
   TRY_ASSIGN(stream.rows, store::RowSender::open(store_));
   stream.chunk_bytes = chunk_bytes;
-  stream.file_bytes = store_.records().usage().file_bytes;
   streams_.emplace(key, std::move(stream));
   log_info("snapshots", "streaming this node's records to node {}", key.first.value);
   return {};
@@ -98,43 +91,8 @@ wire::SnapshotChunk RowServer::refuse(const Key& key, const wire::SnapshotReques
 }
 
 void RowServer::expire(MonotonicTime now) {
-  std::erase_if(streams_, [this, now](const auto& one) {
-    return now - one.second.asked_at > patience_ || one.second.rows->is_in_the_way();
-  });
-  protect_map();
-}
-
-// A full map would stop this node while the receiver is still missing from the quorum.
-void RowServer::protect_map() {
-  if (streams_.empty()) return;
-  const store::StoreUsage usage = store_.records().usage();
-  if (usage.file_bytes > usage.map_bytes - usage.map_bytes / 16 && end_grown(0))
-    log_warn("snapshots",
-             "stopped streaming the records to another node, because the record store grows during "
-             "a transfer and has nearly reached its maximum size. Raise 'storage.record_map_max'");
-}
-
-bool RowServer::end_grown(std::uint64_t bytes) {
-  const std::uint64_t file_bytes = store_.records().usage().file_bytes;
-  const auto ended = std::erase_if(streams_, [file_bytes, bytes](const auto& one) {
-    return one.second.rows->holds_view() && file_bytes > one.second.file_bytes + bytes;
-  });
-  return ended != 0;
-}
-
-void RowServer::protect_disk() {
-  if (streams_.empty() && !lacks_space_) return;
-  const store::StoreOptions& options = store_.options();
-  const std::uint64_t free = options.free_bytes(options.directory).value_or(0);
-  const std::uint64_t reserve = options.free_bytes_min;
-  if (free >= reserve + reserve_margin) {
-    lacks_space_ = false;
-    return;
-  }
-  // A node that has few writes can still send its rows, even from a disk that is nearly full.
-  if (!end_grown(free >= reserve ? (free - reserve) / 2 : free / 4)) return;
-  lacks_space_ = true;
-  log_warn("snapshots", "stopped streaming the records to another node, because {}", disk_too_full);
+  std::erase_if(streams_,
+                [this, now](const auto& one) { return now - one.second.asked_at > patience_; });
 }
 
 void RowServer::close(NodeId receiver) {

@@ -31,12 +31,8 @@ class RowServer {
   // Whether this node's rows were found to be corrupted since the last call.
   bool take_doubt() { return std::exchange(doubted_, false); }
 
-  // Ends the streams whose receiver is silent, or whose read view is in the store's way or is about
-  // to fill its map.
+  // Ends the streams whose receiver is silent.
   void expire(MonotonicTime now);
-  // Ends the streams whose read view makes the record file grow towards the disk's reserve. The
-  // file never shrinks, so further streams are then refused until the disk has more room.
-  void protect_disk();
   void close(NodeId receiver);
   void close_all() { streams_.clear(); }
 
@@ -46,14 +42,11 @@ class RowServer {
     std::size_t chunk_bytes = 0;
     std::deque<Bytes> recent;  // The last chunks that were read, in case one is lost.
     std::uint64_t chunks_read = 0;
-    std::uint64_t file_bytes = 0;  // Of the records, when the stream began.
     MonotonicTime asked_at;
   };
   using Key = std::pair<NodeId, std::string>;
 
   Result<void> open(const Key& key, std::size_t chunk_bytes);
-  void protect_map();
-  bool end_grown(std::uint64_t bytes);  // Returns whether a stream was ended.
   static Result<Bytes> read(Stream& stream, std::uint64_t offset);
   wire::SnapshotChunk refuse(const Key& key, const wire::SnapshotRequest& request,
                              const Error& why);
@@ -62,7 +55,6 @@ class RowServer {
   const Millis patience_;
   std::map<Key, Stream> streams_;
   bool doubted_ = false;
-  bool lacks_space_ = false;
 };
 
 // Fetches the rows that a leader has offered, and stages them. A broken transfer is not resumed.

@@ -1,6 +1,4 @@
-// The rows of a running node at one moment, for a backup. They are read in place, from one LMDB
-// read transaction. While it is open, LMDB reuses no page and the data file grows with every write,
-// so its owner must not wait for anything slow. One thread.
+// The rows of a running node at one moment, for a backup (frozen_rows.hpp). One thread.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +13,11 @@
 namespace mainstay::store {
 
 // get() and read() fail with busy if a snapshot is to be installed, the node stops or `go_on` says
-// no. They fail with storage_full before the growth of the file fills the disk or the map.
+// no. They fail with storage_full if the rows that change meanwhile do not fit on the disk.
 class LiveRows {
  public:
   // Loads the data file into the page cache if it fits, so that read() takes less time.
   static void prefetch(NodeStore& node, const GoOn& go_on);
-  // Whether the node's disk can take `bytes` beyond its reserve. Errors: storage_full; io_error.
-  static Result<void> check_room(NodeStore& node, std::uint64_t bytes);
 
   // As of the last applied entry. `node` must outlive the result. Errors: conflict: nothing is
   // applied yet; busy: try again later.
@@ -35,9 +31,9 @@ class LiveRows {
   std::uint32_t data_format() const;
   Result<std::uint64_t> count(std::uint8_t table) const;
 
-  // The value stays valid as long as this object.
+  // The value stays valid until the next call.
   Result<std::optional<std::string_view>> get(std::uint8_t table, std::string_view key);
-  // As RowExport::read().
+  // As RowExport::read(). No call of get() or read() may follow.
   Result<void> read(const std::function<Result<void>(const StoredRow&)>& take);
 
  private:

@@ -103,6 +103,7 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
   } const guard{*this};
   TRY(wait_for_views());
   scrub.abandon();
+  cancel_copies();
   failed = true;  // without tables until the end of this function
   page_loader.reset();
   env = CheckpointedEnv{};

@@ -224,6 +224,7 @@ Result<void> RecordStore::Impl::begin_applying() {
   if (writes_late()) TRY(write_late_rows(txn, counters));
   applying.emplace(std::move(txn), tables, options.fatal, counters, is_scrubbed);
   trackers.begin(applying->txn, tables, counters.applied_index);
+  note_for_copies(applying->txn, counters.applied_index);
   return {};
 }
 
@@ -237,6 +238,9 @@ Result<void> RecordStore::Impl::apply(std::span<const Entry> entries, Visibility
       !declarations.index_work().empty() || version.converts() || declarations.is_expiry_behind();
   if (!is_begun && result.applied == applied) {  // a replay of what is there
     applying.reset();
+    const std::lock_guard guard{mutex};
+    writing = false;
+    changed.notify_all();
     return {};
   }
   TableWriter& writer = applying->writer;
@@ -273,7 +277,7 @@ Result<void> RecordStore::Impl::make_visible() {
   GatheredRecords committed;  // goes when nobody waits for the mutex
   const std::lock_guard guard{mutex};
   std::swap(committed, gathered);
-  hidden = awaited = false;
+  writing = hidden = awaited = false;
   ++shown;
   changed.notify_all();
   return {};

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <condition_variable>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -21,6 +22,8 @@
 #include "runtime/sys/page_loader.hpp"
 
 namespace mainstay::store {
+
+class EarlierRows;
 
 lmdb::EnvOptions record_env_options(const RecordStoreOptions& options, const char* name,
                                     bool create = false);
@@ -80,10 +83,12 @@ struct RecordStore::Impl {
 
   std::mutex mutex;  // guards what follows
   std::condition_variable changed;
-  bool hidden = false;       // readers wait for make_visible()
-  bool awaited = false;      // and the applying thread knows it
-  std::uint64_t shown = 0;   // how many times it was called
-  GatheredRecords gathered;  // while something is hidden: the records of it
+  std::vector<std::shared_ptr<EarlierRows>> copies;  // one for each FrozenRows
+  bool writing = false;                              // the applier has an open transaction
+  bool hidden = false;                               // readers wait for make_visible()
+  bool awaited = false;                              // and the applying thread knows it
+  std::uint64_t shown = 0;                           // how many times it was called
+  GatheredRecords gathered;                          // while something is hidden: the records of it
   std::function<void()> on_awaited;
   std::vector<MDB_txn*>
       idle;  // read transactions that were reset: reusing one costs no reader slot search
@@ -122,6 +127,9 @@ struct RecordStore::Impl {
   std::multiset<MonotonicTime>::iterator note_view();
   void forget_view(std::multiset<MonotonicTime>::iterator began);
   Micros take_longest_view();
+  Result<void> add_copy(const std::shared_ptr<EarlierRows>& copy);
+  void note_for_copies(lmdb::Txn& txn, consensus::Index after);
+  void cancel_copies();
   bool copies_go_on() const { return !switching && !copies_end; }
   Result<std::filesystem::path> copy(std::uint64_t used_bytes);
   Result<void> adopt(const consensus::SnapshotMeta& snapshot) const;

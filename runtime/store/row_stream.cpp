@@ -17,6 +17,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/store/byte_order.hpp"
+#include "runtime/store/frozen_rows.hpp"
 #include "runtime/store/record_store_impl.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/wire/codec.hpp"
@@ -80,57 +81,33 @@ std::string end_value(const Hash128Stream& checksum) {
 // --- sending ---
 
 struct RowSender::Impl {
-  Impl(RecordStore::Impl& store, MDB_txn* view)
-      : records{store}, txn{std::in_place, store.env.env(), view} {}
-  ~Impl() { close(); }
-  Impl(const Impl&) = delete;
-  Impl& operator=(const Impl&) = delete;
-
-  RecordStore::Impl& records;
-  std::optional<lmdb::Txn> txn;
-  std::optional<lmdb::Cursor> cursor;  // In the table `kind`, at the last row that was read.
-  std::uint8_t kind = 0;
+  std::unique_ptr<FrozenRows> rows;  // null after the end
   std::string unread;
   Hash128Stream checksum;
 
-  void close() {
-    cursor.reset();
-    if (txn) records.end_read(txn->release());
-    txn.reset();
-  }
   void add(const StreamItem& item) {
     append_item(unread, item);
     checksum.update(std::string_view{unread}.substr(unread.size() - item.bytes()));
   }
-  Result<void> advance();
+  Result<void> advance(std::size_t bytes);
 };
 
-Result<void> RowSender::Impl::advance() {
-  const bool is_first = !cursor;
-  if (is_first) {
-    TRY_ASSIGN(auto opened, lmdb::Cursor::open(*txn, table_of_item(records.tables, kind)));
-    cursor.emplace(std::move(opened));
-  }
-  TRY_ASSIGN(const auto row, is_first ? cursor->first() : cursor->next());
-  const bool is_lost =
-      MUTANT(index_rows_not_streamed) && kind == static_cast<std::uint8_t>(Table::index);
-  if (row && !is_lost) {
-    add({kind, row->key, row->value});
-  } else if (kind == meta_item) {
-    append_item(unread, {end_item, {}, end_value(checksum)});
-    close();
-  } else {
-    cursor.reset();
-    if (++kind == state_tables) kind = meta_item;
-  }
+Result<void> RowSender::Impl::advance(std::size_t bytes) {
+  TRY_ASSIGN(const auto piece, rows->next(bytes));
+  for (const FrozenRows::Row& row : piece)
+    if (!MUTANT(index_rows_not_streamed) || row.table != static_cast<std::uint8_t>(Table::index))
+      add({row.table, row.key, row.value});
+  if (!piece.empty()) return {};
+  for (const FrozenRows::Row& row : rows->moment().meta) add({meta_item, row.key, row.value});
+  append_item(unread, {end_item, {}, end_value(checksum)});
+  rows.reset();
   return {};
 }
 
 Result<std::unique_ptr<RowSender>> RowSender::open(NodeStore& node) {
-  RecordStore::Impl& records = node.records().impl();
-  TRY_ASSIGN(MDB_txn* const view, records.begin_read());
-  auto impl = std::make_unique<Impl>(records, view);
-  TRY_ASSIGN(const record::Counters counters, get_counters(*impl->txn, records.tables.meta));
+  auto impl = std::make_unique<Impl>();
+  TRY_ASSIGN(impl->rows, FrozenRows::open(node.records()));
+  const record::Counters& counters = impl->rows->moment().counters;
   auto membership = node.log().membership_at(counters.applied_index);
   if (counters.applied_index == 0 || !membership || membership->voters().empty())
     return fail(Errc::conflict, "this node has not caught up with the cluster itself");
@@ -147,18 +124,11 @@ RowSender::RowSender(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 RowSender::~RowSender() = default;
 
 Result<std::string> RowSender::read(std::size_t bytes) {
-  while (impl_->txn && impl_->unread.size() < bytes) TRY(impl_->advance());
+  while (impl_->rows && impl_->unread.size() < bytes)
+    TRY(impl_->advance(bytes - impl_->unread.size()));
   std::string piece = impl_->unread.substr(0, bytes);
   impl_->unread.erase(0, piece.size());
   return piece;
-}
-
-bool RowSender::holds_view() const {
-  return impl_->txn.has_value();
-}
-
-bool RowSender::is_in_the_way() const {
-  return holds_view() && !impl_->records.copies_go_on();
 }
 
 // --- receiving ---

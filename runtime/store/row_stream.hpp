@@ -1,4 +1,4 @@
-// A snapshot as a stream of rows: read from a view of one node's records, and written straight into
+// A snapshot as a stream of rows: read from one node's records, and written straight into
 // the staged records of another. The format is in docs/formats/snapshot.md. Each object is used by
 // one thread, and must be destroyed before its store.
 #pragma once
@@ -14,18 +14,15 @@ namespace mainstay::store {
 
 class RowSender {
  public:
-  // Opens a read view of everything that is applied. Until the view is closed, LMDB reuses no page
-  // that writes free. Errors: busy; conflict: the node has nothing to send yet; corrupt.
+  // Sends everything that is applied now. Errors: busy; conflict: the node has nothing to send yet;
+  // corrupt.
   static Result<std::unique_ptr<RowSender>> open(NodeStore& node);
   ~RowSender();
   RowSender(const RowSender&) = delete;
   RowSender& operator=(const RowSender&) = delete;
 
-  // The next `bytes` bytes, or fewer at the end, where the view is closed. Errors: corrupt.
+  // The next `bytes` bytes, or fewer at the end. Errors: those of FrozenRows.
   Result<std::string> read(std::size_t bytes);
-  bool holds_view() const;
-  // Whether the view delays the installation of a snapshot, or the end of the node.
-  bool is_in_the_way() const;
 
  private:
   struct Impl;

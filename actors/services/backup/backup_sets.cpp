@@ -140,7 +140,7 @@ void Backup::begin(Order order) {
     return self_.store().directory() / "backups" / (self_.service() + extension);
   };
   set.digest = own_file(".digest");
-  if (outside_.threads) set.spool = own_file(".spool");
+  set.uploads_in_background = outside_.threads;
   set.release = service::interface_release;
   set.tracked = tracked_;
   order.tracker = std::make_shared<store::ChangeTracker>(

@@ -43,7 +43,7 @@ Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& o
   const auto go_on = [&order] { return !*order.stopping; };
   store::CopyPace pace;
   const auto go_on_paced = [&pace, &node, &go_on] {
-    pace.rest_if_busy(node, node.records().applied());
+    pace.rest_if_busy(node.records().applied());
     return go_on();
   };
   SetWriter::Options options;
@@ -51,15 +51,12 @@ Result<MadeSet> make_set(Place& place, store::NodeStore& node, const SetOrder& o
   if (order.increment) {
     TRY_ASSIGN(options.full, SetWriter::find_full(place, order.digest));
   }
-  if (!order.spool.empty())
-    options.spool = Spool{order.spool, go_on, [&node](std::uint64_t bytes) {
-                            return store::LiveRows::check_room(node, bytes);
-                          }};
+  if (order.uploads_in_background) options.spool = Spool{go_on};
   const bool is_tracked = options.full && order.tracked && order.tracked->changes->is_running() &&
                           options.full->head().full == SetName::of(order.tracked->full);
   if (!is_tracked) store::LiveRows::prefetch(node, go_on);
 
-  // The view must close before the writer finishes or cleans up, which waits for the repository.
+  // The applier stops noting changes before the writer waits for its last uploads.
   std::unique_ptr<SetWriter> set;
   MadeSet made;
   {

@@ -26,7 +26,7 @@ struct SetOrder {
   WallTime at{};
   sys::Path digest;                             // of the last full set
   const std::atomic<bool>* stopping = nullptr;  // gives up
-  sys::Path spool;                              // as in Spool; "": upload in this thread
+  bool uploads_in_background = false;
   std::optional<TrackedBackup> tracked;
   std::string release;  // of this program
 };

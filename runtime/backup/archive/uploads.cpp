@@ -2,25 +2,13 @@
 
 #include <utility>
 
-#include "runtime/base/limits.hpp"
-
 namespace mainstay::backup {
-
-namespace {
-
-// A flush of the node's log waits for one such piece at most.
-constexpr std::uint64_t spool_piece_bytes = 2 * limits::mib;
-constexpr std::size_t spooled_file_bytes_max = 2 * rows_file_bytes;
-
-}  // namespace
 
 Uploads::Uploads(Place& place, std::string folder, std::optional<Spool> spool)
     : place_{place}, folder_{std::move(folder)}, spool_{std::move(spool)} {}
 
 Uploads::~Uploads() {
   end_thread();
-  std::error_code ignored;
-  if (spool_) std::filesystem::remove_all(spool_->directory, ignored);
 }
 
 Result<void> Uploads::check_folder_is_new() {
@@ -45,45 +33,19 @@ Result<void> Uploads::begin() {
   return {};
 }
 
-sys::Path Uploads::spooled_path(std::size_t number) const {
-  return spool_->directory / rows_file_name(number);
-}
-
-Result<void> Uploads::write_to_spool(const std::string& content) const {
-  TRY(spool_->check_room(content.size()));
-  TRY(sys::make_directory(spool_->directory));
-  TRY_ASSIGN(sys::File file, sys::File::open(spooled_path(added_), sys::File::Mode::create));
-  TRY(file.write_at(0, content));
-  return file.write_back(spool_piece_bytes);
-}
-
 Result<void> Uploads::add(std::string content) {
   if (!spool_) return put_next(content);
-  // Before finish(), the thread ends only with an error.
-  if (uploader_.wait_for(Millis{}) == std::future_status::ready) return uploader_.get();
+  constexpr Millis failure_check_every{100};
+  const auto has_room = [this] { return queued_bytes_ < spool_->memory_bytes; };
   std::unique_lock guard{mutex_};
-  if (queued_bytes_ < spool_->memory_bytes) {
-    queued_bytes_ += content.size();
-    queue_.emplace_back(std::move(content));
-  } else {
-    guard.unlock();
-    TRY(write_to_spool(content));
-    guard.lock();
-    queue_.emplace_back();
-  }
-  ++added_;
+  do {
+    // Before finish(), the thread ends only with an error.
+    if (uploader_.wait_for(Millis{}) == std::future_status::ready) return uploader_.get();
+  } while (!changed_.wait_for(guard, failure_check_every, has_room));
+  queued_bytes_ += content.size();
+  queue_.push_back(std::move(content));
   changed_.notify_one();
   return {};
-}
-
-Result<void> Uploads::upload(std::optional<std::string> content) {
-  if (!spool_->go_on()) return fail(Errc::busy, "the service is stopping");
-  if (content) return put_next(*content);
-  const sys::Path path = spooled_path(stored_);
-  TRY_ASSIGN(const std::string spooled, sys::read_file(path, spooled_file_bytes_max));
-  std::error_code ignored;
-  std::filesystem::remove(path, ignored);
-  return put_next(spooled);
 }
 
 Result<void> Uploads::upload_queue() {
@@ -92,11 +54,13 @@ Result<void> Uploads::upload_queue() {
     std::unique_lock guard{mutex_};
     changed_.wait(guard, [this] { return is_closed_ || !queue_.empty(); });
     if (queue_.empty()) return {};
-    std::optional<std::string> next = std::move(queue_.front());
+    const std::string next = std::move(queue_.front());
     queue_.pop_front();
-    if (next) queued_bytes_ -= next->size();
+    queued_bytes_ -= next.size();
+    changed_.notify_one();
     guard.unlock();
-    TRY(upload(std::move(next)));
+    if (!spool_->go_on()) return fail(Errc::busy, "the service is stopping");
+    TRY(put_next(next));
   }
 }
 

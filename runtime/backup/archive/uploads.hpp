@@ -1,6 +1,5 @@
 // Writes the row files of one backup to the repository, in order. With a spool, a second thread
-// does that, and only finish() and discard() wait for the repository: the caller holds a read view
-// of a running node, which a slow repository must not prolong. Private to runtime/backup.
+// does that while the caller makes the next files. Private to runtime/backup.
 #pragma once
 
 #include <condition_variable>
@@ -26,7 +25,7 @@ class Uploads {
   // With a spool, an error of the repository is returned by a later call.
   // Errors: already_exists: the folder has files.
   Result<void> begin();
-  // Errors: those of Place::put() and of Spool::check_room.
+  // Waits while the spool is full. Errors: those of Place::put().
   Result<void> add(std::string content);
   // All files are in the repository when this succeeds.
   Result<void> finish();
@@ -36,23 +35,19 @@ class Uploads {
  private:
   Result<void> check_folder_is_new();
   Result<void> put_next(const std::string& content);
-  sys::Path spooled_path(std::size_t number) const;
-  Result<void> write_to_spool(const std::string& content) const;
   Result<void> upload_queue();
-  Result<void> upload(std::optional<std::string> content);
   void end_thread();
 
   Place& place_;
   const std::string folder_;
   const std::optional<Spool> spool_;
-  std::size_t added_ = 0;
   std::size_t stored_ = 0;  // the uploading thread's, while it runs
   std::shared_future<Result<void>> uploader_;
 
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
-  std::deque<std::optional<std::string>> queue_;  // an empty item is in the spool directory
-  std::size_t queued_bytes_ = 0;                  // in memory
+  std::deque<std::string> queue_;
+  std::size_t queued_bytes_ = 0;
   bool is_closed_ = false;
 };
 

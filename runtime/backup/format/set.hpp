@@ -26,10 +26,8 @@ struct Row {
 
 // Where row files wait if the repository takes them more slowly than they are made.
 struct Spool {
-  sys::Path directory;          // on the node's disk; it is created when needed, and removed
-  std::function<bool()> go_on;  // is asked before each upload, on another thread
-  std::function<Result<void>(std::uint64_t bytes)> check_room;
-  std::size_t memory_bytes = 32 * limits::mib;  // files wait in memory until they have this size
+  std::function<bool()> go_on;                  // is asked before each upload, on another thread
+  std::size_t memory_bytes = 32 * limits::mib;  // beyond this, the writer waits
 };
 
 class Uploads;
@@ -51,8 +49,7 @@ class SetWriter {
                                                              std::vector<Recipient> recipients,
                                                              const sys::Path& digest);
 
-  // The same in two steps. With a spool, only find_full(), finish() and the destructor wait for
-  // the repository.
+  // The same in two steps.
   struct Options {
     sys::Path digest;
     std::optional<DigestReader> full;  // from find_full(); empty for a full set

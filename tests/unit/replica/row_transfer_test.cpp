@@ -75,61 +75,21 @@ TEST_F(RowTransferTest, AStreamEndsWhenTheStoreCloses) {
   EXPECT_EQ(exchange().error().code, Errc::unavailable);
 }
 
-class SmallDiskTransferTest : public RowTransferTest {
+class FullDiskTransferTest : public RowTransferTest {
  protected:
-  static constexpr std::uint64_t reserve = 64 * limits::mib;
-
-  SmallDiskTransferTest() {
-    options_.free_bytes_min = options_.free_bytes_resume = reserve;
-    options_.free_bytes = [this](const std::filesystem::path&) -> Result<std::uint64_t> {
-      return free_;
-    };
+  FullDiskTransferTest() {
+    options_.free_bytes_min = options_.free_bytes_resume = 64 * limits::mib;
+    options_.free_bytes = [](const std::filesystem::path&) { return Result<std::uint64_t>{0}; };
   }
-  Result<void> exchange_with(std::uint64_t free_bytes) {
-    free_ = free_bytes;
-    server_->protect_disk();
-    return exchange();
-  }
-  bool opens_another() {
-    return !server_->answer(receiver, {"rows-1-2", 0, 2000}, now_).value().refused;
-  }
-
-  std::uint64_t free_ = 1024 * limits::mib;
 };
 
-TEST_F(SmallDiskTransferTest, AGrowingStreamEndsAboveTheReserveAndIsNotRepeatedWithoutMoreRoom) {
-  ASSERT_TRUE(exchange());
-  free_ = reserve + 1000;
-  server_->protect_disk();  // The store has not grown yet.
-  write_more();
-  ASSERT_TRUE(exchange_with(1024 * limits::mib)) << "the disk has room";
-  EXPECT_EQ(exchange_with(reserve + 1000).error().code, Errc::unavailable);
-  server_->protect_disk();
-  EXPECT_FALSE(opens_another());
-  free_ = 1024 * limits::mib;
-  server_->protect_disk();
-  EXPECT_TRUE(opens_another());
-}
-
-class SmallMapTransferTest : public RowTransferTest {
- protected:
-  static constexpr std::uint64_t map_bytes = 8 * limits::mib;
-
-  SmallMapTransferTest() { options_.record_map_bytes = map_bytes; }
-};
-
-TEST_F(SmallMapTransferTest, AStreamEndsBeforeItsViewFillsTheMap) {
-  ASSERT_TRUE(exchange());
-  write_more();
-  server_->expire(now_);
-  ASSERT_TRUE(exchange()) << "growth is harmless while the map has room";
-  while (records().usage().file_bytes <= map_bytes - map_bytes / 16) {
-    const consensus::Index index = records().applied() + 1;
-    ASSERT_LT(index, 5000U);
-    run({store::batch_entry(index, 2, {store::put(std::to_string(index), "1", "1")})});
+TEST_F(FullDiskTransferTest, AStreamUnderWritesNeedsNoSpaceAtItsSource) {
+  for (int round = 0; round < 1000 && !fetch_->complete(); ++round) {
+    ASSERT_TRUE(exchange());
+    write_more();
   }
-  server_->expire(now_);
-  EXPECT_EQ(exchange().error().code, Errc::unavailable);
+  ASSERT_TRUE(fetch_->complete());
+  EXPECT_EQ(fetch_->snapshot().index, 30U);
 }
 
 TEST_F(RowTransferTest, TheSourceLearnsThatItsRowsWereRejected) {

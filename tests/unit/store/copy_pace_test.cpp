@@ -60,19 +60,5 @@ TEST_F(CopyPaceTest, OneRestIsShortEnoughToStopTheCopyPromptly) {
   EXPECT_EQ(pace_.rest_after(times_, ++applied_, now_ + 2 * second), CopyPace::rest_max);
 }
 
-TEST(CopyPaceRoomTest, RestsOnlyWhileTheFileCouldGrowAsMuchAgain) {
-  constexpr std::uint64_t mib = 1 << 20, reserve = 64 * mib;
-  const auto has_room = [](std::uint64_t grown, std::uint64_t above_reserve, std::uint64_t map) {
-    const StoreUsage usage{0, (1000 + grown) * mib, map * mib};
-    return CopyPace::has_room(1000 * mib, usage, reserve + above_reserve * mib, reserve);
-  };
-  EXPECT_TRUE(has_room(100, 356, 16'000));
-  EXPECT_FALSE(has_room(101, 356, 16'000)) << "long before the disk ends the copy";
-  EXPECT_TRUE(has_room(250, 9000, 1600));
-  EXPECT_FALSE(has_room(251, 9000, 1600)) << "the map ends the copy at 1500 MiB";
-  EXPECT_TRUE(has_room(0, 0, 1000)) << "a file that does not grow needs no room";
-  EXPECT_FALSE(CopyPace::has_room(0, {0, 1, 1600 * mib}, 0, reserve)) << "below the reserve";
-}
-
 }  // namespace
 }  // namespace mainstay::store

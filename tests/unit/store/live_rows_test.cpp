@@ -43,13 +43,12 @@ TEST_F(LiveRowsTest, TheRowsAreOfOneMomentWhileTheNodeWrites) {
   EXPECT_EQ(rows->counters().applied_index, 1U);
 }
 
-TEST_F(LiveRowsTest, AFullDiskEndsTheReadingOnlyIfTheFileGrows) {
+TEST_F(LiveRowsTest, AFullDiskDoesNotEndTheReading) {
   write_large(50);
   const auto rows = LiveRows::open(*node_, always).value();
   free_ = limits::mib;
-  EXPECT_TRUE(read_all(*rows));
   write_large(30);
-  EXPECT_EQ(read_all(*rows).error().code, Errc::storage_full);
+  EXPECT_TRUE(read_all(*rows));
 }
 
 TEST_F(LiveRowsTest, TheReadingGivesWayWhenTheNodeStops) {

@@ -53,7 +53,7 @@ TEST_F(RowStreamTest, TheReceiverGetsTheStateOfTheBeginningWhileWritesGoOn) {
     ASSERT_TRUE(rows.write(piece));
     write_up_to(records().applied() + 1);
   }
-  EXPECT_FALSE(sender->holds_view());
+  EXPECT_EQ(sender->read(1).value(), "");
   EXPECT_EQ(rows.snapshot().index, 30U);
   EXPECT_EQ(rows.snapshot().membership, log().start_membership());
   ASSERT_TRUE(receiver_->records().install(rows.snapshot()));

@@ -10,16 +10,12 @@ namespace {
 // No upload begins before the gate is opened.
 class UploadsTest : public BackupTest {
  protected:
-  Spool spool() {
+  Spool spool(std::size_t memory_bytes = 100) {
     const auto go_on = [this] {
       is_open_.wait();
       return ++uploads_ <= uploads_max_;
     };
-    const auto check_room = [this](std::uint64_t) -> Result<void> {
-      if (has_room_) return {};
-      return fail(Errc::storage_full, "planted");
-    };
-    return {file("spool"), go_on, check_room, 1};
+    return {go_on, memory_bytes};
   }
   void add_five(Uploads& uploads) {
     EXPECT_TRUE(uploads.begin());
@@ -30,27 +26,17 @@ class UploadsTest : public BackupTest {
   const std::shared_future<void> is_open_ = gate_.get_future();
   std::atomic<int> uploads_{0};
   int uploads_max_ = 5;
-  bool has_room_ = true;
 };
 
-TEST_F(UploadsTest, ARepositoryThatHangsDoesNotHoldUpTheReader) {
-  {
-    Uploads uploads{place_, "set", spool()};
-    add_five(uploads);
-    EXPECT_TRUE(std::filesystem::exists(file("spool") / rows_file_name(4)));
-    has_room_ = false;
-    std::size_t refused = 0;
-    // One more file may fit into memory.
-    for (int i = 5; i < 7; ++i) refused += uploads.add("file 5") ? 0 : 1;
-    EXPECT_GE(refused, 1U);
-    uploads_max_ = 6;
-    gate_.set_value();
-    ASSERT_TRUE(uploads.finish());
-    EXPECT_TRUE(std::filesystem::is_empty(file("spool")));
-  }
+TEST_F(UploadsTest, TheReaderWaitsForARepositoryThatHangsOnceTheSpoolIsFull) {
+  Uploads uploads{place_, "set", spool(1)};
+  const auto reader = std::async(std::launch::async, [this, &uploads] { add_five(uploads); });
+  EXPECT_EQ(reader.wait_for(Millis{50}), std::future_status::timeout);
+  gate_.set_value();
+  reader.wait();
+  ASSERT_TRUE(uploads.finish());
   for (std::size_t i = 0; i < 5; ++i)
     EXPECT_EQ(read_whole(file("set") / rows_file_name(i)), "file " + std::to_string(i));
-  EXPECT_FALSE(std::filesystem::exists(file("spool")));
 }
 
 TEST_F(UploadsTest, NothingIsLeftOfAnUploadThatWasStopped) {

@@ -1,0 +1,169 @@
+#include "runtime/store/frozen_rows.hpp"
+
+#include <utility>
+
+namespace mainstay::store {
+
+namespace {
+
+std::string row_name(std::uint8_t table, std::string_view key) {
+  return std::string(1, static_cast<char>(table)).append(key);
+}
+
+Error copy_cancelled() {
+  return {Errc::busy, "the node is stopping, or is replacing its records with a snapshot"};
+}
+
+}  // namespace
+
+// --- the applier ---
+
+// A transaction that is already open notes nothing for this copy, so it must end first.
+Result<void> RecordStore::Impl::add_copy(const std::shared_ptr<EarlierRows>& copy) {
+  std::unique_lock guard{mutex};
+  copies.push_back(copy);
+  const std::uint64_t seen = shown;
+  if (const auto tell = on_awaited; writing && tell) {
+    guard.unlock();
+    tell();
+    guard.lock();
+  }
+  const auto has_ended = [this, seen] { return !writing || shown != seen; };
+  if (changed.wait_for(guard, Millis{options.view_wait_ms}, has_ended)) return {};
+  return fail(Errc::busy, "the copy timed out while waiting for a write to finish. Retry shortly");
+}
+
+void RecordStore::Impl::note_for_copies(lmdb::Txn& txn, consensus::Index after) {
+  const std::lock_guard guard{mutex};
+  writing = true;
+  for (const auto& copy : copies)
+    txn.before_write([this, &txn, after, copy](MDB_dbi handle, std::string_view key) {
+      for (std::uint8_t table = 0; table < FrozenRows::tables; ++table) {
+        if (tables.of(static_cast<Table>(table)) != handle) continue;
+        const auto value = txn.get(handle, key);
+        if (!value) return copy->cancel(value.error());
+        return copy->note(after, {row_name(table, key), std::string{value->value_or("")}});
+      }
+    });
+}
+
+void RecordStore::Impl::cancel_copies() {
+  const std::lock_guard guard{mutex};
+  for (const auto& copy : copies) copy->cancel(copy_cancelled());
+}
+
+// --- the reader ---
+
+FrozenRows::FrozenRows(RecordStore::Impl& store, std::size_t memory_bytes)
+    : store_{store}, earlier_{std::make_shared<EarlierRows>(store.options, memory_bytes)} {}
+
+// The applier may hold the last reference, and should not have to close a large file.
+FrozenRows::~FrozenRows() {
+  earlier_->cancel(copy_cancelled());
+  const std::lock_guard guard{store_.mutex};
+  std::erase(store_.copies, earlier_);
+}
+
+template <class Read>
+Result<void> FrozenRows::with_view(const Read& read) {
+  if (!store_.copies_go_on()) return Failure{copy_cancelled()};
+  TRY_ASSIGN(MDB_txn* const begun, store_.begin_read(RecordStore::Impl::Moment::committed));
+  lmdb::Txn view{store_.env.env(), begun};
+  Result<void> result = read(view);
+  store_.end_read(view.release());
+  return result;
+}
+
+MDB_dbi FrozenRows::handle_of(std::uint8_t table) const {
+  return store_.tables.of(static_cast<Table>(table));
+}
+
+Result<std::unique_ptr<FrozenRows>> FrozenRows::open(RecordStore& records,
+                                                     std::size_t memory_bytes) {
+  std::unique_ptr<FrozenRows> rows{new FrozenRows{records.impl(), memory_bytes}};
+  TRY(records.impl().add_copy(rows->earlier_));
+  TRY(rows->with_view([&rows](const lmdb::Txn& view) { return rows->load(view); }));
+  return rows;
+}
+
+Result<void> FrozenRows::load(const lmdb::Txn& view) {
+  const MDB_dbi meta = store_.tables.meta;
+  TRY_ASSIGN(moment_.counters, get_counters(view, meta));
+  TRY_ASSIGN(moment_.version,
+             get_version(view, meta, record::newest_version(store_.options.apply.forms)));
+  for (std::uint8_t table = 0; table < tables; ++table) {
+    TRY_ASSIGN(moment_.counts.emplace_back(), view.count(handle_of(table)));
+    TRY_ASSIGN(lmdb::Cursor end, lmdb::Cursor::open(view, handle_of(table)));
+    TRY_ASSIGN(const auto last, end.last());
+    last_names_.push_back(row_name(table, last ? last->key : ""));
+  }
+  TRY_ASSIGN(lmdb::Cursor cursor, lmdb::Cursor::open(view, meta));
+  TRY_ASSIGN(auto row, cursor.first());
+  while (row) {
+    moment_.meta.push_back({tables, std::string{row->key}, std::string{row->value}});
+    TRY_ASSIGN(row, cursor.next());
+  }
+  earlier_->begin(moment_.counters.applied_index, last_names_);
+  return {};
+}
+
+Result<std::optional<std::string>> FrozenRows::get(std::uint8_t table, std::string_view key) {
+  const std::string name = row_name(table, key);
+  std::string value;
+  TRY(with_view([&](const lmdb::Txn& view) -> Result<void> {
+    TRY_ASSIGN(const auto current, view.get(handle_of(table), key));
+    if (current && name <= last_names_.at(table)) value = *current;
+    return {};
+  }));
+  TRY(earlier_->update(row_name(table_, key_)));
+  TRY_ASSIGN(auto earlier, earlier_->first_from(name));
+  if (earlier && earlier->name == name) value = std::move(earlier->value);
+  return value.empty() ? std::nullopt : std::optional{std::move(value)};
+}
+
+Result<std::vector<FrozenRows::Row>> FrozenRows::next(std::size_t bytes) {
+  std::vector<Row> rows;
+  while (rows.empty() && table_ < tables)
+    TRY(with_view([&](const lmdb::Txn& view) { return read_piece(view, bytes, rows); }));
+  return rows;
+}
+
+// Merges the current and the earlier rows. The rows are counted, because the state hash would not
+// show that one is missing from an index.
+Result<void> FrozenRows::read_piece(const lmdb::Txn& view, std::size_t bytes,
+                                    std::vector<Row>& rows) {
+  const std::string_view last = std::string_view{last_names_[table_]}.substr(1);
+  TRY(earlier_->update(row_name(table_, key_)));
+  TRY_ASSIGN(auto earlier, earlier_->first_from(row_name(table_, key_)));
+  TRY_ASSIGN(lmdb::Cursor cursor, lmdb::Cursor::open(view, handle_of(table_)));
+  TRY_ASSIGN(auto current, key_.empty() ? cursor.first() : cursor.at_or_after(key_));
+  for (std::size_t read = 0; rows_read_ < moment_.counts[table_];) {
+    if (read >= bytes) return {};
+    const bool is_earlier = earlier && earlier->name <= last_names_[table_] &&
+                            (!current || std::string_view{earlier->name}.substr(1) <= current->key);
+    Row row;
+    if (is_earlier)
+      row = {table_, earlier->name.substr(1), std::move(earlier->value)};
+    else if (current)
+      row = {table_, std::string{current->key}, std::string{current->value}};
+    if (row.key.empty() || row.key < key_ || row.key > last)
+      return fail(Errc::corrupt, "the records are corrupted: a row is missing or out of order");
+    key_.assign(row.key).push_back('\0');
+    if (is_earlier) {
+      TRY_ASSIGN(earlier, earlier_->first_from(row_name(table_, key_)));
+    }
+    if (current && current->key == row.key) {
+      TRY_ASSIGN(current, cursor.next());
+    }
+    read += row.key.size() + row.value.size();
+    if (row.value.empty()) continue;
+    rows.push_back(std::move(row));
+    ++rows_read_;
+  }
+  ++table_;
+  key_.clear();
+  rows_read_ = 0;
+  return {};
+}
+
+}  // namespace mainstay::store
