@@ -100,6 +100,12 @@ std::optional<Bytes> RecordStore::Impl::find_gathered(std::string_view key,
   return gathered.find(key);
 }
 
+// Decoding the counters would be a third of the work of a lookup.
+std::optional<record::Revision> RecordStore::Impl::known_revision(MDB_txn* view) {
+  const std::lock_guard guard{mutex};
+  return mdb_txn_id(view) == last_commit ? std::optional{last_revision} : std::nullopt;
+}
+
 Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, std::string_view key,
                                                   Look look) {
   const bool glances = look == Look::glance;
@@ -125,7 +131,8 @@ Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, s
     if (too_large(*row)) return busy();
     found.record = view.rows().need(wire::decode_record(*row, place.view()));
   }
-  found.revision = std::max(found.revision, view.state().counters().revision);
+  const auto known = known_revision(txn);
+  found.revision = std::max(found.revision, known ? *known : view.state().counters().revision);
   return found;
 }
 

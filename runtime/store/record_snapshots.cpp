@@ -113,6 +113,7 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
   declarations = {};
   failed = false;
   const std::lock_guard lock{mutex};
+  last_commit = 0;
   gone = false;
   return {};
 }

@@ -272,12 +272,15 @@ Result<void> RecordStore::Impl::make_visible() {
   if (MUTANT(applied_index_not_in_transaction)) std::swap(counters, late_rows(tables).counters);
   TRY(put_counters(applying->txn, tables.meta, counters));
   trackers.end(counters.applied_index);
+  const std::size_t commit = mdb_txn_id(applying->txn.get());
   TRY(scrub.commit(applying->txn, applying->noted));
   applying.reset();
   GatheredRecords committed;  // goes when nobody waits for the mutex
   const std::lock_guard guard{mutex};
   std::swap(committed, gathered);
   writing = hidden = awaited = false;
+  last_commit = commit;
+  last_revision = counters.revision;
   ++shown;
   changed.notify_all();
   return {};

@@ -89,6 +89,8 @@ struct RecordStore::Impl {
   bool awaited = false;                              // and the applying thread knows it
   std::uint64_t shown = 0;                           // how many times it was called
   GatheredRecords gathered;                          // while something is hidden: the records of it
+  std::size_t last_commit = 0;                       // LMDB's ID of the applier's last transaction
+  record::Revision last_revision = 0;                // as of that transaction
   std::function<void()> on_awaited;
   std::vector<MDB_txn*>
       idle;  // read transactions that were reset: reusing one costs no reader slot search
@@ -118,6 +120,7 @@ struct RecordStore::Impl {
   // `patience`: how long an installation and the applier may hold it up; default: view_wait_ms.
   Result<MDB_txn*> begin_read(Moment moment = Moment::applied, std::optional<Millis> patience = {});
   std::optional<Bytes> find_gathered(std::string_view key, record::Revision& revision);
+  std::optional<record::Revision> known_revision(MDB_txn* view);
   enum class Look : std::uint8_t { full, glance };
   Result<record::Lookup> look_up(std::string_view collection, std::string_view key,
                                  Look look = Look::full);
