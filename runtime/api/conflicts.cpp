@@ -7,7 +7,7 @@
 #include "runtime/api/regions.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/region/settle.hpp"
 
 namespace mainstay::api {
@@ -78,9 +78,7 @@ Result<record::Conflict> visible_conflict(const record::StateReader& view, const
 Result<record::Conflict> conflict_to_settle(const record::StateReader& view, const std::string& id,
                                             const Principal& principal) {
   TRY_ASSIGN(record::Conflict conflict, visible_conflict(view, id, principal));
-  if (conflict.collection.starts_with('_') ||
-      conflict.collection.starts_with(integration::hub_prefix))
-    TRY(principal.need(Role::operating));
+  if (record::is_internal(conflict.collection)) TRY(principal.need(Role::operating));
   return conflict;
 }
 

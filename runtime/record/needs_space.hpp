@@ -1,10 +1,10 @@
 // Which commands are refused while the disks of a majority are nearly full. Removals and fences go
-// through, and what Mainstay keeps for itself: it is small, and operators need it to mend the
-// shortage. Pure.
+// through, and so do Mainstay's control and status rows (internal_collections.hpp). Pure.
 #pragma once
 
 #include <algorithm>
 
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/types.hpp"
 
 namespace mainstay::record {
@@ -16,6 +16,14 @@ inline bool needs_space(const Command& command) {
   if (command.kind == CommandKind::region)
     return !command.actions.empty() && command.actions.front().key == merge_verb;
   return std::any_of(command.actions.begin(), command.actions.end(), [](const Action& action) {
+    const InternalCollection* internal = find_internal(action.collection);
+    return action.kind != ActionKind::remove &&
+           (internal == nullptr || internal->low_disk == InternalCollection::LowDisk::refused);
+  });
+}
+inline bool needed_space_before_0_7(const Command& command) {
+  if (command.kind == CommandKind::region) return needs_space(command);
+  return std::ranges::any_of(command.actions, [](const Action& action) {
     return action.kind != ActionKind::remove && !action.collection.starts_with('_');
   });
 }

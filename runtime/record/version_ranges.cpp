@@ -2,6 +2,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/record/draft.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_state.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"
@@ -16,8 +17,7 @@ constexpr Version version_range_offset_max = restored_revisions / 2;
 
 // Clients write conditionally only to their own collections and to declarations.
 bool has_version_ranges(std::string_view collection) {
-  return collection == system_collection::collections ||
-         !(collection.starts_with('_') || collection.starts_with("hub-"));
+  return collection == system_collection::collections || !is_internal(collection);
 }
 
 // The first region keeps counting from 1. A peer without ranges does the same, and after a conflict

@@ -181,13 +181,20 @@ bool PendingOperations::hold(OperationId id, Operation& operation) {
   return true;
 }
 
+// A leader before release 0.7.0 also refuses control and status rows. If they were sent again, the
+// deletes in the same batch would never pass.
 void PendingOperations::refuse_for_space(const Flight& flight, std::uint64_t sequence) {
+  const bool is_older_leader = std::ranges::all_of(flight.operations, [this](OperationId id) {
+    const auto at = operations_.find(id);
+    return at != operations_.end() && !record::needs_space(at->second.command);
+  });
   for (const OperationId id : flight.operations) {
     const auto at = operations_.find(id);
     if (at == operations_.end() || at->second.flight != sequence) continue;
     const Operation& operation = at->second;
-    if (record::needs_space(operation.command) && operation.flights == 1)
-      finish(id, fail(Errc::storage_full, disk_full_text));
+    const bool is_refused = is_older_leader ? record::needed_space_before_0_7(operation.command)
+                                            : record::needs_space(operation.command);
+    if (is_refused && operation.flights == 1) finish(id, fail(Errc::storage_full, disk_full_text));
   }
 }
 

@@ -5,6 +5,7 @@
 #include "runtime/base/assert.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/conflict_rows.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -103,7 +104,7 @@ Result<void> check_can_be_taken(const StateReader& view, const Conflict& conflic
     return fail(Errc::conflict,
                 "the losing version is a declaration. Declare the collection again if you want "
                 "it, and then drop the conflict");
-  if (conflict.collection.starts_with('_') || conflict.collection.starts_with("hub-"))
+  if (is_internal(conflict.collection))
     return fail(Errc::conflict,
                 "only Mainstay writes to '" + conflict.collection + "'. Drop the conflict instead");
   const auto declared = find_value(view, system_collection::collections, conflict.collection);

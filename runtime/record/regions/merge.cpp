@@ -7,6 +7,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/aging.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/regions/conflict_rows.hpp"
 #include "runtime/record/regions/region_apply.hpp"
@@ -18,11 +19,14 @@ namespace mainstay::record {
 namespace {
 
 // Empty for bookkeeping, whose losing versions mean nothing to a person.
-std::optional<ConflictRule> rule_for_losers(std::string_view name, const Declaration& declaration) {
+std::optional<ConflictRule> rule_for_losers(std::string_view name, const Declaration& declaration,
+                                            ClusterVersion version) {
   if (name == system_collection::collections) return ConflictRule::home_region;
-  if (name == system_collection::tokens || name == "hub-effects" || name == "hub-letters")
+  if (const InternalCollection* internal = find_internal(name)) {
+    if (internal->keeps_losers_from == 0 || version < internal->keeps_losers_from)
+      return std::nullopt;
     return ConflictRule::last_writer_wins;
-  if (name.starts_with('_') || name.starts_with("hub-")) return std::nullopt;
+  }
   if (follows_home(name, declaration)) return ConflictRule::home_region;
   // A losing entry leaves the balances, so a person must always see it.
   return declaration.ledger ? ConflictRule::keep_both : declaration.conflict;
@@ -179,7 +183,7 @@ class CommitMerger {
 
   // Only the receiver of the lesser version records it, so each conflict is recorded once.
   void note_loser(const Place& place, const PageChange& change, const Record& winner) {
-    const auto rule = rule_for_losers(place.name, *place.declaration());
+    const auto rule = rule_for_losers(place.name, *place.declaration(), context_.options.version);
     if (!rule || change.value == winner.value || MUTANT(region_loser_not_recorded)) return;
     note(ConflictReason::concurrent_write, change, *rule).winner = {
         winner.stamp, winner.origin_region, winner.tombstone};
@@ -204,7 +208,7 @@ class CommitMerger {
     if (known.outcome.refused == Errc::operation_fenced) return true;
     return known.outcome.refused && known.request_hash == commit_.request_hash &&
            std::ranges::none_of(commit_.changes, [](const PageChange& change) {
-             return change.collection.starts_with('_') || change.collection.starts_with("hub-");
+             return is_internal(change.collection);
            });
   }
 

@@ -1,10 +1,10 @@
 #include "runtime/record/regions/pairing.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_state.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -117,14 +117,8 @@ std::optional<Value> region_row_at(const StateReader& view, const char* key, Rev
 }
 
 bool is_local_collection(std::string_view name) {
-  if (name.starts_with('_'))
-    return name != system_collection::tokens && name != system_collection::homes &&
-           name != system_collection::conflicts;
-  if (!name.starts_with("hub-")) return false;
-  constexpr std::array<std::string_view, 5> local{"hub-adapters", "hub-nodes", "hub-paths",
-                                                  "hub-drills", "hub-upgrade"};
-  return name.starts_with("hub-service") || name.starts_with("hub-backup") ||
-         std::ranges::find(local, name) != local.end();
+  const InternalCollection* internal = find_internal(name);
+  return internal != nullptr && internal->scope == InternalCollection::Scope::local;
 }
 
 }  // namespace
@@ -253,9 +247,8 @@ bool is_replicated(std::string_view collection, std::string_view key) {
 }
 
 bool follows_home(std::string_view collection, const Declaration& declaration) {
-  if (collection.starts_with('_')) return false;
-  if (collection.starts_with("hub-"))
-    return !is_local_collection(collection) && collection != "hub-pauses";
+  if (const InternalCollection* internal = find_internal(collection))
+    return internal->scope == InternalCollection::Scope::primary;
   return declaration.conflict == ConflictRule::home_region ||
          (declaration.ledger && declaration.ledger->never_below);
 }

@@ -4,6 +4,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -248,7 +249,7 @@ class RegionRules {
 
   Result<void> check_may_have_home(const std::string& collection) const {
     if (collection == default_home) return {};
-    if (collection.starts_with('_') || collection.starts_with("hub-"))
+    if (is_internal(collection))
       return fail(Errc::invalid_argument,
                   "Mainstay's own collections cannot have a home of their own. To move them, run "
                   "`mainstay region hand-over`");

@@ -14,6 +14,7 @@
 #include "runtime/integration/hub/usable_index.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/index_key.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -294,7 +295,7 @@ class Story {
     std::vector<RecordName> found;
     if (!record::check_record_key(key_)) return found;
     view_.scan_collections([&](std::string_view name, const record::Collection&) {
-      const bool own = name.starts_with('_') || name.starts_with(hub_prefix);
+      const bool own = record::is_internal(name);
       if (!own && may_see_(name) && view_.find_record(name, key_)) found.emplace_back(name, key_);
       return true;
     });

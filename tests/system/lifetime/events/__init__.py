@@ -4,7 +4,6 @@ from . import supervision  # noqa: F401
 
 # The generator leaves these events out, because they fail through a known fault. Remove an entry together with its fault.
 OFF = {
-    "disk-runs-low": "A low disk stops the backup service.",
     "gateway-fails": "The HTTP adapter takes a gateway's 404 page as proof that an operation was not applied.",
     "reopen-without-sequence": "Without a sequence, the hub skips a return to an earlier status, and only logs that.",
 }
