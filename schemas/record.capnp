@@ -60,6 +60,24 @@ struct Operation {
   foundVersion @9 :UInt64;
 }
 
+# A refusal from cluster version 4 on. Its text is in `note`, which the state hash leaves out, and
+# `detail` is empty. An earlier release reads it as an Operation, and so computes the same hash.
+struct NotedOperation {
+  requestHash :group {
+    high @0 :UInt64;
+    low @1 :UInt64;
+  }
+  recordedMillis @2 :UInt64;
+  revision @3 :UInt64;
+  results @4 :List(ActionResult);
+  refused @5 :Text;
+  detail @6 :Text;
+  part @7 :Part;
+  position @8 :UInt32;
+  foundVersion @9 :UInt64;
+  note @10 :Text;
+}
+
 enum ChangeKind {
   put @0;
   remove @1;

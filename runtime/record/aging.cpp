@@ -5,6 +5,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/history_period.hpp"
+#include "runtime/record/refusal_note.hpp"
 #include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/state_hash.hpp"
@@ -278,7 +279,8 @@ void expire(ApplyContext& context) {
 
 void remember_operation(ApplyContext& context, const Command& command, const Outcome& outcome) {
   Counters& counters = context.counters;
-  const Operation row{command.request_hash, stored_form(outcome), counters.stamp.millis};
+  Operation row{command.request_hash, stored_form(outcome), counters.stamp.millis};
+  if (context.options.version >= refusal_note_version) make_detail_a_note(row);
   context.state.put_operation(command.operation, row);
   context.add_hash(hash_of(command.operation, row));
   counters.operations += 1;

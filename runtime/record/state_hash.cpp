@@ -9,6 +9,7 @@
 //   operation := 02 text(operation id) u64 u64 request hash  text(name of the refusal, "" when
 //                done)  u64 revision  text(detail) u8 part  u32 position  u64 found_version
 //                u32 results, each: u64 version  u8 created  u8 changed;  u64 recorded_millis
+//                A detail that is a note (refusal_note.hpp) counts as "".
 //   commit    := 04 u64 revision  u64 stamp.millis  u32 stamp.counter  text(operation id)
 //                u32 changes, each: u8 kind (0 put, 1 remove)  text(collection) text(key)
 //                u64 version  u64 previous
@@ -16,6 +17,8 @@
 //   hash      := XXH3-128 of that, seed 0; integers are little endian (negative units in two's
 //                complement), 128-bit values their high half first
 #include "runtime/record/state_hash.hpp"
+
+#include "runtime/record/refusal_note.hpp"
 
 namespace mainstay::record {
 
@@ -99,7 +102,7 @@ Hash128 hash_of(std::string_view operation, const Operation& value) {
   Fields fields{operation_tag};
   fields.text(operation).hash(value.request_hash);
   fields.text(outcome.refused ? to_string(*outcome.refused) : std::string_view{});
-  fields.u64(outcome.revision).text(outcome.detail);
+  fields.u64(outcome.revision).text(detail_is_note(value) ? std::string_view{} : outcome.detail);
   fields.u8(static_cast<std::uint8_t>(outcome.part)).u32(outcome.position);
   fields.u64(outcome.found_version);
   fields.u32(static_cast<std::uint32_t>(outcome.results.size()));

@@ -1,5 +1,6 @@
 // The rows of the record store. Schema: schemas/record.capnp.
 #include "runtime/base/limits.hpp"
+#include "runtime/record/refusal_note.hpp"
 #include "runtime/wire/codec.hpp"
 #include "runtime/wire/record_words.hpp"
 
@@ -76,7 +77,7 @@ Result<record::ActionResult> read_result(schema::ActionResult::Reader in) {
   return record::ActionResult{in.getVersion(), in.getCreated(), in.getChanged()};
 }
 
-Result<record::Outcome> read_outcome(schema::Operation::Reader in) {
+Result<record::Outcome> read_outcome(schema::NotedOperation::Reader in) {
   record::Outcome outcome;
   outcome.revision = in.getRevision();
   TRY_ASSIGN(outcome.results,
@@ -90,15 +91,24 @@ Result<record::Outcome> read_outcome(schema::Operation::Reader in) {
   return outcome;
 }
 
-Result<record::Operation> read_operation(schema::Operation::Reader in, const Bytes&) {
+Result<record::Operation> read_operation(schema::NotedOperation::Reader in, const Bytes&) {
   record::Operation row;
   row.request_hash = read_hash(in.getRequestHash());
   row.recorded_millis = in.getRecordedMillis();
   TRY_ASSIGN(row.outcome, read_outcome(in));
+  if (in.hasNote()) {
+    TRY_ASSIGN(row.outcome.detail, read_text(in.getNote(), limits::refusal_bytes_max, "note"));
+    record::make_detail_a_note(row);
+  }
   return row;
 }
 
-void write_outcome(schema::Operation::Builder out, const record::Outcome& outcome) {
+// All but the text of a refusal.
+template <class Builder>
+void write_operation(Builder out, const record::Operation& row) {
+  const record::Outcome& outcome = row.outcome;
+  write_hash(out.initRequestHash(), row.request_hash);
+  out.setRecordedMillis(row.recorded_millis);
   out.setRevision(outcome.revision);
   if (!outcome.results.empty())
     write_list<schema::ActionResult>(
@@ -109,7 +119,6 @@ void write_outcome(schema::Operation::Builder out, const record::Outcome& outcom
           result.setChanged(value.changed);
         });
   if (outcome.refused) out.setRefused(refusal_name(*outcome.refused));
-  if (!outcome.detail.empty()) out.setDetail(text_of(outcome.detail));
   out.setPart(static_cast<schema::Part>(outcome.part));
   out.setPosition(outcome.position);
   out.setFoundVersion(outcome.found_version);
@@ -252,19 +261,23 @@ Result<record::Record> decode_record(std::string_view bytes, std::string_view ke
 
 std::string encode(const record::Operation& row, std::string_view key) {
   const std::size_t words =
-      words_of<schema::Operation> + 4 + text_words(row.outcome.detail) +
+      words_of<schema::NotedOperation> + 4 + text_words(row.outcome.detail) +
       list_words<schema::ActionResult>(row.outcome.results, [](const auto&) { return 0U; });
-  return encode_row<schema::Operation>(SealKind::operation, words, key,
-                                       [&](schema::Operation::Builder out) {
-                                         write_hash(out.initRequestHash(), row.request_hash);
-                                         out.setRecordedMillis(row.recorded_millis);
-                                         write_outcome(out, row.outcome);
-                                       });
+  const std::string& detail = row.outcome.detail;
+  if (record::detail_is_note(row) && !detail.empty())
+    return encode_row<schema::NotedOperation>(SealKind::operation, words, key, [&](auto out) {
+      write_operation(out, row);
+      out.setNote(text_of(detail));
+    });
+  return encode_row<schema::Operation>(SealKind::operation, words, key, [&](auto out) {
+    write_operation(out, row);
+    if (!detail.empty()) out.setDetail(text_of(detail));
+  });
 }
 
 Result<record::Operation> decode_operation(std::string_view bytes, std::string_view key) {
-  return decode_row<schema::Operation, record::Operation>(SealKind::operation, bytes, key,
-                                                          read_operation);
+  return decode_row<schema::NotedOperation, record::Operation>(SealKind::operation, bytes, key,
+                                                               read_operation);
 }
 
 std::string encode(const record::Commit& row, std::string_view key) {

@@ -157,6 +157,7 @@ Outcome stored_form(Outcome outcome) {
 }
 
 Outcome answered_form(Outcome stored) {
+  stored.replayed = false;
   if (stored.refused != Errc::conflict || stored.found_version != wrong_region_mark) return stored;
   stored.refused = Errc::wrong_region;
   stored.found_version = 0;

@@ -1,0 +1,49 @@
+// Seeded runs of the rules that cluster version 4 adds to the store, up and down.
+#include "runtime/record/refusal_note.hpp"
+#include "runtime/record/retention.hpp"
+#include "runtime/record/state_hash.hpp"
+#include "tests/unit/store/seeded_store.hpp"
+
+namespace mainstay::store {
+namespace {
+
+class VersionFourTest : public SeededStoreTest {
+ protected:
+  // The text is hashed only if the refusal was recorded before version 4.
+  void expect_replay(const record::Command& command, record::Outcome first, bool is_text_hashed) {
+    first.replayed = true;
+    EXPECT_EQ(submit({command}).outcomes.at(0).outcomes.at(0), first);
+    const auto row = records().read().value()->state().find_operation(command.operation).value();
+    record::Operation other = row;
+    other.outcome.detail = "other words";
+    EXPECT_EQ(record::hash_of("", other) != record::hash_of("", row), is_text_hashed);
+    other.outcome.detail.clear();  // Release 0.6.0 does not see a note.
+    other.outcome.replayed = false;
+    EXPECT_EQ(record::hash_of("", other) != record::hash_of("", row), is_text_hashed);
+    other.outcome.refused = Errc::too_large;
+    EXPECT_NE(record::hash_of("", other), record::hash_of("", row));
+  }
+};
+
+TEST_F(VersionFourTest, RefusalsKeepTheirTextAndTheirHashThroughChangesOfTheVersion) {
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    SCOPED_TRACE(seed);
+    start(seed);
+    for (int step = 0; step < 25; ++step) {
+      auto commands = random_commands(3);
+      commands[0].actions[0].collection = "undeclared";
+      const bool is_text_hashed = records().version() < record::refusal_note_version;
+      const record::Outcome first = submit(commands).outcomes.at(0).outcomes.at(0);
+      ASSERT_FALSE(first.detail.empty());
+      EXPECT_FALSE(first.replayed);
+      change_version(static_cast<record::ClusterVersion>(random_.between(3, 4)));
+      if (random_.next() % 10 == 0) reopen();
+      expect_replay(commands[0], first, is_text_hashed);
+    }
+    EXPECT_GT(counters().floor, 0U);
+    EXPECT_TRUE(records().scrub());
+  }
+}
+
+}  // namespace
+}  // namespace mainstay::store
