@@ -4,6 +4,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/expiry_pace.hpp"
 #include "runtime/record/history_period.hpp"
 #include "runtime/record/refusal_note.hpp"
 #include "runtime/record/regions/region_apply.hpp"
@@ -28,9 +29,11 @@ std::uint64_t aging_time(const ApplyContext& context, std::uint64_t window_ms) {
   return now - time_state_of(context).retention_delay(now, window_ms);
 }
 
-std::size_t step_rows(const ApplyOptions& options) {
+std::size_t step_rows(const ApplyContext& context) {
+  const ApplyOptions& options = context.options;
   if (options.version < retention_setting_version) return options.expire_rows_min;
-  return std::min(options.expire_rows_min, expire_step_rows);
+  const bool is_spread = options.version >= spread_expiry_version && context.rows_added != 0;
+  return std::min(options.expire_rows_min, is_spread ? expire_rows_with_writes : expire_step_rows);
 }
 
 bool keeps_for_peer(const ApplyContext& context) {
@@ -47,9 +50,9 @@ void forget_operation(ApplyContext& context, const std::string& operation, const
 class Budget {
  public:
   explicit Budget(const ApplyContext& context)
-      : left_{MUTANT(expiry_without_bound)
-                  ? SIZE_MAX
-                  : std::max(step_rows(context.options), 2 * context.rows_added)} {}
+      : left_{MUTANT(expiry_without_bound) ? SIZE_MAX
+                                           : std::max(step_rows(context), 2 * context.rows_added)} {
+  }
   bool is_spent() const { return left_ == 0; }
   void take(std::size_t rows) { left_ -= std::min(left_, rows); }
 

@@ -7,7 +7,7 @@
 namespace mainstay::record {
 
 // Removes what is due, oldest first: of the timeline and of the expiry queue at most
-// one step of rows each (expire_step_rows, or limits::expire_rows_min before version 3), or twice
+// one step of rows each (retention.hpp and expiry_pace.hpp give its size by version), or twice
 // what the entry has added. The bound keeps one entry short; it follows what comes in, so that both
 // drain. A row that outlives its time goes on to do its duty.
 void expire(ApplyContext& context);

@@ -66,6 +66,7 @@ void Driver::tick(std::uint32_t periods, Micros lateness) {
     ticks_to_check_ -= periods;
     return;
   }
+  if (postpones_check()) return;
   ticks_to_check_ = options_.check_ticks;
   // Also when nothing changed, now and then: a scrub may have found what no write touches.
   const bool due = changed_since_check_ || ++idle_checks_ >= options_.idle_checks_max;
@@ -314,6 +315,7 @@ void Driver::run(std::uint64_t wall_millis, const record::TimeProof& proof) {
   apply_held();
   give_first_version();
   propose_waiting(wall_millis, proof);
+  advance_idle_time(wall_millis, proof);
   while (core_->has_ready()) {
     take_ready();
     propose_waiting(wall_millis, proof);
@@ -430,6 +432,8 @@ void Driver::propose_waiting(std::uint64_t wall_millis, const record::TimeProof&
       proposals_.put_back(std::move(entry));
       return;
     }
+    has_proposed_ = true;
+    last_entry_millis_ = wall_millis;
     gathers_behind_ = pace_.one_a_tick() ? never_committed : *index;
     for (const Bytes& batch : batches) learner_pace_.count_written(batch.size());
     for (const Proposal& proposal : entry)

@@ -161,6 +161,9 @@ class Driver {
   Result<consensus::Index> request_version(record::ClusterVersion to);
   Result<consensus::Index> change_version(record::ClusterVersion to);
   void give_first_version();
+  // driver_space.cpp
+  bool postpones_check();
+  void advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof);
   // driver_rollback.cpp
   void keep_lost_writes(const std::string& evidence);
   void watch_conflict();
@@ -186,6 +189,9 @@ class Driver {
   std::uint32_t ticks_to_check_ = 0;
   bool changed_since_check_ = true;
   std::uint32_t idle_checks_ = 0;
+  bool has_proposed_ = false;            // writes, since a check was last due
+  std::uint32_t postponed_ticks_ = 0;    // of the check that is due
+  std::uint64_t last_entry_millis_ = 0;  // the time in the last entry that this node proposed
   consensus::Index checked_index_ = 0;
   bool hashes_agree_ = true;
   bool no_majority_ = false;

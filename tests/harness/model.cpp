@@ -484,8 +484,9 @@ Revision Model::keep(const Command& command, Work&& work) {
 // What is due leaves in order and a little at a time: at least so many rows as the entry has added,
 // twice.
 void Model::expire() {
+  const Budget rows = version_ >= 4 && added_ != 0 ? 32 : 256;
   const Budget step =
-      version_ >= 3 ? std::min<Budget>(options_.expire_rows_min, 256) : options_.expire_rows_min;
+      version_ >= 3 ? std::min<Budget>(options_.expire_rows_min, rows) : options_.expire_rows_min;
   const Budget most = std::max<Budget>(step, 2 * added_);
   added_ = 0;
   for (Budget left = most; left > 0; ++floor_) {

@@ -45,5 +45,32 @@ TEST_F(VersionFourTest, RefusalsKeepTheirTextAndTheirHashThroughChangesOfTheVers
   }
 }
 
+TEST_F(VersionFourTest, AWriteExpiresASmallStepAndAnEntryWithoutWritesALargeOne) {
+  start(1);
+  for (int i = 0; i < 10; ++i) submit(random_commands(100));
+  millis_ += options_.apply.window_ms;
+  const auto commits_expired_by = [this](std::size_t writes) {
+    const record::Revision floor = counters().floor;
+    submit(random_commands(writes));
+    return counters().floor - floor;
+  };
+  EXPECT_LE(commits_expired_by(1), 16U);
+  EXPECT_GE(commits_expired_by(0), 80U);
+  change_version(3);
+  EXPECT_GE(commits_expired_by(1), 80U);
+}
+
+TEST_F(VersionFourTest, ExpiryKeepsUpWithAnyWriteRateWithoutHelpFromTheLeader) {
+  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+    SCOPED_TRACE(seed);
+    start(seed);
+    const std::size_t writes = std::size_t{2} << seed;
+    for (int second = 0; second < 50; ++second) submit(random_commands(writes));
+    EXPECT_LE(counters().operations, 21 * writes);
+    EXPECT_LE(counters().history, 21 * writes);
+    EXPECT_TRUE(records().scrub());
+  }
+}
+
 }  // namespace
 }  // namespace mainstay::store
