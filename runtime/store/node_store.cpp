@@ -242,7 +242,7 @@ NodeStore::Space NodeStore::space() {
   const StoreUsage records = impl_->records->usage();
   const std::uint64_t free = disk.value_or(0);  // a disk that does not answer takes no inserts
   const auto total = sys::total_bytes(impl_->options.directory);
-  return {Watermark::left(free, log, records), total.value_or(0),
+  return {impl_->watermark.left(free, log, records), total.value_or(0),
           impl_->watermark.update(free, log, records)};
 }
 

@@ -13,15 +13,18 @@ class Watermark {
   // Low below `min`, high again above `resume`. REQUIRES: min <= resume.
   Watermark(std::uint64_t min, std::uint64_t resume) : min_{min}, resume_{resume} {}
 
-  // Every insert grows the log and the records; both reuse their own free pages before their files
-  // grow. So what is left is the disk's free space and the smaller of the two reuses; but some of
-  // it must be the disk's own, because reuse needs pages in a row.
-  static std::uint64_t left(std::uint64_t disk_free, const StoreUsage& log,
-                            const StoreUsage& records) {
-    return disk_free + std::min(reusable(log), reusable(records));
+  // The files never shrink, so their free pages count as free space. Some free pages of the records
+  // are held by checkpoints while clients write, and the log cannot use any of them.
+  std::uint64_t left(std::uint64_t disk_free, const StoreUsage& log,
+                     const StoreUsage& records) const {
+    const std::uint64_t pages = reusable(records);
+    const std::uint64_t for_both = disk_free + std::min(reusable(log), pages);
+    if (disk_free + reusable(log) < min_ / 2) return for_both;
+    return std::max(for_both, disk_free + pages - std::min(pages / 2, min_));
   }
 
-  // Returns whether the node is short of space from now on.
+  // Returns whether the node is short of space from now on. Some space must be the disk's own,
+  // because a large value needs free pages in a row.
   bool update(std::uint64_t disk_free, const StoreUsage& log, const StoreUsage& records) {
     const std::uint64_t bound = low_ ? resume_ : min_;
     const std::uint64_t percent = low_ ? 70 : 80;  // of the address space

@@ -19,9 +19,9 @@ TEST(Watermark, FallsBelowMinAndRecoversAboveResume) {
 TEST(Watermark, CountsWhatBothFilesCanReuse) {
   const StoreUsage roomy{100, 1000, 1'000'000};
   const StoreUsage tight{990, 1000, 1'000'000};
-  EXPECT_EQ(Watermark::left(50, roomy, roomy), 950U);
-  EXPECT_EQ(Watermark::left(50, roomy, tight), 60U);
   Watermark mark{100, 150};
+  EXPECT_EQ(mark.left(50, roomy, roomy), 950U);
+  EXPECT_EQ(mark.left(50, roomy, tight), 60U);
   EXPECT_FALSE(mark.update(50, roomy, roomy));
   EXPECT_TRUE(mark.update(50, roomy, tight)) << "a write needs room in both";
 }
@@ -43,6 +43,16 @@ TEST(Watermark, AFullMapIsAFullDisk) {
   EXPECT_TRUE(mark.update(10'000, filled(750'000), nothing));
   EXPECT_FALSE(mark.update(10'000, filled(690'000), nothing));
   EXPECT_TRUE(mark.update(10'000, nothing, filled(810'000)));
+}
+
+TEST(Watermark, ExpiredHistoryEndsTheShortageUnlessTheLogHasNoRoom) {
+  const StoreUsage full{1000, 1000, 1'000'000};
+  const StoreUsage expired{10, 1000, 1'000'000};
+  Watermark mark{100, 150};
+  EXPECT_TRUE(mark.update(90, full, full));
+  EXPECT_FALSE(mark.update(90, full, expired));
+  EXPECT_TRUE(mark.update(49, full, expired));
+  EXPECT_FALSE(mark.update(49, expired, expired));
 }
 
 }  // namespace
