@@ -181,6 +181,9 @@ replica::ReplicaOptions Node::Impl::replica_options() const {
   options.driver.first_version = options.driver.version_max;
   options.driver.release = parts.release;
   options.driver.upgrading = [shared = storage] { return shared->upgrading.load(); };
+  options.driver.log_usage = [shared = storage, map_bytes = parts.config->storage_log_map_max] {
+    return store::StoreUsage{shared->log_used, shared->log_bytes, map_bytes};
+  };
   options.crash_dump = parts.config->data_directory + "/input-ring.dump";
   consensus::CoreOptions& core = options.driver.core;
   core.id = id();

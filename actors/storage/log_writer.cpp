@@ -67,6 +67,7 @@ void LogWriter::on_write_queued() {
   const std::chrono::duration<double> took = time;
   const std::uint64_t sequence = queued_.back().mark.sequence;
   queued_.clear();
+  shared_->log_used = log_.usage().used_bytes;  // The replica holds writes back by this figure.
   listeners_->persisted(PersistDone{sequence});
   metrics_.log_write.observe(took.count());
   metrics_.log_writes.add();
@@ -97,6 +98,7 @@ void LogWriter::on_compact_step() {
   if (to < before) return;
   const auto first = log_.compact(to);
   if (!first) fatal_(first.error());
+  shared_->log_used = log_.usage().used_bytes;
   if (*first > before && *first <= to) {
     compacting_ = true;
     send(this, CompactStep{});

@@ -78,7 +78,7 @@ void Driver::tick(std::uint32_t periods, Micros lateness) {
 void Driver::step(std::vector<Message> messages) {
   for (Message& message : messages) {
     if (message.type == consensus::MessageType::read_index) pace_.count_read_round();
-    core_.step(std::move(message));
+    if (admit(message)) core_.step(std::move(message));
   }
 }
 
@@ -328,6 +328,7 @@ void Driver::run(std::uint64_t wall_millis, const record::TimeProof& proof) {
 
 void Driver::take_ready() {
   Ready ready = core_.take_ready();
+  admitted_bytes_ = 0;
   queue(std::move(ready.send_now));
   if (MUTANT(replica_sends_before_stored)) queue(std::exchange(ready.send_after_stored, {}));
   if (!ready.persist.empty()) {
@@ -335,6 +336,7 @@ void Driver::take_ready() {
     flush_messages();
     in_flight_.push_back(
         {ready.persist.mark, std::move(ready.send_after_stored), ready.persist.snapshot});
+    for (const Entry& entry : ready.persist.entries) in_flight_.back().bytes += entry.bytes();
     effects_.persist(std::move(ready.persist));
   } else if (in_flight_.empty()) {
     queue(std::move(ready.send_after_stored));
@@ -418,7 +420,8 @@ void Driver::flush_messages() {
 bool Driver::may_propose() const {
   return !proposals_.empty() && core_->role() == CoreRole::leader &&
          in_flight_.size() < options_.persists_in_flight_max &&
-         (gathers_behind_ == 0 || proposals_.bytes() >= options_.gathered_bytes_max);
+         (gathers_behind_ == 0 || proposals_.bytes() >= options_.gathered_bytes_max) &&
+         log_has_room();
 }
 
 void Driver::propose_waiting(std::uint64_t wall_millis, const record::TimeProof& proof) {

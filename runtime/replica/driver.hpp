@@ -64,6 +64,7 @@ struct DriverOptions {
   record::ClusterVersion first_version = 1;  // of a new cluster whose members all know it
   std::string release;                       // of this node
   std::function<bool()> upgrading;  // whether the nodes go to another release; empty: never
+  std::function<store::StoreUsage()> log_usage;  // must not block; empty: the log has no limit
 };
 
 class Driver {
@@ -126,6 +127,7 @@ class Driver {
     consensus::PersistMark mark;
     std::vector<consensus::Message> messages;
     std::optional<consensus::SnapshotMeta> snapshot;
+    std::size_t bytes = 0;
   };
   // A request for an administrative change that is under way.
   struct AdminWait {
@@ -162,6 +164,8 @@ class Driver {
   Result<consensus::Index> change_version(record::ClusterVersion to);
   void give_first_version();
   // driver_space.cpp
+  bool log_has_room() const;
+  bool admit(const consensus::Message& message);
   bool postpones_check();
   void advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof);
   // driver_rollback.cpp
@@ -176,6 +180,7 @@ class Driver {
   EntryPace pace_;
   LearnerPace learner_pace_;
   std::deque<InFlight> in_flight_;
+  std::size_t admitted_bytes_ = 0;      // of received entries that are not in flight yet
   std::vector<consensus::Entry> held_;  // committed, not to be applied yet
   consensus::Index installing_ = 0;     // the snapshot that is being installed; 0: none
   std::map<NodeId, std::vector<consensus::Message>> outgoing_;

@@ -8,6 +8,29 @@
 
 namespace mainstay::replica {
 
+// A node stops if its log reaches storage.log_map_max, and entries leave the log only after the
+// next checkpoint of the records. So a burst has to wait for that. Holds end when the log is half
+// full (log_keeper.cpp), which is below both limits. A follower must have room for all that its
+// leader may leave uncommitted.
+bool Driver::log_has_room() const {
+  if (!options_.log_usage) return true;
+  const store::StoreUsage usage = options_.log_usage();
+  std::uint64_t bytes = usage.used_bytes + admitted_bytes_;
+  for (const InFlight& write : in_flight_) bytes += write.bytes;
+  const std::uint64_t sixteenths = core_->role() == consensus::CoreRole::leader ? 9 : 11;
+  return bytes < usage.map_bytes / 16 * sixteenths;
+}
+
+// A follower without room drops further writes, as a network might. The leader sends them again.
+bool Driver::admit(const consensus::Message& message) {
+  std::size_t bytes = 0;
+  for (const consensus::Entry& entry : message.entries)
+    if (entry.kind == consensus::EntryKind::batch) bytes += entry.bytes();
+  if (bytes != 0 && !log_has_room() && message.index == core_->status().last) return false;
+  admitted_bytes_ += bytes;
+  return true;
+}
+
 // While rows are overdue, a check is due at every tick and expires a large step of them. Clients
 // would wait for each step, so a check gives way to their writes for a few ticks.
 bool Driver::postpones_check() {

@@ -42,5 +42,29 @@ TEST(DriverSpaceTest, OverdueRowsGetEveryIdleTickAndEveryFourthBusyOne) {
   EXPECT_EQ(node.checks() - before, 41 + 11);
 }
 
+TEST(DriverSpaceTest, WritesWaitUntilTheLogsHaveRoom) {
+  std::uint64_t used = 0;
+  DriverOptions options;
+  options.log_usage = [&used] { return store::StoreUsage{used, used, 64 * limits::mib}; };
+  Room room{3, options};
+  TestNode& leader = room.elect();
+  const auto is_applied_after_ticks = [&room, &leader] {
+    for (int i = 0; i < 60; ++i) room.tick();
+    return std::ranges::count(leader.applied, consensus::EntryKind::batch,
+                              &consensus::Entry::kind) == 1;
+  };
+  used = 40 * limits::mib;
+  leader.propose(1);
+  EXPECT_FALSE(is_applied_after_ticks());
+  used = 0;
+  leader.driver->run(1000);
+  ASSERT_EQ(leader.answers.size(), 1U);
+  used = 50 * limits::mib;
+  EXPECT_FALSE(is_applied_after_ticks()) << "the followers have no room";
+  used = 0;
+  EXPECT_TRUE(is_applied_after_ticks());
+  EXPECT_EQ(room.leader(), &leader);
+}
+
 }  // namespace
 }  // namespace mainstay::replica

@@ -5,7 +5,7 @@ mainstay_test(store_test
           recompute_test.cpp record_store_test.cpp record_tables_test.cpp record_version_test.cpp row_export_test.cpp row_import_test.cpp
           row_appender_test.cpp row_stream_test.cpp
           scrub_test.cpp sealed_file_test.cpp snapshot_copy_test.cpp snapshot_test.cpp stopped_log_test.cpp store_fixture.cpp
-          copy_pace_test.cpp watermark_test.cpp frozen_rows_test.cpp version_four_test.cpp
+          copy_pace_test.cpp watermark_test.cpp frozen_rows_test.cpp version_four_test.cpp small_log_test.cpp
   DEPENDS mainstay_store mainstay_wire mainstay_rapidcheck PkgConfig::LMDB)
 # The same cases in every run; other ones with another seed.
 set_property(TEST store_test APPEND PROPERTY ENVIRONMENT "RC_PARAMS=seed=20261122")
