@@ -59,6 +59,7 @@ caf::behavior Replica::make_behavior() {
       [this](RunEffects) { on_run_effects(); },
       [this](const storage::PersistDone& event) { driver_.stored(event.sequence), soon(); },
       [this](const storage::AppliedUpTo& event) {
+        driver_.set_version(storage_->version);
         driver_.applied(event.index, event.checks, event.work_left), soon();
       },
       [this](kit::Tick& tick) { on_tick(tick); },

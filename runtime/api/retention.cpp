@@ -87,6 +87,21 @@ Result<Write> retention_write_of(const Call& call, const RetentionChange& change
   return write;
 }
 
+// If a downgrade wins the race, the collection of the setting no longer exists.
+Afterwards reporting_downgrade(const CallPtr& call, Afterwards audit) {
+  return [call, audit = std::move(audit)](const Result<record::Outcome>& outcome,
+                                          const std::string& operation,
+                                          std::function<void()> answer) {
+    if (outcome && outcome->refused == Errc::not_found)
+      answer = [call] {
+        call->refuse({Errc::conflict,
+                      "the retention window was not changed, because the cluster was downgraded "
+                      "below version 3 in the meantime"});
+      };
+    audit(outcome, operation, std::move(answer));
+  };
+}
+
 void submit_retention(const CallPtr& call, const RetentionChange& change) {
   auto write = retention_write_of(*call, change);
   if (!write) return call->refuse(write.error());
@@ -96,7 +111,8 @@ void submit_retention(const CallPtr& call, const RetentionChange& change) {
         return http::json_response(
             200, fmt::format(R"({{"result":"the retention window is {} hours"}})", hours));
       },
-      audited(call, "set retention", fmt::format("{} hours", change.hours)));
+      reporting_downgrade(call,
+                          audited(call, "set retention", fmt::format("{} hours", change.hours))));
 }
 
 void change_retention(const CallPtr& call) {

@@ -123,34 +123,6 @@ void Driver::ask_read_point(std::uint64_t context) {
   core_.read_index(context);
 }
 
-void Driver::administer(NodeId from, const wire::AdminRequest& request) {
-  AdminWait wait{from, request.id, 0, core_->term()};
-  if (request.kind == wire::AdminRequest::Kind::drain) {  // whoever leads: by the node itself
-    effects_.drain();
-    return answer_admin(wait, {});
-  }
-  if (request.kind == wire::AdminRequest::Kind::end_drain) {
-    effects_.end_drain();
-    return answer_admin(wait, {});
-  }
-  if (core_->role() != CoreRole::leader)
-    return answer_admin(wait, fail(Errc::not_leader, "this node is not the leader"));
-  if (request.kind == wire::AdminRequest::Kind::transfer) {
-    if (request.member.id == options_.core.id) return answer_admin(wait, {});
-    if (auto started = core_.transfer(request.member.id); !started)
-      return answer_admin(wait, std::move(started));
-    admin_.push_back(wait);
-    return;
-  }
-  const auto index = request.kind == wire::AdminRequest::Kind::set_version
-                         ? request_version(request.version)
-                         : change_membership(request);
-  if (!index) return answer_admin(wait, Failure{index.error()});
-  if (*index == 0) return answer_admin(wait, {});
-  wait.index = *index;
-  admin_.push_back(wait);
-}
-
 // The leader, and who has answered it lately and has not lost its link since. Until its first
 // answer a member only passes for active.
 std::vector<NodeId> Driver::answering(const consensus::Status& status) const {
@@ -456,45 +428,6 @@ void Driver::refuse_all(Errc why) {
   while (!proposals_.empty())
     for (const Proposal& proposal : proposals_.take_entry())
       answer(proposal.from, {proposal.id, false, why});
-}
-
-void Driver::answer_admin(const AdminWait& wait, Result<void> result) {
-  wire::AdminReply reply;
-  reply.id = wait.id;
-  reply.done = result.has_value();
-  if (!result) {
-    reply.refused = result.error().code;
-    reply.message = result.error().message;
-  }
-  if (wait.from)
-    effects_.send(wait.from, Incarnation{}, std::move(reply));
-  else
-    effects_.administered(reply);
-}
-
-void Driver::finish_admin() {
-  if (admin_.empty()) return;
-  const consensus::Status status = core_->status();
-  const bool leads = status.role == CoreRole::leader;
-  std::erase_if(admin_, [this, leads, &status](const AdminWait& wait) {
-    const bool transfer = wait.index == 0;
-    const bool same_term = status.term == wait.term;
-    if (!transfer && same_term && status.commit >= wait.index) {
-      answer_admin(wait, {});  // also when it ended this leadership: it removed this node
-    } else if (leads && same_term) {
-      if (!transfer || status.transferring) return false;
-      answer_admin(wait, fail(Errc::conflict,
-                              "the leadership transfer timed out because the target node did not "
-                              "become the leader"));
-    } else if (transfer) {
-      answer_admin(wait, {});
-    } else {
-      answer_admin(wait,
-                   fail(Errc::not_leader,
-                        "the leader changed while the request was in progress. Retry the request"));
-    }
-    return true;
-  });
 }
 
 void Driver::watch_leader() {

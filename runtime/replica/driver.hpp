@@ -135,6 +135,8 @@ class Driver {
     std::uint64_t id = 0;
     consensus::Index index = 0;  // of the change; 0: a transfer
     consensus::Term term = 0;
+    NodeId target{};                     // of a transfer; none: any other voter
+    record::ClusterVersion version = 0;  // 0 unless the request changes it
   };
 
   // Its entry; 0: it is so already.
@@ -149,8 +151,6 @@ class Driver {
   void propose_waiting(std::uint64_t wall_millis, const record::TimeProof& proof);
   void answer(NodeId to, const wire::ProposeReply& reply);
   void refuse_all(Errc why);
-  void answer_admin(const AdminWait& wait, Result<void> result);
-  void finish_admin();
   void watch_applier(std::uint32_t periods);
   void watch_reach(std::uint32_t periods);
   void watch_leader();
@@ -163,6 +163,13 @@ class Driver {
   Result<consensus::Index> request_version(record::ClusterVersion to);
   Result<consensus::Index> change_version(record::ClusterVersion to);
   void give_first_version();
+  // driver_admin.cpp. An empty result is not known yet.
+  static std::optional<Result<void>> result_of_transfer(const AdminWait& wait,
+                                                        const consensus::Status& status);
+  std::optional<Result<void>> result_of_change(const AdminWait& wait,
+                                               const consensus::Status& status) const;
+  void answer_admin(const AdminWait& wait, Result<void> result);
+  void finish_admin();
   // driver_space.cpp
   bool log_has_room() const;
   bool admit(const consensus::Message& message);

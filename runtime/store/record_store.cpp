@@ -27,6 +27,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/regions/pairing.hpp"
+#include "runtime/record/retention.hpp"
 #include "runtime/store/late_rows.hpp"
 #include "runtime/store/record_store_impl.hpp"
 #include "runtime/store/table_keys.hpp"
@@ -188,6 +189,10 @@ Result<void> RecordStore::Impl::change_version(const Entry& entry) {
   if (change.from != version.in_force) return {};
   // The request was checked, but the cluster may have been paired since.
   if (change.to < record::regions_version && record::read_pairing(applying->writer).is_paired())
+    return {};
+  // The same holds for the retention window, which version 3 did not check here.
+  if (change.from > record::retention_setting_version &&
+      !record::check_retention_allows(applying->writer, change.to))
     return {};
   const record::ClusterVersion known = record::newest_version(options.apply.forms);
   if (change.to > known)

@@ -70,7 +70,10 @@ class TestNode final : public Effects {
         driver->stored(persists.front().mark.sequence);
       }
       if (applies && told_applied < applied.size()) {
-        told_applied = applied.size();
+        for (; told_applied < applied.size(); ++told_applied)
+          if (const auto& entry = applied[told_applied];
+              entry.kind == consensus::EntryKind::version && follows_versions)
+            driver->set_version(wire::decode_version_change(entry.payload.view()).value().to);
         driver->applied(applied.back().index, {}, work_left);
       }
       driver->run(1000);
@@ -118,6 +121,7 @@ class TestNode final : public Effects {
   std::vector<consensus::Entry> applied;
   std::size_t told_applied = 0;
   bool work_left = false;
+  bool follows_versions = true;
   bool applies = true;  // false: the applier hangs
   std::vector<std::pair<NodeId, wire::Body>> sent;
   std::vector<wire::ProposeReply> answers;

@@ -343,6 +343,29 @@ TEST(DriverTest, ATransferIsAnsweredWhenTheOtherLeads) {
   EXPECT_NE(leader.driver->core().role(), CoreRole::leader);
 }
 
+TEST(DriverTest, ATransferFailsIfAThirdNodeBecomesTheLeader) {
+  Room room{3};
+  TestNode& leader = room.elect();
+  for (int i = 0; i < 10; ++i) room.tick();
+  const std::uint64_t own = leader.driver->core().status().id.value;
+  wire::AdminRequest request;
+  request.kind = wire::AdminRequest::Kind::transfer;
+  request.member.id = NodeId{own % 3 + 1};
+  leader.driver->administer(NodeId{}, request);
+  consensus::Message heartbeat;
+  heartbeat.type = consensus::MessageType::heartbeat;
+  heartbeat.from = NodeId{(own + 1) % 3 + 1};
+  heartbeat.from_incarnation = Incarnation{heartbeat.from.value * 11};
+  heartbeat.to = NodeId{own};
+  heartbeat.to_incarnation = Incarnation{own * 11};
+  heartbeat.term = leader.driver->core().term() + 1;
+  leader.driver->step({heartbeat});
+  leader.driver->run(1000);
+  ASSERT_EQ(leader.admin.size(), 1u);
+  EXPECT_FALSE(leader.admin[0].done);
+  EXPECT_EQ(leader.admin[0].refused, Errc::conflict);
+}
+
 TEST(DriverTest, ANodeThatLostItsDiskIsTakenInAsALearner) {
   Room room{3};
   TestNode& leader = room.elect();

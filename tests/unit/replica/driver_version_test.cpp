@@ -43,8 +43,7 @@ TEST(DriverVersionTest, ARequestIsBusyUntilThePreviousChangeIsApplied) {
   node.applies = false;
   ask_for_version(node, 3);
   node.run_ticks(1);
-  ASSERT_EQ(node.admin.size(), 1u);
-  ASSERT_TRUE(node.admin[0].done) << "the change is committed";
+  ASSERT_TRUE(node.admin.empty()) << "the change is committed, but not applied";
 
   for (const record::ClusterVersion version : {1, 2}) {
     ask_for_version(node, version);
@@ -54,7 +53,7 @@ TEST(DriverVersionTest, ARequestIsBusyUntilThePreviousChangeIsApplied) {
 
   node.applies = true;
   node.catch_up();
-  node.driver->set_version(3);
+  EXPECT_TRUE(node.admin.back().done);
   ask_for_version(node, 1);
   node.run_ticks(1);
   EXPECT_TRUE(node.admin.back().done);
@@ -80,6 +79,16 @@ TEST(DriverVersionTest, ANewLeaderIsBusyUntilItHasAppliedItsLog) {
   node.catch_up();
   ask_for_version(node, 1);
   EXPECT_TRUE(node.admin.back().done);
+}
+
+TEST(DriverVersionTest, AChangeThatTheStateMachineIgnoresIsAConflict) {
+  TestNode node{1, members_of(1), options_up_to_version_3()};
+  node.elect();
+  node.follows_versions = false;
+  ask_for_version(node, 2);
+  node.run_ticks(1);
+  ASSERT_EQ(node.admin.size(), 1u);
+  EXPECT_EQ(node.admin[0].refused, Errc::conflict);
 }
 
 }  // namespace

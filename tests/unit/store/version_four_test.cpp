@@ -72,5 +72,16 @@ TEST_F(VersionFourTest, ExpiryKeepsUpWithAnyWriteRateWithoutHelpFromTheLeader) {
   }
 }
 
+TEST_F(VersionFourTest, ADowngradeThatWouldDropTheRetentionWindowHasNoEffect) {
+  start(1);
+  record::Command set = record::set_retention(records().read().value()->state(), 100);
+  set.operation = "retention";
+  submit({set});
+  change_version(2);
+  EXPECT_EQ(records().version(), 4U);
+  change_version(3);
+  EXPECT_EQ(records().version(), 3U);
+}
+
 }  // namespace
 }  // namespace mainstay::store

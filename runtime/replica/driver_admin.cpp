@@ -1,0 +1,94 @@
+// The part of the Driver that answers administrative requests, once their result is known.
+#include <utility>
+
+#include "runtime/replica/driver.hpp"
+
+namespace mainstay::replica {
+
+using consensus::CoreRole;
+
+void Driver::administer(NodeId from, const wire::AdminRequest& request) {
+  AdminWait wait{from, request.id, 0, core_->term()};
+  if (request.kind == wire::AdminRequest::Kind::drain) {  // whoever leads: by the node itself
+    effects_.drain();
+    return answer_admin(wait, {});
+  }
+  if (request.kind == wire::AdminRequest::Kind::end_drain) {
+    effects_.end_drain();
+    return answer_admin(wait, {});
+  }
+  if (core_->role() != CoreRole::leader)
+    return answer_admin(wait, fail(Errc::not_leader, "this node is not the leader"));
+  if (request.kind == wire::AdminRequest::Kind::transfer) {
+    if (request.member.id == options_.core.id) return answer_admin(wait, {});
+    if (auto started = core_.transfer(request.member.id); !started)
+      return answer_admin(wait, std::move(started));
+    wait.target = request.member.id;
+    admin_.push_back(wait);
+    return;
+  }
+  const auto index = request.kind == wire::AdminRequest::Kind::set_version
+                         ? request_version(request.version)
+                         : change_membership(request);
+  if (!index) return answer_admin(wait, Failure{index.error()});
+  if (*index == 0) return answer_admin(wait, {});
+  wait.index = *index;
+  if (request.kind == wire::AdminRequest::Kind::set_version) wait.version = request.version;
+  admin_.push_back(wait);
+}
+
+void Driver::answer_admin(const AdminWait& wait, Result<void> result) {
+  wire::AdminReply reply;
+  reply.id = wait.id;
+  reply.done = result.has_value();
+  if (!result) {
+    reply.refused = result.error().code;
+    reply.message = result.error().message;
+  }
+  if (wait.from)
+    effects_.send(wait.from, Incarnation{}, std::move(reply));
+  else
+    effects_.administered(reply);
+}
+
+std::optional<Result<void>> Driver::result_of_transfer(const AdminWait& wait,
+                                                       const consensus::Status& status) {
+  if (!status.leader || (status.transferring && status.term == wait.term)) return std::nullopt;
+  if (status.leader == status.id)
+    return fail(
+        Errc::conflict,
+        "the leadership transfer timed out because the target node did not become the leader");
+  if (!wait.target || status.leader == wait.target) return Result<void>{};
+  return fail(Errc::conflict, "node " + to_string(status.leader) +
+                                  " became the leader instead of node " + to_string(wait.target) +
+                                  ". Retry the request");
+}
+
+// A membership change counts once it is committed, even if it has removed this node. The state
+// machine may still ignore a change of the version.
+std::optional<Result<void>> Driver::result_of_change(const AdminWait& wait,
+                                                     const consensus::Status& status) const {
+  const consensus::Index reached = wait.version == 0 ? status.commit : status.applied;
+  if (status.term == wait.term && reached >= wait.index) {
+    if (wait.version == 0 || wait.version == version_) return Result<void>{};
+    return fail(Errc::conflict,
+                "the cluster version was not changed, because the cluster was paired with another "
+                "region or its retention window was changed in the meantime");
+  }
+  if (status.term == wait.term && status.role == CoreRole::leader) return std::nullopt;
+  return fail(Errc::not_leader,
+              "the leader changed while the request was in progress. Retry the request");
+}
+
+void Driver::finish_admin() {
+  if (admin_.empty()) return;
+  const consensus::Status status = core_->status();
+  std::erase_if(admin_, [this, &status](const AdminWait& wait) {
+    const auto result =
+        wait.index == 0 ? result_of_transfer(wait, status) : result_of_change(wait, status);
+    if (result) answer_admin(wait, *result);
+    return result.has_value();
+  });
+}
+
+}  // namespace mainstay::replica
