@@ -24,19 +24,24 @@ consensus::Index noted_index(NodeStore& store) {
   consensus::Index index = 0;
   std::from_chars(digits, digits + note_digits, index, 16);
   const auto term = store.log().term(index);
-  return term && *text == note_of(store.identity().incarnation, index, *term) ? index : 0;
+  return term && text->starts_with(note_of(store.identity().incarnation, index, *term)) ? index : 0;
 }
 
 }  // namespace
 
 CommitNote::CommitNote(const NodeStore& store) : incarnation_{store.identity().incarnation} {
-  auto opened = sys::File::open(store.directory() / commit_note_name, sys::File::Mode::create);
+  auto opened = sys::File::open(store.directory() / commit_note_name, sys::File::Mode::write);
   if (opened) file_ = std::move(*opened);
 }
 
 // A failed write leaves an older note, which is still true.
 void CommitNote::write(consensus::Index index, consensus::Term term) {
   if (file_) static_cast<void>(file_->write_at(0, note_of(incarnation_, index, term)).has_value());
+}
+
+bool has_noted_commit(const sys::Path& directory, Incarnation incarnation) {
+  const auto text = sys::read_file(directory / commit_note_name, limits::kib);
+  return text && text->starts_with(fmt::format("{:016x} ", incarnation.value));
 }
 
 Result<void> apply_noted_commits(NodeStore& store) {

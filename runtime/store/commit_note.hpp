@@ -26,6 +26,9 @@ class CommitNote {
   std::optional<sys::File> file_;  // Empty if the file cannot be opened.
 };
 
+// Whether this incarnation has ever applied a committed entry. The store need not open.
+bool has_noted_commit(const sys::Path& directory, Incarnation incarnation);
+
 // Applies the log up to the noted entry, durably. REQUIRES: nothing else applies entries yet.
 Result<void> apply_noted_commits(NodeStore& store);
 

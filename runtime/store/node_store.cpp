@@ -4,6 +4,7 @@
 
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/store/commit_note.hpp"
 #include "runtime/store/data_directory.hpp"
 #include "runtime/store/rehearsal.hpp"
 #include "runtime/store/watermark.hpp"
@@ -86,14 +87,18 @@ Result<void> NodeStore::Impl::open(Random& random) {
   return create_parts();
 }
 
-// A disk that fails is for people to look at; so is a second time.
+// A disk that fails is for people to look at. Starting over also deletes older evidence, which may
+// be the best copy of the data until a leader, and so a quorum, has taken this node back.
 bool NodeStore::Impl::may_start_over(const Error& error) const {
   // wrong_cluster: a part of another node's directory. One that is another's as a whole was refused
   // before.
   const bool is_damage = error.code == Errc::corrupt || error.code == Errc::wrong_cluster;
   std::error_code unknown;
+  const auto evidence = options.directory / evidence_name;
+  const bool has_evidence =
+      std::filesystem::exists(evidence, unknown) && !std::filesystem::is_empty(evidence, unknown);
   return options.starts_over && is_damage && file.identity.cluster &&
-         !std::filesystem::exists(options.directory / evidence_name, unknown);
+         (!has_evidence || has_noted_commit(options.directory, file.identity.incarnation));
 }
 
 Result<void> NodeStore::Impl::set_aside(Random& random) {

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/store/commit_note.hpp"
 #include "runtime/store/identity.hpp"
 #include "tests/unit/store/store_fixture.hpp"
 
@@ -145,7 +146,24 @@ TEST_F(NodeStoreTest, WhereOthersHoldTheDataADamagedPartIsSetAsideOnce) {
 
   close();
   fs::remove(options_.directory / "records" / "checkpoint");
-  EXPECT_EQ(refused().code, Errc::corrupt) << "what was set aside before is not looked at yet";
+  EXPECT_EQ(refused().code, Errc::corrupt)
+      << "the node has not rejoined, so the evidence must stay";
+  fs::remove_all(kept[0]);
+  open();
+}
+
+TEST_F(NodeStoreTest, ANodeThatHasRejoinedRepairsItselfAgain) {
+  options_.starts_over = true;
+  formed();
+  for (int repair = 0; repair < 3; ++repair) {
+    run({noop(1, 1)});
+    CommitNote{*node_}.write(1, 1);
+    const CommitNote after_restart{*node_};
+    close();
+    fs::remove(options_.directory / "log" / "checkpoint");
+    ASSERT_NO_FATAL_FAILURE(open());
+    EXPECT_EQ(records().applied(), 0U);
+  }
 }
 
 TEST_F(NodeStoreTest, WhereOthersHoldTheDataAPartOfAnotherNodeIsSetAside) {
