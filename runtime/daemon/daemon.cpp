@@ -93,7 +93,11 @@ store::StoreOptions store_options(const config::Config& config, const Surroundin
   store::StoreOptions options;
   options.directory = config.data_directory;
   options.node = NodeId{config.node_id};
-  options.log_map_bytes = config.storage_log_map_max;
+  // The replica keeps the log's entries within the setting. The file also has pages that
+  // checkpoints hold, and gaps that are too short for a large entry, so a small log needs a larger
+  // map.
+  const std::uint64_t log_bytes = config.storage_log_map_max;
+  options.log_map_bytes = std::max(log_bytes, std::min(8 * log_bytes, options.log_map_bytes));
   options.record_map_bytes = config.storage_record_map_max;
   options.apply.window_ms = around.retention_window_ms;
   options.free_bytes_min = config.storage_free_min;

@@ -46,7 +46,6 @@ struct LogStore::Impl {
   LogPosition position;
   std::optional<lmdb::Txn> gathering;  // written to the journal, not in the tables yet
   std::size_t gathered_bytes = 0;
-  std::uint64_t freed_bytes = 0;  // an estimate, since the last call of checkpoint()
   // Of the journal's first file. All nodes write the same log: without it they would all go on to
   // the other file, and flush a checkpoint, at the same entry.
   std::uint64_t journal_left_out = 0;
@@ -75,7 +74,6 @@ struct LogStore::Impl {
 
   Result<void> commit(lmdb::Txn& txn);
   Result<void> checkpoint();
-  Result<void> release_freed_pages();
   Result<bool> make_room(std::size_t frame_bytes);
   bool has_room_for(const std::vector<const consensus::Persist*>& persists,
                     std::size_t bytes) const;

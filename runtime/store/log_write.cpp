@@ -25,8 +25,6 @@ constexpr std::size_t gathered_bytes_max = 256 * limits::kib;
 static_assert(2 * gathered_bytes_max <= limits::log_tail_bytes_max);
 // For the pages above the records, which a commit copies.
 constexpr std::size_t map_reserve_bytes = 256 * limits::kib;
-// A commit replaces about this much of them.
-constexpr std::size_t freed_by_commit_bytes = 32 * limits::kib;
 
 // Writes wait for one step of compaction, which reads and verifies the entries that it removes.
 constexpr std::size_t compact_bytes_max = limits::mib;
@@ -52,7 +50,6 @@ Result<void> LogStore::Impl::commit(Txn& txn) {
 // checkpoint.
 Result<void> LogStore::Impl::write(const std::vector<const Persist*>& persists) {
   const std::string frame = encode_frame(persists);
-  if (!has_room_for(persists, frame.size())) TRY(release_freed_pages());
   TRY_ASSIGN(const bool journaled, make_room(frame.size()));
   const bool roomy = has_room_for(persists, frame.size());
   if (!roomy) TRY(settle());
@@ -105,7 +102,6 @@ Result<void> LogStore::Impl::settle() {
   TRY(gathering->commit());
   gathering.reset();
   gathered_bytes = 0;
-  freed_bytes += freed_by_commit_bytes;
   const std::lock_guard guard{mutex};
   settled = position.last;
   return {};
@@ -121,16 +117,7 @@ Result<void> LogStore::Impl::checkpoint() {
   const Journal::Position next = journal.next();
   TRY(env.checkpoint(encode_position(next)));
   journal.begin(next);
-  freed_bytes = 0;
   return {};
-}
-
-// The last checkpoint holds all pages that were freed after it. A file that cannot grow any more
-// needs them before the journal is full.
-Result<void> LogStore::Impl::release_freed_pages() {
-  MDB_envinfo info{};
-  if (mdb_env_info(env.env().get(), &info) != 0 || freed_bytes < info.me_mapsize / 16) return {};
-  return checkpoint();
 }
 
 // Makes sure that a frame of this size can be appended, by going on in the other journal file if
@@ -235,7 +222,6 @@ Result<Index> LogStore::Impl::compact(Index to) {
   LogStart start = cache.start();  // this thread is the only one that changes it
   to = std::min({to, position.last, start.index + limits::compact_entries_max});
   if (to <= start.index) return start.index + 1;
-  if (!has_room_for({}, 0)) TRY(release_freed_pages());
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
   std::size_t bytes = 0;
   for (Index index = start.index + 1; index <= to; ++index) {
@@ -254,7 +240,6 @@ Result<Index> LogStore::Impl::compact(Index to) {
   }
   TRY(put_start(txn, meta, start));
   TRY(commit(txn));
-  freed_bytes += bytes + freed_by_commit_bytes;
   position.start = start.index;
   position.start_chain = start.chain;
   // Once this is gone the node says that release 0.5.0 may follow: no crash must bring it back.

@@ -10,6 +10,7 @@ import argparse
 import json
 import sys
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
@@ -139,6 +140,27 @@ class DiskTest(unittest.TestCase):
         self.cluster.wait_ready()
         self.check()
         wait_until(lambda: self.put("after") == 201, 20, "inserts again")
+
+
+class SmallLogTest(unittest.TestCase):
+    def test_a_burst_of_twice_the_smallest_log_stops_no_node(self):
+        directory = scratch.make("log")
+        self.addCleanup(scratch.remove, directory)
+        cluster = Cluster(directory, build=OPTIONS.build, options={"storage.log_map_max": "64MiB"})
+        self.addCleanup(cluster.stop)
+        cluster.start()
+        cluster.declare("orders")
+
+        def write(number):
+            client = Client(cluster.endpoints, timeout=30)
+            path, body = f"/v1/collections/orders/records/{number}", json.dumps("x" * 900_000)
+            status = client.request("PUT", path, body, {"Idempotency-Key": f"burst-{number}"}, deadline=120).status
+            client.close()
+            return status
+        with ThreadPoolExecutor(16) as pool:
+            self.assertEqual({201}, set(pool.map(write, range(150))))
+        for node in cluster.ids:
+            self.assertEqual(200, Client([cluster.endpoint(node)]).get("orders", "149").status)
 
 
 if __name__ == "__main__":
