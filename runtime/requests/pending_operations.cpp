@@ -191,10 +191,12 @@ void PendingOperations::refuse_for_space(const Flight& flight, std::uint64_t seq
   for (const OperationId id : flight.operations) {
     const auto at = operations_.find(id);
     if (at == operations_.end() || at->second.flight != sequence) continue;
-    const Operation& operation = at->second;
-    const bool is_refused = is_older_leader ? record::needed_space_before_0_7(operation.command)
-                                            : record::needs_space(operation.command);
-    if (is_refused && operation.flights == 1) finish(id, fail(Errc::storage_full, disk_full_text));
+    Operation& operation = at->second;
+    if (operation.flights != 1 || !record::needed_space_before_0_7(operation.command)) continue;
+    if (is_older_leader || record::needs_space(operation.command))
+      finish(id, fail(Errc::storage_full, disk_full_text));
+    else
+      operation.flights = 0;  // It is in no log, so its next refusal is also certain.
   }
 }
 

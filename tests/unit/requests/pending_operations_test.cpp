@@ -337,5 +337,19 @@ TEST_F(PendingOperationsTest, OldestTellsWhoWaitsLongest) {
   EXPECT_EQ(operations.oldest(at(50)), at(10));
 }
 
+TEST_F(PendingOperationsTest, AStatusRowThatAnOlderLeaderRefusesDoesNotHoldUpDeletions) {
+  std::optional<Errc> refusal;
+  operations.add(
+      record::single({record::ActionKind::put, "hub-backups", "k", {}}), at(0), at(10'000),
+      [&refusal](const Result<record::Outcome>& result) { refusal = result.error().code; });
+  remove("remove");
+  add("put");
+  operations.refused(operations.next_batch(at(0))->sequence, Errc::storage_full, at(1));
+  EXPECT_FALSE(refusal) << "the put explains the refusal";
+  operations.refused(operations.next_batch(at(20))->sequence, Errc::storage_full, at(21));
+  EXPECT_EQ(refusal, Errc::storage_full);
+  EXPECT_EQ(names(*operations.next_batch(at(60))), Names{"remove"});
+}
+
 }  // namespace
 }  // namespace mainstay::requests
