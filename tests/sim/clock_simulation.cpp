@@ -264,6 +264,8 @@ class ClockSimulation {
     const record::Revision last = state_.counters().revision;
     run_for(retention + 1min);
     write();
+    // A leader adds entries while rows are overdue.
+    for (int step = 0; step < 16 && declarations_.is_expiry_behind(); ++step) write();
     require(state_.counters().floor >= last, "everything expires after a recovery");
   }
 

@@ -97,6 +97,25 @@ class FullTest(unittest.TestCase):
         made.wait_ready()
         self.assertEqual(201, Client(made.endpoints).put("large", "new", 1).status)
 
+    def test_backups_work_and_report_on_a_low_data_disk(self) -> None:
+        self.wait_for_writes(1)
+        close_books(self.books)
+        self.node.leave(RESERVE_BYTES // 4 - MIB)
+        self.cluster.terminate(1)
+        self.cluster.start_node(1)
+        self.cluster.wait_ready()
+        client = Client(self.cluster.endpoints)
+        wait_until(lambda: client.put(COLLECTION, "refused", 1).status == 507, 30, "a low disk")
+        made = self.make_set()
+        self.assertEqual(0, made.returncode, made.stderr)
+        self.repository.leave(0)
+        self.assertEqual(200, client.request("DELETE", f"/v1/collections/{COLLECTION}/records/w0").status)
+        self.assertIn("storage_full", wait_until(lambda: self.backups.status().get("problem"), 30, "a problem"))
+        for action in ("pause", "resume"):
+            self.cluster.run_tool("service", action, "backup")
+        self.repository.make_room()
+        self.backups.wait_restorable(time.time(), 60)
+
     def make_set(self) -> "subprocess.CompletedProcess[str]":
         return self.cluster.run_tool("backup", "run", "--full", "--wait", check=False)
 

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/record/refusal_note.hpp"
 #include "runtime/wire/codec.hpp"
 #include "runtime/wire/sealed_message.hpp"
 #include "schemas/record.capnp.h"
@@ -108,6 +109,21 @@ TEST(RowCodec, RecordsAreCopiedOutOfThePage) {
   const auto decoded = decode_record(page);
   page.assign(page.size(), '\0');
   EXPECT_EQ(decoded->value.view(), "value");
+}
+
+TEST(RowCodec, AnEarlierReleaseReadsARefusalWithoutItsNote) {
+  record::Operation row;
+  row.outcome.refused = Errc::conflict;
+  row.outcome.detail = "some words";
+  row.outcome.found_version = 7;
+  record::make_detail_a_note(row);
+  const std::string bytes = encode(row);
+  EXPECT_EQ(decode_operation(bytes).value(), row);
+  const auto seen = decode_sealed<schema::Operation, bool>(
+      SealKind::operation, bytes, bytes.size(), [](schema::Operation::Reader in) -> Result<bool> {
+        return !in.hasDetail() && in.hasRefused() && in.getFoundVersion() == 7;
+      });
+  EXPECT_TRUE(seen.value());
 }
 
 TEST(RowCodec, ReplayedIsNotStored) {

@@ -306,6 +306,7 @@ TEST_F(MergeTest, AnUnsentDeletionOutlastsTheHoldButNotThePairing) {
   north.run(fence("unused"));
   wait(300 * hour);
   north.must(region_heartbeat());
+  north.must(region_heartbeat());  // The backlog takes two steps of expiry.
   ASSERT_GE(north.state.counters().floor, deleted);
   EXPECT_TRUE(north.state.find_record("orders", "A"));
   EXPECT_FALSE(north.state.find_operation("unused"));
