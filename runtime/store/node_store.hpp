@@ -44,7 +44,7 @@ struct StoreOptions {
   std::uint64_t free_bytes_min = 256ULL << 20;     // below: storage_full for inserts
   std::uint64_t free_bytes_resume = 384ULL << 20;  // above: inserts again (hysteresis)
   // Other nodes hold the data: a node whose log or records are damaged when it opens sets them
-  // aside and starts over as a new member. Once: not while evidence/ holds an earlier set.
+  // aside and starts over as a new member. It does so again only after it has rejoined.
   bool starts_over = false;
   // Hold the directory's lock file. False in the simulator: several lives in one process.
   bool locked = true;
