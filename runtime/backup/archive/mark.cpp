@@ -7,6 +7,7 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/internal_collections.hpp"
 
 namespace mainstay::backup {
 
@@ -32,7 +33,7 @@ bool changes_user_data(const record::Change& change) {
   const std::string& name =
       change.collection == record::system_collection::collections ? change.key : change.collection;
   return name == record::system_collection::tokens || MUTANT(status_counts_as_write) ||
-         (!name.starts_with('_') && !name.starts_with("hub-"));
+         !record::is_internal(name);
 }
 
 // Commits can only be read forwards, so this reads ever longer stretches before the end.
