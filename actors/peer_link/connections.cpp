@@ -46,7 +46,7 @@ void Links::on_dial_failed(const DialFailed& failed) {
   if (link->report.last_error != failed.why)
     log_info(component, "node {} at {}: {}", failed.node.value, link->report.address, failed.why);
   link->report.last_error = failed.why;
-  schedule_dial(*link, link->backoff.next(random_));
+  schedule_dial(*link, link->backoff.next());
 }
 
 void Links::on_connection_ready(const ConnectionReady& ready) {
@@ -91,7 +91,7 @@ void Links::on_connection_closed(const ConnectionClosed& closed) {
   } else if (auto next = std::exchange(link->next, nullptr)) {
     open(*link, *next);
   } else if (dials(closed.node)) {
-    schedule_dial(*link, link->backoff.next(random_));
+    schedule_dial(*link, link->backoff.next());
   }
 }
 

@@ -9,12 +9,12 @@
 #include <caf/actor.hpp>
 
 #include "actors/kit/credit.hpp"
-#include "actors/peer_link/backoff.hpp"
 #include "actors/peer_link/clock_offset.hpp"
 #include "actors/peer_link/connector.hpp"
 #include "actors/peer_link/introduction.hpp"
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/peer_link/round_trip.hpp"
+#include "runtime/base/backoff.hpp"
 
 namespace mainstay::peer_link {
 
@@ -56,8 +56,7 @@ struct Flow {
 };
 
 struct Link {
-  Link(NodeId node, Millis backoff_min, Millis backoff_max, std::size_t credit_bytes)
-      : backoff{backoff_min, backoff_max}, flow{credit_bytes} {
+  Link(NodeId node, Backoff waits, std::size_t credit_bytes) : backoff{waits}, flow{credit_bytes} {
     report.node = node;
   }
 

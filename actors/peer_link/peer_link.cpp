@@ -181,8 +181,9 @@ void Links::add_peer(const Peer& peer) {
   auto& link = links_[peer.id];
   const bool fresh = link == nullptr;
   if (fresh)
-    link = std::make_unique<Link>(peer.id, options_.backoff_ms_min, options_.backoff_ms_max,
-                                  options_.credit_bytes);
+    link = std::make_unique<Link>(
+        peer.id, Backoff{options_.backoff_ms_min, options_.backoff_ms_max, random_},
+        options_.credit_bytes);
   link->listed = true;
   link->addresses = {peer.address};
   link->addresses.insert(link->addresses.end(), peer.other_addresses.begin(),

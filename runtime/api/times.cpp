@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
-#include "runtime/base/time_text.hpp"
+#include "runtime/base/time_parts.hpp"
 
 namespace mainstay::api {
 
@@ -14,9 +14,6 @@ namespace {
 using std::chrono::sys_days;
 
 constexpr std::uint64_t day_ms = 24ULL * 3600 * 1000;
-// The calendar repeats itself after 400 years.
-constexpr int cycle_years = 400;
-constexpr std::chrono::days cycle_length{146'097};
 constexpr Millis year_10000{253'402'300'800'000};
 
 }  // namespace
@@ -36,20 +33,11 @@ Result<std::uint64_t> millis_of_time(std::string_view text) {
                                             "' is not a valid time. Use an RFC 3339 time, such as "
                                             "2036-01-01T00:00:00Z or 2036-01-01T08:00:00+08:00");
   };
-  constexpr std::size_t seconds_end = 19;
-  const int written_year = text.size() > seconds_end ? digits_at(text, 0, 4) : 0;
-  if (written_year < 1970) return refused();
-  // time_of() ends with the year 2261, but a token may be valid until 9999.
-  const int cycles = (written_year - 1800) / cycle_years;
-  const std::string moved =
-      std::to_string(written_year - cycles * cycle_years).append(text.substr(4));
-  const std::string local = moved.substr(0, seconds_end);
-  const auto time = mainstay::time_of(moved), as_utc = mainstay::time_of(local + "Z");
-  // A time such as 25:61 does not come back as it was written.
-  if (!time || !as_utc || !lower(mainstay::time_text(*as_utc)).starts_with(lower(local)))
+  const auto time = time_parts_of(text);
+  if (!time || !time->ends_as_rfc3339 || lower(time->separators) != "--t::" ||
+      !time->is_time_of_day() || time->date.year() < std::chrono::year{1970})
     return refused();
-  const Millis millis =
-      std::chrono::floor<Millis>(time->time_since_epoch()) + cycles * cycle_length;
+  const Millis millis = time->unix_time();
   if (millis < Millis{0} || millis >= year_10000) return refused();
   return static_cast<std::uint64_t>(millis.count());
 }

@@ -1,9 +1,9 @@
 #include "runtime/base/time_text.hpp"
 
-#include <algorithm>
 #include <cstdio>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/time_parts.hpp"
 
 namespace mainstay {
 
@@ -23,46 +23,66 @@ std::string time_text(WallTime time) {
 
 namespace {
 
-// Removes a fraction such as ".25" from the front of the text.
-std::optional<Millis> take_fraction(std::string_view& text) {
-  if (!text.starts_with('.')) return Millis{0};
-  const std::size_t end = std::min(text.find_first_not_of("0123456789", 1), text.size());
-  if (end == 1) return std::nullopt;
-  const std::string digits = std::string{text.substr(1, end - 1)} + "00";
-  text.remove_prefix(end);
-  return Millis{digits_at(digits, 0, 3)};
-}
-
-// Reads "Z" or "+08:00".
-std::optional<std::chrono::minutes> utc_offset_of(std::string_view text) {
-  if (text == "Z" || text == "z") return std::chrono::minutes{0};
-  if (text.size() != 6 || (text[0] != '+' && text[0] != '-') || text[3] != ':') return std::nullopt;
-  const int hours = digits_at(text, 1, 2), minutes = digits_at(text, 4, 2);
+std::optional<std::chrono::minutes> utc_offset_of(std::string_view zone) {
+  if (zone.empty() || zone == "Z" || zone == "z") return std::chrono::minutes{0};
+  const std::size_t size = zone.size();
+  if (zone[0] != '+' && zone[0] != '-') return std::nullopt;
+  if (size != 3 && size != 5 && (size != 6 || zone[3] != ':')) return std::nullopt;
+  const int hours = digits_at(zone, 1, 2), minutes = size == 3 ? 0 : digits_at(zone, size - 2, 2);
   if (hours < 0 || hours > 23 || minutes < 0 || minutes > 59) return std::nullopt;
-  return std::chrono::minutes{(text[0] == '-' ? -1 : 1) * (hours * 60 + minutes)};
+  return std::chrono::minutes{(zone[0] == '-' ? -1 : 1) * (hours * 60 + minutes)};
 }
 
 }  // namespace
 
+Millis TimeParts::unix_time() const {
+  return std::chrono::sys_days{date}.time_since_epoch() - offset +
+         std::chrono::seconds{(hour * 60 + minute) * 60 + second} +
+         Millis{digits_at(fraction + "000", 0, 3)};
+}
+
+std::optional<TimeParts> time_parts_of(std::string_view text) {
+  if (text.size() < 4) return std::nullopt;
+  TimeParts time;
+  const int year = digits_at(text, 0, 4);
+  int month = 0, day = 0;
+  text.remove_prefix(4);
+  const auto take = [&time, &text](int& number) {
+    if (text.size() < 3) return false;
+    time.separators += text[0];
+    number = digits_at(text, 1, 2);
+    text.remove_prefix(3);
+    return number >= 0;
+  };
+  if (year < 0 || !take(month) || !take(day)) return std::nullopt;
+  time.date = std::chrono::year{year} / month / day;
+  if (!time.date.ok()) return std::nullopt;
+  if (text.empty()) return time;
+  if (!take(time.hour) || !take(time.minute)) return std::nullopt;
+  const bool has_seconds = text.starts_with(time.separators.back());
+  if (has_seconds && !take(time.second)) return std::nullopt;
+  const bool has_comma = text.starts_with(',');
+  if (has_seconds && (has_comma || text.starts_with('.'))) {
+    time.fraction = text.substr(1, text.find_first_not_of("0123456789", 1) - 1);
+    if (time.fraction.empty()) return std::nullopt;
+    text.remove_prefix(time.fraction.size() + 1);
+  }
+  time.zone = text.substr(text.starts_with(' ') ? 1 : 0);
+  const auto offset = utc_offset_of(time.zone);
+  if (!offset) return std::nullopt;
+  time.offset = *offset;
+  time.ends_as_rfc3339 =
+      has_seconds && !has_comma && time.zone == text && (text.size() == 1 || text.size() == 6);
+  return time;
+}
+
 std::optional<WallTime> time_of(std::string_view text) {
-  constexpr std::size_t seconds_end = 19;  // "2026-01-02T03:04:05"
-  if (text.size() <= seconds_end) return std::nullopt;
-  const int year = digits_at(text, 0, 4), month = digits_at(text, 5, 2),
-            day = digits_at(text, 8, 2), hour = digits_at(text, 11, 2),
-            minute = digits_at(text, 14, 2), second = digits_at(text, 17, 2);
-  text.remove_prefix(seconds_end);
-  const auto fraction = take_fraction(text);
-  const auto offset = utc_offset_of(text);
-  const std::chrono::year_month_day date{std::chrono::year{year},
-                                         std::chrono::month{static_cast<unsigned>(month)},
-                                         std::chrono::day{static_cast<unsigned>(day)}};
-  if (!date.ok() || hour < 0 || minute < 0 || second < 0 || !fraction || !offset)
-    return std::nullopt;
+  using std::chrono::year;
+  const auto time = time_parts_of(text);
+  if (!time || !time->ends_as_rfc3339) return std::nullopt;
   // Nanoseconds in 64 bits reach from September 1677 to April 2262.
-  if (year < 1678 || year > 2261) return std::nullopt;
-  return WallTime{std::chrono::sys_days{date}.time_since_epoch() + std::chrono::hours{hour} +
-                  std::chrono::minutes{minute} + std::chrono::seconds{second} + *fraction -
-                  *offset};
+  if (time->date.year() < year{1678} || time->date.year() > year{2261}) return std::nullopt;
+  return WallTime{time->unix_time()};
 }
 
 }  // namespace mainstay

@@ -6,6 +6,8 @@
 
 #include <fmt/chrono.h>
 
+#include "runtime/base/time_parts.hpp"
+
 namespace mainstay::cluster {
 
 namespace {
@@ -180,9 +182,9 @@ class Reader {
     role.member.voter = !value.is(Type::string) || value.text() != "learner";
   }
   static void read(const Value& value, TimeText time) {
-    std::tm parts{};
-    if (value.is(Type::string) && ::strptime(value.text().c_str(), "%FT%T", &parts) != nullptr)
-      time.unix_seconds = ::timegm(&parts);
+    if (!value.is(Type::string)) return;
+    if (const auto parts = time_parts_of(value.text()))
+      time.unix_seconds = parts->unix_time().count() / 1000;
   }
   template <class Record>
   static void read(const Value& value, std::vector<Record>& records) {

@@ -11,6 +11,7 @@
 #include <openssl/hmac.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/base64.hpp"
 
 namespace mainstay::files {
 
@@ -38,22 +39,11 @@ std::vector<std::string_view> split_at(std::string_view text, std::string_view s
   return parts;
 }
 
-// Empty if the text is not padded base64.
-std::string decode_base64(std::string_view text) {
-  std::string bytes(text.size(), '\0');
-  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                                   reinterpret_cast<const unsigned char*>(text.data()),
-                                   static_cast<int>(text.size()));
-  const auto padding = std::count(text.begin(), text.end(), '=');
-  bytes.resize(size < padding ? 0 : static_cast<std::size_t>(size - padding));
-  return bytes;
-}
-
 // A hashed name is "|1|SALT|HMAC-SHA1(SALT, name)", both in base64.
 bool matches_hash(std::string_view hashed, const std::string& name) {
   const std::vector<std::string_view> parts = split_at(hashed, "|");
   if (parts.size() != 3) return false;
-  const std::string salt = decode_base64(parts[1]);
+  const std::string salt = bytes_of_base64(parts[1]);
   std::string hash(EVP_MAX_MD_SIZE, '\0');
   unsigned size = 0;
   if (HMAC(EVP_sha1(), salt.data(), static_cast<int>(salt.size()),
@@ -61,7 +51,7 @@ bool matches_hash(std::string_view hashed, const std::string& name) {
            reinterpret_cast<unsigned char*>(hash.data()), &size) == nullptr)
     return false;
   hash.resize(size);
-  return hash == decode_base64(parts[2]);
+  return hash == bytes_of_base64(parts[2]);
 }
 
 // Only '*' and '?' are special in the patterns of known_hosts.
@@ -137,7 +127,7 @@ std::string private_key_problem(std::string_view key) {
   for (const std::string_view line : split_at(key, "\r\n"))
     if (line.find("-----") == line.npos) encoded += line;
   // OpenSSH's format starts with its name, the cipher and the public key, which are not encrypted.
-  const std::string start = decode_base64(encoded).substr(0, 96);
+  const std::string start = bytes_of_base64(encoded).substr(0, 96);
   const bool is_openssh = start.starts_with("openssh-key-v1");
   if (is_openssh ? start.find("none") == start.npos : key.find("ENCRYPTED") != key.npos)
     return "The key has a passphrase, which is not supported. " + create;

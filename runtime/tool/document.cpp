@@ -1,7 +1,6 @@
 #include "runtime/tool/document.hpp"
 
-#include <ctime>
-
+#include "runtime/base/time_parts.hpp"
 #include "runtime/doctor/wording.hpp"
 
 namespace mainstay::tool {
@@ -16,10 +15,8 @@ Result<json::Value> object_of(const http::Reply& reply) {
 }
 
 std::int64_t time_at(const json::Value& object, std::string_view name) {
-  std::tm parts{};
-  const std::string text = text_of(object, name);
-  const char* end = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
-  return end == nullptr || (*end != 'Z' && *end != '.') ? 0 : std::int64_t{::timegm(&parts)};
+  const auto time = time_parts_of(text_of(object, name));
+  return time && time->ends_as_rfc3339 ? time->unix_time().count() / 1000 : 0;
 }
 
 std::string cell_of(const json::Value* value) {

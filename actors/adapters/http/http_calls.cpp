@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/adapters/common/base64.hpp"
 #include "actors/adapters/http/body_text.hpp"
 #include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/login.hpp"
+#include "runtime/base/base64.hpp"
 #include "runtime/http/target.hpp"
 
 namespace mainstay::adapters {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/adapters/common/base64.hpp"
 #include "actors/adapters/http/templates.hpp"
+#include "runtime/base/base64.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/random.hpp"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "actors/adapters/common/base64.hpp"
 #include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/since.hpp"
+#include "runtime/base/base64.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/tls/digest.hpp"

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/time_parts.hpp"
 #include "runtime/integration/mapping/dates.hpp"
 
 namespace mainstay::adapters {
@@ -19,12 +20,6 @@ namespace mainstay::adapters {
 namespace {
 
 using std::chrono::seconds;
-
-int number_in(std::string_view text) {
-  int number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
 
 // A time as it was written.
 struct Written {
@@ -41,37 +36,27 @@ struct Written {
 };
 
 std::optional<Written> parse_time(const std::string& text) {
-  static const std::regex separated{
-      R"((\d{4})[-/](\d\d)[-/](\d\d)(?:([T ])(\d\d):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?\s?(Z|z|[+-]\d\d(?::?\d\d)?)?)?)"};
   static const std::regex in_one_run{
-      R"(((?:19|20)\d\d)(\d\d)(\d\d)(T?)(?:(\d\d)(\d\d)(\d\d))?()(Z?))"};
-  std::smatch match;
-  Written time;
+      R"(((?:19|20)\d\d)(\d\d)(\d\d)(T?)(?:(\d\d)(\d\d)(\d\d))?(Z?))"};
+  static const std::regex separators{"[-/]{2}([T ]::?)?"};
   if (text.size() > 64) return std::nullopt;
-  if (std::regex_match(text, match, separated))
-    time.dash = text[4] == '-' ? "-" : "/";
-  else if (!std::regex_match(text, match, in_one_run))
+  std::smatch run;
+  const bool is_run = std::regex_match(text, run, in_one_run);
+  const auto parts =
+      time_parts_of(is_run ? run.format(run[5].matched ? "$1-$2-$3T$5:$6:$7" : "$1-$2-$3") : text);
+  if (!parts || !std::regex_match(parts->separators, separators) || parts->hour > 24 ||
+      parts->minute > 59 || parts->second > 60)
     return std::nullopt;
-  const auto part = [&match](std::size_t index) { return number_in(match.str(index)); };
-  const std::chrono::year_month_day date{std::chrono::year{part(1)},
-                                         std::chrono::month{static_cast<unsigned>(part(2))},
-                                         std::chrono::day{static_cast<unsigned>(part(3))}};
-  if (!date.ok() || part(5) > 24 || part(6) > 59 || part(7) > 60) return std::nullopt;
-  time.local = std::chrono::sys_days{date} + std::chrono::hours{part(5)} +
-               std::chrono::minutes{part(6)} + seconds{part(7)};
-  time.between = match.str(4);
-  time.has_time = match[5].matched;
-  time.has_seconds = match[7].matched;
-  time.fraction = match.str(8);
-  while (time.fraction.ends_with('0')) time.fraction.pop_back();
-  time.zone = match.str(9);
-  if (time.zone.size() > 1) {
-    const int hours = number_in(std::string_view{time.zone}.substr(1, 2));
-    const int minutes = time.zone.size() > 3
-                            ? number_in(std::string_view{time.zone}.substr(time.zone.size() - 2))
-                            : 0;
-    time.offset = seconds{(time.zone.front() == '-' ? -1 : 1) * (hours * 3600 + minutes * 60)};
-  }
+  Written time;
+  time.offset = parts->offset;
+  time.local =
+      std::chrono::sys_seconds{std::chrono::floor<seconds>(parts->unix_time())} + time.offset;
+  if (!is_run) time.dash = text[4] == '-' ? "-" : "/";
+  time.between = is_run ? run.str(4) : parts->separators.substr(2, 1);
+  time.has_time = parts->separators.size() >= 4;
+  time.has_seconds = parts->separators.size() == 5;
+  time.fraction = parts->fraction.substr(0, parts->fraction.find_last_not_of('0') + 1);
+  time.zone = is_run ? run.str(8) : parts->zone;
   return time;
 }
 

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "actors/adapters/common/base64.hpp"
 #include "actors/adapters/http/answers.hpp"
+#include "runtime/base/base64.hpp"
 #include "runtime/base/checksum.hpp"
 
 namespace mainstay::adapters::tryton {

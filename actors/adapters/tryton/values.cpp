@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/time_text.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 
 namespace mainstay::adapters::tryton {
@@ -159,21 +160,10 @@ Value moment(std::string_view time) {
 }
 
 std::string earlier(std::string_view time, Millis by) {
-  using namespace std::chrono;
-  const year_month_day day{year{number_in(time, 0, 4)},
-                           month{static_cast<unsigned>(number_in(time, 5, 2))},
-                           std::chrono::day{static_cast<unsigned>(number_in(time, 8, 2))}};
-  if (!day.ok()) return std::string{time};
-  const auto moment = sys_days{day} + hours{number_in(time, 11, 2)} +
-                      minutes{number_in(time, 14, 2)} + seconds{number_in(time, 17, 2)} +
-                      microseconds{number_in(time, second_size + 1, 6)} - by;
-  const auto midnight = floor<days>(moment);
-  const year_month_day that_day{midnight};
-  const hh_mm_ss clock{floor<microseconds>(moment - midnight)};
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}Z",
-                     static_cast<int>(that_day.year()), static_cast<unsigned>(that_day.month()),
-                     static_cast<unsigned>(that_day.day()), clock.hours().count(),
-                     clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
+  const auto moment = mainstay::time_of(time);
+  if (!moment) return std::string{time};
+  const int micros = std::max(0, number_in(time, second_size + 4, 3));
+  return fmt::format("{:.23}{:03}Z", mainstay::time_text(*moment - by), micros);
 }
 
 Value decode(const Value& value) {

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include <openssl/evp.h>
+#include "runtime/base/base64.hpp"
 
 namespace mainstay::backup {
 
@@ -50,25 +50,14 @@ std::string hex(std::string_view bytes) {
 }
 
 std::string base64(std::string_view bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');  // and a zero behind it
-  const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
-                                   reinterpret_cast<const unsigned char*>(bytes.data()),
-                                   static_cast<int>(bytes.size()));
-  text.resize(static_cast<std::size_t>(size));
+  std::string text = mainstay::base64(bytes);
   text.erase(text.find_last_not_of('=') + 1);
   return text;
 }
 
 std::optional<std::string> bytes_of_base64(std::string_view text) {
-  std::string whole{text};
-  whole.resize((text.size() + 3) / 4 * 4, '=');
-  std::string bytes(whole.size() / 4 * 3, '\0');
-  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                                   reinterpret_cast<const unsigned char*>(whole.data()),
-                                   static_cast<int>(whole.size()));
-  bytes.resize(text.size() * 3 / 4);
-  // OpenSSL reads more than the one text that is right.
-  if (size < 0 || base64(bytes) != text) return std::nullopt;
+  std::string bytes = mainstay::bytes_of_base64(text);
+  if (base64(bytes) != text) return std::nullopt;
   return bytes;
 }
 

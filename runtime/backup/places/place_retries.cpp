@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/sys/random.hpp"
 
@@ -14,13 +15,6 @@ constexpr Millis retry_pause_first{100};
 constexpr Millis retry_pause_max{5'000};
 constexpr int unanswered_attempts_max = 4;
 constexpr Millis unanswered_time_max{15'000};
-
-// Between half of the doubled pause and all of it, so that clients do not return together.
-Millis backoff_after(int attempts) {
-  const Millis doubled = retry_pause_first * (1 << std::min(attempts - 1, 10));
-  const auto most = static_cast<std::uint64_t>(std::min(doubled, retry_pause_max).count());
-  return Millis{sys::system_random().between(most / 2, most)};
-}
 
 }  // namespace
 
@@ -43,7 +37,9 @@ bool Retries::pause_after(Error& error, Progress& progress) {
     if (progress.attempts > 1) error.message += " (the request also failed when it was retried)";
     return false;
   }
-  pause_(std::min(left, std::max(requested, backoff_after(progress.attempts))));
+  const Millis backoff = Backoff{retry_pause_first, retry_pause_max, sys::system_random()}.after(
+      static_cast<std::uint32_t>(progress.attempts - 1));
+  pause_(std::min(left, std::max(requested, backoff)));
   return true;
 }
 

@@ -1,8 +1,10 @@
 #include "runtime/tool/cluster/look.hpp"
 
 #include <algorithm>
-#include <ctime>
+#include <chrono>
 #include <map>
+
+#include "actors/adapters/http/answers.hpp"
 
 namespace mainstay::tool {
 
@@ -42,12 +44,10 @@ void read_view(NodeStatus& node, const Result<http::Reply>& reply) {
 
 // No metric shows the wall clock of a node that has no peers, so its Date header is added as one.
 std::string with_http_date(const http::Reply& metrics) {
-  const std::string date{metrics.headers.find("Date").value_or("")};
-  std::tm fields{};
-  if (!metrics.body.ends_with('\n') ||
-      ::strptime(date.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &fields) == nullptr)
-    return metrics.body;
-  return metrics.body + "http_date_seconds " + std::to_string(::timegm(&fields)) + "\n";
+  const auto date = adapters::parse_http_date(metrics.headers.find("Date").value_or(""));
+  if (!date || !metrics.body.ends_with('\n')) return metrics.body;
+  return metrics.body + "http_date_seconds " +
+         std::to_string(std::chrono::system_clock::to_time_t(*date)) + "\n";
 }
 
 // Asks each endpoint for its view and its readiness, all at once.

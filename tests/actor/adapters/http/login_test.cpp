@@ -5,7 +5,7 @@
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 
-#include "actors/adapters/common/base64.hpp"
+#include "runtime/base/base64.hpp"
 #include "tests/actor/adapters/http/http_fixture.hpp"
 
 namespace mainstay::adapters {

@@ -2,7 +2,7 @@
 
 #include <future>
 
-#include "actors/adapters/common/base64.hpp"
+#include "runtime/base/base64.hpp"
 #include "runtime/http/gzip.hpp"
 #include "runtime/tls/digest.hpp"
 #include "tests/actor/adapters/http/http_fixture.hpp"

@@ -1,8 +1,8 @@
-#include "actors/adapters/common/base64.hpp"
+#include "runtime/base/base64.hpp"
 
 #include <gtest/gtest.h>
 
-namespace mainstay::adapters {
+namespace mainstay {
 namespace {
 
 // The examples of RFC 4648, 10.
@@ -20,4 +20,4 @@ TEST(Base64, GoesBothWays) {
 }
 
 }  // namespace
-}  // namespace mainstay::adapters
+}  // namespace mainstay

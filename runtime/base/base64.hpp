@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
-namespace mainstay::adapters {
+namespace mainstay {
 
 std::string base64(std::string_view bytes);
 // Up to the first character that is no digit, such as the '=' at the end.
 std::string bytes_of_base64(std::string_view text);
 
-}  // namespace mainstay::adapters
+}  // namespace mainstay

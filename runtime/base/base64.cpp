@@ -1,9 +1,9 @@
-#include "actors/adapters/common/base64.hpp"
+#include "runtime/base/base64.hpp"
 
 #include <algorithm>
 #include <cstdint>
 
-namespace mainstay::adapters {
+namespace mainstay {
 
 namespace {
 
@@ -41,4 +41,4 @@ std::string bytes_of_base64(std::string_view text) {
   return bytes;
 }
 
-}  // namespace mainstay::adapters
+}  // namespace mainstay

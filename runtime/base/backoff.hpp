@@ -1,0 +1,37 @@
+// How long to wait before the next attempt. Pure. Used by one thread.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+
+#include "runtime/base/random.hpp"
+#include "runtime/base/time.hpp"
+
+namespace mainstay {
+
+// Doubles from min to max; each wait is drawn from the upper half ("equal jitter", Brooker,
+// "Exponential Backoff And Jitter", 2015), so that many do not come back at once.
+class Backoff {
+ public:
+  Backoff(Millis min, Millis max, Random& random) : min_{min}, max_{max}, random_{&random} {}
+
+  Millis next() { return after(failures_++); }
+  void reset() { failures_ = 0; }
+  std::uint32_t failures() const { return failures_; }
+
+  // The wait after so many failures before this one.
+  Millis after(std::uint32_t failures) {
+    const auto shift = std::min<std::uint32_t>(failures, 20);
+    const Millis whole = std::min(max_, Millis{min_.count() << shift});
+    const auto half = static_cast<std::uint64_t>(std::max<std::int64_t>(1, whole.count() / 2));
+    return Millis{static_cast<std::int64_t>(random_->between(half, 2 * half))};
+  }
+
+ private:
+  Millis min_;
+  Millis max_;
+  Random* random_;
+  std::uint32_t failures_ = 0;
+};
+
+}  // namespace mainstay
