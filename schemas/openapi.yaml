@@ -3478,6 +3478,8 @@ components:
               node: {type: integer}
               hash: {type: string, description: The hash of the definition on that node. It should be the same on all nodes.}
               draining: {type: boolean}
+              state: {type: string, description: The state of the adapter's workers on that node. It is absent if they do not run there.}
+              detail: {type: string}
         positions:
           type: object
           description: The adapter's current positions in the external system (source) and in the change feed (feed).
@@ -3531,7 +3533,7 @@ components:
         placement: {type: string, enum: [one, each], description: "With `one`, the service runs on one node at a time. With `each`, it runs
             on every node that has its definition."}
         state: {type: string, description: "One of running, standby, starting, failed, not started, not answering, stuck, paused, quarantined,
-            waiting (no node runs it) or not defined."}
+            waiting (no node runs it), unknown (its node does not respond) or not defined."}
         detail: {type: string, description: "The reason why the service last stopped, is stuck or is quarantined."}
         node: {type: [integer, "null"], description: "The node that runs the service, if the placement is `one`."}
         epoch: {type: integer, description: "A fencing token that increases each time the service is assigned to a node. Writes from an
@@ -3710,6 +3712,15 @@ components:
             since: {$ref: "#/components/schemas/Time"}
         problem: {type: string, description: The reason why the log or a backup cannot be saved.}
         problem_since: {$ref: "#/components/schemas/Time"}
+        problem_cause:
+          type: object
+          description: The code of the problem, as `cause` in `GET /v1/recovery`. It is valid only if `since` equals `problem_since`.
+          additionalProperties: false
+          required: [code, since]
+          properties:
+            code: {type: string}
+            since: {$ref: "#/components/schemas/Time"}
+        unsaved_since: {$ref: "#/components/schemas/Time"}
         hole: {$ref: "#/components/schemas/BackupGap"}
         last_gap: {$ref: "#/components/schemas/BackupGap"}
         archived_entry: {type: integer, description: The last log entry that is in a file of the repository.}
@@ -4531,6 +4542,9 @@ components:
       properties:
         state: {enum: [protected, behind, failing, unknown, no_backup], description: "`behind` means that a write has not been saved for
             more than a minute, or that the service has not confirmed its backup."}
+        cause: {type: string, description: "One of none, late, not_confirmed, not_running, stale, repository_error, repository_wrong,
+            repository_diverged, files_lost or definitions_differ."}
+        report_age_ms: {type: [integer, "null"], description: The age of the service's last report. An idle service reports hourly.}
         service: {type: [string, "null"]}
         restorable_until: {type: [string, "null"]}
         lost_ms: {type: [integer, "null"], description: "The age of the oldest write that is not saved. Null if it is unknown, or if there

@@ -2,6 +2,7 @@
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/json_members.hpp"
@@ -13,7 +14,6 @@
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/status/traffic.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -34,36 +34,6 @@ Value number(std::uint64_t value) {
 }
 
 // --- what an adapter does ---
-
-// The nodes that could run it, by hub-nodes.
-Value candidates(const record::StateReader& view, const std::string& adapter, std::string& kind) {
-  json::Array nodes;
-  scan_rows(view, hub::nodes, "", [&](std::string_view, const Value& row) {
-    const Value* adapters = row.find("adapters");
-    const Value* found = adapters != nullptr ? adapters->find(adapter) : nullptr;
-    if (found == nullptr) return true;
-    kind = text_of(*found, "kind");
-    nodes.push_back(Value::object({{"node", number(number_at(row, "node"))},
-                                   {"hash", text(text_of(*found, "hash"))},
-                                   {"draining", Value::boolean(flag_at(row, "draining"))}}));
-    return true;
-  });
-  return Value::array(std::move(nodes));
-}
-
-// What is wrong with its files, by node: there it does not run, or as it was before.
-Value mistakes_of(const record::StateReader& view, const std::string& adapter) {
-  json::Array mistakes;
-  scan_rows(view, hub::nodes, "", [&](std::string_view, const Value& row) {
-    const Value* all = row.find("mistakes");
-    const std::string mistake = all != nullptr ? text_of(*all, adapter) : "";
-    if (!mistake.empty())
-      mistakes.push_back(
-          Value::object({{"node", number(number_at(row, "node"))}, {"mistake", text(mistake)}}));
-    return true;
-  });
-  return Value::array(std::move(mistakes));
-}
 
 Value traffic_value(const integration::Traffic& traffic, bool counted) {
   Value value = Value::object();
@@ -111,33 +81,17 @@ Value paths_value(const record::StateReader& view, const std::string& adapter, W
 Value adapter_value(const record::StateReader& view, const std::string& adapter,
                     const integration::AdapterHealth& health, bool counted,
                     const Context& context) {
-  const Value row = integration::find_value(view, hub::adapters, adapter).value_or(Value::object());
-  Value value = Value::object({{"adapter", text(adapter)}});
-  std::string kind;
-  Value nodes = candidates(view, adapter, kind);
-  value.set("kind", text(kind));
+  Value value = Value::object({{"adapter", text(adapter)}, {"kind", text(health.kind)}});
   value.set("state", text(to_string(health.state)));
   record::set_if_any(value, "detail", health.detail);
-  const std::uint64_t node = number_at(row, "node");
-  value.set("node", node == 0 ? Value{} : number(node));
-  value.set("epoch", number(number_at(row, "epoch")));
-  value.set("paused", Value::boolean(flag_at(row, "paused")));
-  record::set_if_any(value, "paused_by", text_of(row, "paused_by"));
-  if (const auto reason =
-          quarantine_of(placement::find_placement(view, placement::adapters, adapter)))
-    value.set("quarantine", text(*reason));
+  add_placement(value, health.hosting);
   if (const auto doubt = integration::doubt_of(view, adapter)) {
     Value told = Value::object();
     record::set_if_any(told, "since", doubt->at);
     record::set_if_any(told, "waits_for", doubt->detail);
     value.set("doubt", std::move(told));
   }
-  if (number_at(row, "prefer") != 0) value.set("prefer", number(number_at(row, "prefer")));
-  if (!text_of(row, "since").empty()) value.set("since", text(text_of(row, "since")));
-  const bool is_defined = !nodes.items().empty();
-  value.set("candidates", std::move(nodes));
-  if (Value mistakes = mistakes_of(view, adapter); !mistakes.items().empty())
-    value.set("mistakes", std::move(mistakes));
+  const bool is_defined = !health.hosting.hosts.empty();
   Value positions = Value::object();
   scan_rows(view, hub::positions, adapter + "/", [&](std::string_view key, const Value& position) {
     positions.set(std::string{key.substr(adapter.size() + 1)},

@@ -2,7 +2,7 @@
 // asking for a set.
 #include "runtime/cluster/backups.hpp"
 
-#include <algorithm>
+#include <set>
 
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
@@ -10,7 +10,7 @@
 #include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/cluster/recovery.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -23,98 +23,54 @@ using json::Value;
 using placement::services;
 namespace backups = cluster::backups;
 
-bool makes_backups(const Value& service) {
-  return text_of(service, "kind") == backups::kind;
+// After a restore, a row describes the old cluster until the service runs again.
+Value reported_row(const record::StateReader& view, const ClusterView& cluster,
+                   const char* collection, const std::string& name) {
+  Value row = record::find_value(view, collection, name).value_or(Value::object());
+  const auto saved = words_of_hex(text_of(row, "cluster"));
+  return saved && *saved != cluster.cluster.words ? Value::object() : row;
 }
 
-// How the service does, then what is said here in `value`, then what the service says itself.
-Value joined(const std::string& name, const Value& service, const Value& value, const Value& row) {
-  Value all = Value::object({{"service", Value::string(name)}});
-  for (const char* member : {"state", "detail", "node"})
-    if (const Value* known = service.find(member)) all.set(member, *known);
-  for (const Value* part : {&value, &row})
-    for (const auto& [member, known] : part->members())
-      if (all.find(member) == nullptr) all.set(member, known);
-  return all;
+void add_exposure(Value& item, const backups::SavedState& saved, std::optional<WallTime> now) {
+  item.set("behind", Value::boolean(saved.revision == 0 || saved.unsaved_commits != 0));
+  if (saved.definitions_differ) item.set("definitions_differ", Value::boolean(true));
+  if (saved.unsaved_since)
+    item.set("unsaved_since", Value::string(mainstay::time_text(*saved.unsaved_since)));
+  if (const auto until = exposure_of(saved, now).restorable_until)
+    item.set("restorable_until", Value::string(mainstay::time_text(*until)));
 }
 
-// A view that was taken behind a read point shows everything that had been acknowledged when the
-// read point was asked for. Nothing: it may be an old view.
-using AskedAt = std::optional<std::uint64_t>;
-
-// The row of a removed node stays.
-Value without_former_nodes(Value service, const std::vector<cluster::MemberView>& members) {
-  json::Array nodes = json::items_at(service, "candidates");
-  std::erase_if(nodes, [&members](const Value& node) {
-    return std::none_of(members.begin(), members.end(), [&node](const cluster::MemberView& one) {
-      return one.id.value == json::number_at(node, "node");
-    });
-  });
-  service.set("candidates", Value::array(std::move(nodes)));
-  return service;
-}
-
-bool has_different_definitions(const Value& service) {
-  const json::Array& nodes = json::items_at(service, "candidates");
-  return std::any_of(nodes.begin(), nodes.end(), [&nodes](const Value& node) {
-    return text_of(node, "hash") != text_of(nodes.front(), "hash");
-  });
-}
-
-// While nobody writes a service that is well says nothing: then all that there is is saved.
-Value restorable(const record::StateReader& view, const Value& service, const Value& row,
-                 AskedAt asked_at) {
-  const std::uint64_t saved = json::number_at(row, "revision");
-  const bool behind = saved == 0 || !backups::is_idle_since(view, saved);
-  const bool is_well = text_of(service, "state") == "running" && row.find("problem") == nullptr;
-  Value value = Value::object({{"behind", Value::boolean(behind)}});
-  if (has_different_definitions(service)) value.set("definitions_differ", Value::boolean(true));
-  if (!behind && is_well && asked_at)
-    value.set("restorable_until", Value::string(time_text(*asked_at)));
-  return value;
-}
-
-Value nothing_more(const record::StateReader& /*view*/, const Value& /*service*/,
-                   const Value& /*row*/, AskedAt /*at*/) {
-  return Value::object();
-}
-
-// The services of a kind, each with its row in a collection.
-struct ToldList {
-  const char* name;
-  const char* kind;
-  const char* collection;
-  Value (*more)(const record::StateReader& view, const Value& service, const Value& row,
-                AskedAt asked_at);
-};
-constexpr ToldList backup_list{"backups", backups::kind, backups::states, restorable};
-constexpr ToldList drill_list{"drills", backups::drill_kind, backups::drills, nothing_more};
-
-template <const ToldList& told>
-void list_told(const CallPtr& call) {
-  const std::uint64_t now = sys::millis_of(call->context->clock.wall());
+// The backup or drill services, each with its row.
+template <bool is_backup>
+void list_reports(const CallPtr& call) {
+  static constexpr const char* collection = is_backup ? backups::states : backups::drills;
+  const WallTime now = call->context->clock.wall();
   const auto asked = [&call]() -> Result<ListRequest> {
-    TRY(need_flows(call->principal, {told.collection}));
+    TRY(need_flows(call->principal, {collection}));
     return placed_list_of(*call, services);
   }();
   const cluster::ClusterView cluster = call->context->backend.cluster();
   read_asked(call, asked, [now, cluster](const record::StateReader& view, const ListRequest& list) {
+    // Only a linearizable read proves that the view has every write that was acknowledged by now.
     const bool is_new = list.need.level == ReadLevel::linearizable;
-    Page page{told.name, list.limit};
+    Page page{is_backup ? "backups" : "drills", list.limit};
     std::string last;
-    const auto all = services_in(view);
-    for (auto at = all.upper_bound(list.after); at != all.end(); ++at) {
-      if (text_of(at->second, "kind") != told.kind) continue;
+    for (const auto& [name, service] : services_in(view, cluster)) {
+      if (name <= list.after || service.kind != (is_backup ? backups::kind : backups::drill_kind))
+        continue;
       if (!page.take_row()) break;
-      last = at->first;
-      Value row = record::find_value(view, told.collection, last).value_or(Value::object());
-      // After a restore, the row describes the old cluster until the service runs again.
-      if (const auto saved = words_of_hex(text_of(row, "cluster"));
-          saved && *saved != cluster.cluster.words)
-        row = Value::object();
-      const Value more = told.more(view, without_former_nodes(at->second, cluster.members), row,
-                                   is_new ? AskedAt{now} : std::nullopt);
-      json::append_text(page.begin_item(), joined(last, at->second, more, row));
+      last = name;
+      Value item = Value::object(
+          {{"service", Value::string(name)}, {"state", Value::string(service.cause)}});
+      record::set_if_any(item, "detail", service.detail);
+      item.set("node", service.placed.node == 0 ? Value{} : Value::number(service.placed.node));
+      if (is_backup)
+        add_exposure(item, backup_status(view, cluster, name, service, 1),
+                     is_new ? std::optional{now} : std::nullopt);
+      const Value row = reported_row(view, cluster, collection, name);
+      for (const auto& [field, value] : row.members())
+        if (item.find(field) == nullptr) item.set(field, value);
+      json::append_text(page.begin_item(), item);
     }
     return std::move(page).finish(json_string(last));
   });
@@ -146,9 +102,7 @@ Result<RunRequest> run_request_of(const Call& call, std::string& wrong_at) {
 // Errors: not_found, conflict.
 Result<void> check_makes_backups(const record::StateReader& view, const std::string& name) {
   TRY(check_placed(view, services, name));
-  const auto all = services_in(view);
-  const auto at = all.find(name);
-  if (at != all.end() && makes_backups(at->second)) return {};
+  if (services_in(view, {})[name].kind == backups::kind) return {};
   return fail(Errc::conflict, "service '" + name +
                                   "' is not a backup service. Check that a node has its definition "
                                   "file and that the file sets kind = '" +
@@ -166,8 +120,7 @@ PlannedChange plan_backup_run(const record::StateReader& view, const RunRequest&
          {"new_repository", Value::boolean(run.new_repository)}},
         "ask service " + run.service + " for a " + (is_full ? "full" : "differential") + " backup" +
             (run.new_repository ? " in a new repository" : "")}}};
-  if (const std::string state = text_of(services_in(view)[run.service], "state");
-      state != "running")
+  if (const std::string state = services_in(view, {})[run.service].cause; state != "running")
     plan.warnings.push_back(
         {"service_not_running",
          {{"state", Value::string(state)}},
@@ -208,9 +161,7 @@ void run_backup(const CallPtr& call) {
 
 // Removes what a service that no longer exists has reported.
 Result<Write> forgetting(const record::StateReader& view, const std::string& name) {
-  const auto all = services_in(view);
-  const auto at = all.find(name);
-  const std::string kind = at == all.end() ? "" : text_of(at->second, "kind");
+  const std::string kind = services_in(view, {})[name].kind;
   if (kind == backups::kind || kind == backups::drill_kind)
     return fail(Errc::conflict, "service '" + name +
                                     "' is still defined. First remove its definition file from "
@@ -240,9 +191,25 @@ void forget_service(const CallPtr& call) {
 
 }  // namespace
 
+backups::SavedState backup_status(const record::StateReader& view, const ClusterView& cluster,
+                                  const std::string& name, const placement::Health& service,
+                                  std::uint64_t commits_max) {
+  auto saved = backups::saved_state_of(reported_row(view, cluster, backups::states, name));
+  saved.name = name;
+  saved.state = service.cause;
+  // The row of a removed node stays, so only members count.
+  std::set<std::string> hashes;
+  for (const MemberView& member : cluster.members)
+    if (const auto host = service.hosts.find(member.id.value); host != service.hosts.end())
+      hashes.insert(host->second.candidate.hash);
+  saved.definitions_differ = hashes.size() > 1;
+  measure_loss(view, commits_max, saved);
+  return saved;
+}
+
 void add_backup_routes(Routes& routes) {
-  routes.add(Method::get, "/v1/backups", list_told<backup_list>);
-  routes.add(Method::get, "/v1/drills", list_told<drill_list>);
+  routes.add(Method::get, "/v1/backups", list_reports<true>);
+  routes.add(Method::get, "/v1/drills", list_reports<false>);
   routes.add(Method::get, "/v1/recovery", show_recovery);
   routes.add(Method::post, "/v1/backups/{service}/run", run_backup);
   routes.add(Method::post, "/v1/backups/{service}/forget", forget_service);

@@ -2,6 +2,7 @@
 
 #include "runtime/api/audit.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/integration/hub/collections.hpp"
@@ -133,11 +134,8 @@ integration::DefinitionsPtr adapter_definitions(const Context& context) {
 
 std::map<std::string, integration::AdapterHealth> adapter_health_in(
     const Context& context, const record::StateReader& view) {
-  std::set<std::uint64_t> silent;
-  const ClusterView cluster = context.backend.cluster();
-  for (const MemberView& member : cluster.members)
-    if (!member.connected && member.id != cluster.self) silent.insert(member.id.value);
-  return integration::adapter_health(view, context.clock.wall(), silent);
+  return integration::adapter_health(view, context.clock.wall(),
+                                     silent_members(context.backend.cluster()));
 }
 
 integration::HubSnapshot hub_snapshot(const Context& context, const record::StateReader& view,

@@ -1,7 +1,6 @@
 #include "runtime/api/planned_change.hpp"
 
 #include <algorithm>
-#include <map>
 
 #include <fmt/format.h>
 
@@ -10,30 +9,13 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/status/flow_picture.hpp"
+#include "runtime/placement/health.hpp"
 #include "runtime/placement/pause.hpp"
 #include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::api {
 
 namespace {
-
-struct PossibleHost {
-  placement::Candidate candidate;
-  bool draining = false;
-};
-
-std::map<std::uint64_t, PossibleHost> possible_hosts(const record::StateReader& view,
-                                                     const placement::Tables& tables,
-                                                     const std::string& name) {
-  std::map<std::uint64_t, PossibleHost> hosts;
-  record::scan_rows(view, tables.nodes, "", [&](std::string_view, const json::Value& value) {
-    if (const auto node = placement::node_of(tables, value))
-      for (const placement::Candidate& candidate : node->candidates)
-        if (candidate.name == name) hosts[node->node] = {candidate, node->draining};
-    return true;
-  });
-  return hosts;
-}
 
 bool holds_adapters(const placement::Tables& tables) {
   return std::string_view{tables.placed} == placement::adapters.placed;
@@ -155,7 +137,7 @@ PlannedChange plan_pause(const record::StateReader& view, const placement::Table
     plan.warnings.push_back({"already_paused", {}, "it is already paused"});
   if (holds_adapters(tables)) {
     warn_about_queue(view, name, plan);
-  } else if (const auto hosts = possible_hosts(view, tables, name);
+  } else if (const auto hosts = placement::health_of(view, tables, {})[name].hosts;
              paused && !hosts.empty() &&
              hosts.begin()->second.candidate.kind == cluster::backups::kind) {
     plan.warnings.push_back(
@@ -176,7 +158,7 @@ PlannedChange plan_move(const record::StateReader& view, const placement::Tables
                         {"to", Value::number(to)}},
                        fmt::format("move {} {} to {}", tables.one, name, where)}}};
   warn_if_paused(view, tables, name, plan);
-  const auto hosts = possible_hosts(view, tables, name);
+  const auto hosts = placement::health_of(view, tables, {})[name].hosts;
   const auto source = hosts.find(from), target = hosts.find(to);
   if (!hosts.empty() && hosts.begin()->second.candidate.everywhere)
     plan.warnings.push_back({"runs_everywhere", {}, "it runs on every node, so it does not move"});

@@ -1,6 +1,8 @@
 // What the backups can restore, and what a disaster would lose right now.
 #include "runtime/cluster/recovery.hpp"
 
+#include <cstdint>
+
 #include "runtime/api/flows.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
@@ -18,6 +20,10 @@ Value exposure_value(const backups::Exposure& exposure) {
   const auto& until = exposure.restorable_until;
   return Value::object(
       {{"state", Value::string(std::string{to_string(exposure.state)})},
+       {"cause", Value::string(std::string{
+                     backups::cause_names.at(static_cast<std::size_t>(exposure.cause))})},
+       {"report_age_ms",
+        exposure.report_age ? Value::number(exposure.report_age->count()) : Value{}},
        {"service", cluster::string_or_null(exposure.service)},
        {"restorable_until", until ? Value::string(time_text(sys::millis_of(*until))) : Value{}},
        {"lost_ms", exposure.lost_time ? Value::number(exposure.lost_time->count()) : Value{}},
@@ -38,19 +44,14 @@ Value service_recovery_value(const record::StateReader& view, const backups::Sav
   return value;
 }
 
-http::Response recovery_response(const record::StateReader& view, ClusterId cluster,
+http::Response recovery_response(const record::StateReader& view, const ClusterView& cluster,
                                  std::optional<WallTime> now) {
-  backups::Exposure best;
-  if (!now) best.state = backups::Exposure::State::unknown;
+  backups::Exposure best = backups::exposure_of({}, now);
   json::Array listed;
-  for (const auto& [name, service] : services_in(view)) {
-    if (text_of(service, "kind") != backups::kind) continue;
-    backups::SavedState saved = backups::saved_state_of(
-        record::find_value(view, backups::states, name).value_or(Value::object()));
-    // After a restore, the row describes the old cluster until the service runs again.
-    if (const auto words = words_of_hex(saved.cluster); words && *words != cluster.words)
-      saved = {};
-    const auto exposure = backups::exposure_of(view, name, text_of(service, "state"), saved, now);
+  for (const auto& [name, service] : services_in(view, cluster)) {
+    if (service.kind != backups::kind) continue;
+    const backups::SavedState saved = backup_status(view, cluster, name, service, UINT64_MAX);
+    const auto exposure = backups::exposure_of(saved, now);
     if (listed.empty() || exposure.is_better_than(best)) best = exposure;
     listed.push_back(service_recovery_value(view, saved, exposure));
   }
@@ -68,10 +69,9 @@ void show_recovery(const CallPtr& call) {
   const auto now = need->level == ReadLevel::linearizable
                        ? std::optional{call->context->clock.wall()}
                        : std::nullopt;
-  read(call, *need,
-       [now, cluster = call->backend().cluster().cluster](const record::StateReader& view) {
-         return recovery_response(view, cluster, now);
-       });
+  read(call, *need, [now, cluster = call->backend().cluster()](const record::StateReader& view) {
+    return recovery_response(view, cluster, now);
+  });
 }
 
 }  // namespace mainstay::api

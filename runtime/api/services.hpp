@@ -1,17 +1,33 @@
 // Services as the API shows them; internal to runtime/api.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "runtime/api/context.hpp"
 #include "runtime/base/json.hpp"
+#include "runtime/cluster/recovery.hpp"
+#include "runtime/placement/health.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::api {
 
-// By name, each as GET /v1/services has it.
-std::map<std::string, json::Value> services_in(const record::StateReader& view);
+// The members to which this node has no link.
+std::set<std::uint64_t> silent_members(const ClusterView& cluster);
+
+std::map<std::string, placement::Health> services_in(const record::StateReader& view,
+                                                     const ClusterView& cluster);
+
+// The fields that the API shows for both a service and an adapter.
+void add_placement(json::Value& object, const placement::Health& health);
+
+// The status of a backup service. It reads at most `commits_max` of the unsaved commits.
+cluster::backups::SavedState backup_status(const record::StateReader& view,
+                                           const ClusterView& cluster, const std::string& name,
+                                           const placement::Health& service,
+                                           std::uint64_t commits_max);
 
 void add_service_letter_routes(Routes& routes);
 

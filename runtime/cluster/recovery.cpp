@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -19,8 +20,8 @@ namespace {
 
 // The same limit as in the alert on the restorable time.
 constexpr Millis unsaved_time_max{60'000};
-// Later commits are counted without being read, so the count is then an upper bound.
-constexpr std::uint64_t unsaved_commits_read_max = 2'000;
+// Later commits are counted without being read.
+constexpr std::uint64_t commits_read_max = 2'000;
 
 json::Value span_value(const std::string& from, const std::string& until) {
   return json::Value::object(
@@ -39,23 +40,24 @@ json::Value listed_set_value(const Listing::Set& set) {
   return value;
 }
 
-// Leaves the figures unknown if the retained changes do not reach back to the backup.
-void measure_loss(const record::StateReader& view, record::Revision saved, WallTime now,
-                  Exposure& exposure) {
-  const record::Counters counters = view.counters();
-  if (saved < counters.floor) return;
-  const record::TimeState times = record::read_time_state(view);
-  std::optional<WallTime> oldest;
-  std::uint64_t commits = 0, read = 0;
-  view.scan_commits(saved, [&](const record::Commit& commit) {
-    const bool is_last = ++read == unsaved_commits_read_max;
-    if (is_bookkeeping(commit) && (!is_last || commit.revision == counters.revision)) return true;
-    if (!oldest) oldest = WallTime{Millis{times.time_of(commit)}};
-    commits += 1 + (is_last ? counters.revision - commit.revision : 0);
-    return !is_last;
-  });
-  exposure.lost_commits = commits;
-  exposure.lost_time = std::max(Millis{}, std::chrono::floor<Millis>(now - oldest.value_or(now)));
+Cause cause_in(const json::Value& row) {
+  const std::string problem = text_of(row, "problem");
+  if (problem.empty()) return Cause::none;
+  if (const json::Value* stored = row.find("problem_cause");
+      stored != nullptr && text_of(*stored, "since") == text_of(row, "problem_since")) {
+    const auto* name =
+        std::find(cause_names.begin() + 1, cause_names.end(), text_of(*stored, "code"));
+    return name == cause_names.end() ? Cause::repository_error
+                                     : static_cast<Cause>(name - cause_names.begin());
+  }
+  // Releases up to 0.6.0 store only these words.
+  for (const auto& [words, cause] :
+       {std::pair{"does not match this cluster", Cause::repository_diverged},
+        {": conflict: ", Cause::repository_wrong},
+        {"the repository has lost files", Cause::files_lost},
+        {"the nodes have different definitions", Cause::definitions_differ}})
+    if (problem.find(words) != std::string::npos) return cause;
+  return Cause::repository_error;
 }
 
 }  // namespace
@@ -107,12 +109,45 @@ SavedState saved_state_of(const json::Value& row) {
   saved.repository = text_of(row, "repository");
   saved.problem = text_of(row, "problem");
   if (const json::Value* running = row.find("running")) saved.running = text_of(*running, "what");
+  saved.cause = cause_in(row);
+  saved.at = time_of(text_of(row, "at"));
+  saved.problem_since = time_of(text_of(row, "problem_since"));
   saved.restorable_until = time_of(text_of(row, "restorable_until"));
+  saved.next_full = time_of(text_of(row, "next_full"));
   saved.revision = json::number_at(row, "revision");
-  for (const char* type : {"full", "increment"})
-    if (const json::Value* set = row.find(type))
+  for (const auto& [type, newest] :
+       {std::pair{"full", &saved.full}, {"increment", &saved.increment}})
+    if (const json::Value* set = row.find(type)) {
+      *newest = {text_of(*set, "set"), time_of(text_of(*set, "at"))};
       saved.newest_set_entry = std::max(saved.newest_set_entry, json::number_at(*set, "entry"));
+    }
+  saved.name = text_of(row, "service");
+  saved.state = text_of(row, "state");
+  saved.definitions_differ = json::flag_at(row, "definitions_differ");
+  if (!json::flag_at(row, "behind", true)) saved.unsaved_commits = 0;
+  saved.unsaved_since = time_of(text_of(row, "unsaved_since"));
   return saved;
+}
+
+// Leaves the figures unknown if the retained changes do not reach back to the backup.
+void measure_loss(const record::StateReader& view, std::uint64_t commits_max, SavedState& saved) {
+  if (saved.revision == 0 && !saved.restorable_until) return;
+  const auto revision =
+      saved.revision != 0 ? saved.revision
+                          : record::revision_at_time(view, sys::millis_of(*saved.restorable_until));
+  const record::Counters counters = view.counters();
+  if (!revision || *revision < counters.floor) return;
+  const record::TimeState times = record::read_time_state(view);
+  std::uint64_t commits = 0, read = 0;
+  view.scan_commits(*revision, [&](const record::Commit& commit) {
+    const bool is_last = ++read == commits_read_max;
+    if (is_bookkeeping(commit) && (!is_last || commit.revision == counters.revision)) return true;
+    if (!saved.unsaved_since) saved.unsaved_since = WallTime{Millis{times.time_of(commit)}};
+    if (++commits < commits_max && !is_last) return true;
+    commits += counters.revision - commit.revision;
+    return false;
+  });
+  saved.unsaved_commits = commits;
 }
 
 std::string_view to_string(Exposure::State state) {
@@ -128,11 +163,12 @@ bool Exposure::is_better_than(const Exposure& other) const {
 }
 
 std::string Exposure::text() const {
-  if (state == State::unknown)
+  if (state == State::unknown && reason.empty())
     return "what a disaster would lose is unknown, because this node's data may be out of date";
   if (service.empty())
     return "a disaster would lose all data, because no backup service is configured";
   const std::string why = reason.empty() ? "" : ". Service " + service + ": " + reason;
+  if (state == State::unknown) return "what a disaster would lose is unknown" + why;
   if (!restorable_until)
     return "a disaster could lose all data, because no backup is known to be restorable" + why;
   if (lost_commits == 0) return "a disaster would lose nothing right now" + why;
@@ -143,25 +179,47 @@ std::string Exposure::text() const {
                      lost_commits == 1 ? "" : "s", why);
 }
 
-Exposure exposure_of(const record::StateReader& view, const std::string& service,
-                     const std::string& service_state, const SavedState& saved,
-                     std::optional<WallTime> now) {
+Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   using State = Exposure::State;
   Exposure exposure;
-  exposure.service = service;
-  exposure.restorable_until = saved.restorable_until;
-  exposure.reason = service_state == "running" ? saved.problem : "its state is " + service_state;
-  if (!now) exposure.state = State::unknown;
-  if (!now || !saved.restorable_until) return exposure;
-  const auto revision =
-      saved.revision != 0 ? saved.revision
-                          : record::revision_at_time(view, sys::millis_of(*saved.restorable_until));
-  if (revision) measure_loss(view, *revision, *now, exposure);
-  const bool is_recent = exposure.lost_time && *exposure.lost_time <= unsaved_time_max;
-  exposure.state = is_recent && saved.revision != 0 ? State::safe : State::behind;
-  if (!exposure.reason.empty()) exposure.state = State::failing;
-  if (exposure.state == State::safe && exposure.lost_commits == 0) exposure.restorable_until = now;
-  return exposure;
+  const auto judged = [&exposure](State state, Cause cause) {
+    exposure.state = state;
+    exposure.cause = cause;
+    return exposure;
+  };
+  // What the service saved earlier is not known to be in this repository.
+  const bool is_void =
+      saved.cause == Cause::repository_wrong || saved.cause == Cause::repository_diverged;
+  exposure.service = saved.name;
+  if (!is_void) exposure.restorable_until = saved.restorable_until;
+  if (!now) return judged(State::unknown, Cause::stale);
+  const auto age_of = [until = *now](std::optional<WallTime> time) {
+    return std::max(Millis{}, std::chrono::floor<Millis>(until - time.value_or(until)));
+  };
+  if (saved.at) exposure.report_age = age_of(saved.at);
+  const bool runs = saved.state == "running";
+  const Cause fault = runs || is_void ? saved.cause : Cause::not_running;
+  exposure.reason = fault == Cause::not_running ? "its state is " + saved.state : saved.problem;
+  const Millis unsaved =
+      saved.unsaved_commits == 0
+          ? Millis{}
+          : age_of(saved.unsaved_since ? saved.unsaved_since : saved.restorable_until);
+  const bool is_late = unsaved > unsaved_time_max;
+  exposure.needs_attention =
+      is_void || is_late || (!saved.restorable_until && saved.running.empty()) ||
+      (saved.cause != Cause::definitions_differ && age_of(saved.problem_since) > unsaved_time_max);
+  if (!saved.restorable_until)
+    return judged(State::no_backup, fault == Cause::none ? Cause::not_confirmed : fault);
+  if (is_void) return judged(State::failing, fault);
+  if (saved.state == "unknown") return judged(State::unknown, Cause::stale);
+  exposure.lost_commits = saved.unsaved_commits;
+  if (saved.unsaved_commits) exposure.lost_time = unsaved;
+  if (fault != Cause::none) return judged(State::failing, fault);
+  if (is_late) return judged(State::behind, Cause::late);
+  if (saved.revision == 0) return judged(State::behind, Cause::not_confirmed);
+  // A service reports nothing while nobody writes.
+  if (saved.unsaved_commits == 0) exposure.restorable_until = now;
+  return judged(State::safe, Cause::none);
 }
 
 void extend_newest_window(Listing& listing, const SavedState& saved, const Exposure& exposure) {

@@ -10,6 +10,7 @@
 
 #include "runtime/base/json.hpp"
 #include "runtime/base/time.hpp"
+#include "runtime/cluster/backup_cause.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::cluster::backups {
@@ -43,21 +44,39 @@ struct Listing {
 json::Value to_value(const Listing& listing);
 Listing listing_of(const json::Value& row);
 
-// What the exposure depends on in a service's row in `states`.
+// A backup service's row in `states`, and what the cluster knows about that service.
 struct SavedState {
+  struct Set {
+    std::string name;
+    std::optional<WallTime> at;
+  };
   std::string cluster, repository, problem;
-  std::string running;  // the kind of the backup in progress, or ""
-  std::optional<WallTime> restorable_until;
+  Cause cause = Cause::none;  // of the problem
+  std::string running;        // the kind of the backup in progress, or ""
+  std::optional<WallTime> at, problem_since, restorable_until, next_full;
+  Set full, increment;            // the newest of each kind
   record::Revision revision = 0;  // the last commit that can be restored; 0 if it is not known
   std::uint64_t newest_set_entry = 0;
+
+  // The row does not have the rest.
+  std::string name, state;  // of the service, as in GET /v1/services
+  bool definitions_differ = false;
+  std::optional<std::uint64_t> unsaved_commits;  // empty if they cannot be counted
+  std::optional<WallTime> unsaved_since;         // the time of the oldest one
 };
+// Reads a row, or an item of GET /v1/backups, of any release.
 SavedState saved_state_of(const json::Value& row);
+// Sets the last two members. Beyond `commits_max`, the count is an upper bound.
+void measure_loss(const record::StateReader& view, std::uint64_t commits_max, SavedState& saved);
 
 struct Exposure {
   // From best to worst.
   enum class State : std::uint8_t { safe, behind, failing, unknown, no_backup };
 
   State state = State::no_backup;
+  Cause cause = Cause::none;
+  std::optional<Millis> report_age;  // An idle service reports once an hour.
+  bool needs_attention = false;  // The cause has lasted for a minute, or will not end by itself.
   std::string service;
   std::optional<WallTime> restorable_until;
   // Both are empty if they are not known.
@@ -70,10 +89,8 @@ struct Exposure {
 };
 std::string_view to_string(Exposure::State state);
 
-// `service_state` is as in GET /v1/services. `now` is empty if the view may be stale.
-Exposure exposure_of(const record::StateReader& view, const std::string& service,
-                     const std::string& service_state, const SavedState& saved,
-                     std::optional<WallTime> now);
+// The only judgement of a backup service. `now` is empty if `saved` may be stale.
+Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now);
 
 // A listing is some minutes old. This extends its newest window to what the service has saved
 // since.

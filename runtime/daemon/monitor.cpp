@@ -3,14 +3,9 @@
 #include <algorithm>
 #include <condition_variable>
 #include <functional>
-#include <set>
 #include <utility>
 
-#include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/heartbeat.hpp"
-#include "runtime/placement/quarantine.hpp"
-#include "runtime/placement/region_role.hpp"
-#include "runtime/record/rows.hpp"
+#include "runtime/integration/hub/status/adapter_health.hpp"
 
 namespace mainstay::daemon {
 
@@ -32,37 +27,12 @@ std::jthread repeat_every(Millis interval, std::function<void()> work) {
   }};
 }
 
-// The adapters that a node defines and that are not paused. None runs in a standby region.
-std::set<std::string> active_adapters(const record::StateReader& view) {
-  using placement::adapters;
-  std::set<std::string> names;
-  if (placement::region_role(view).is_standby) return names;
-  record::scan_rows(view, adapters.nodes, "", [&names](std::string_view, const json::Value& row) {
-    if (const auto node = placement::node_of(adapters, row))
-      for (const placement::Candidate& one : node->candidates) names.insert(one.name);
-    return true;
-  });
-  std::erase_if(names, [&view](const std::string& name) {
-    return placement::find_placement(view, adapters, name).paused;
-  });
-  return names;
-}
-
 // How long the slowest heartbeat took, or how long an overdue one has been missing.
 std::optional<double> worst_heartbeat_seconds(const record::StateReader& view, WallTime now) {
   std::optional<double> worst;
-  for (const std::string& adapter : active_adapters(view))
-    record::scan_rows(view, integration::hub::paths, adapter + "/",
-                      [&worst, now](std::string_view, const json::Value& row) {
-                        const auto path = integration::path_row(row);
-                        if (!path || (path->arrived.empty() && !is_overdue(*path, now)))
-                          return true;
-                        const std::chrono::duration<double> delay = is_overdue(*path, now)
-                                                                        ? heartbeat_age(*path, now)
-                                                                        : heartbeat_delay(*path);
-                        worst = std::max(worst.value_or(0), delay.count());
-                        return true;
-                      });
+  for (const auto& [name, health] : integration::adapter_health(view, now, {}))
+    if (health.delay && !health.hosting.placed.paused && !health.hosting.hosts.empty())
+      worst = std::max(worst.value_or(0), std::chrono::duration<double>{*health.delay}.count());
   return worst;
 }
 

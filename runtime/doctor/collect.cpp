@@ -206,19 +206,7 @@ ReconciliationSeen reconciliation_of(const json::Value& reconciliation) {
 }
 
 BackupSeen backup_of(const json::Value& backup) {
-  BackupSeen seen;
-  seen.name = text_of(backup, "service");
-  seen.state = text_of(backup, "state");
-  seen.behind = flag_at(backup, "behind");
-  seen.restorable_until = time_at(backup, "restorable_until");
-  if (const json::Value* full = backup.find("full")) seen.last_full = time_at(*full, "at");
-  seen.next_full = time_at(backup, "next_full");
-  seen.makes_a_set = backup.find("running") != nullptr;
-  seen.problem = text_of(backup, "problem");
-  if (seen.problem.empty() && flag_at(backup, "definitions_differ"))
-    seen.problem = "the nodes have different definitions of this service";
-  seen.problem_since = time_at(backup, "problem_since");
-  return seen;
+  return cluster::backups::saved_state_of(backup);
 }
 
 DrillSeen drill_of(const json::Value& drill) {

@@ -11,14 +11,19 @@ namespace mainstay::doctor {
 
 namespace {
 
-// A repository may be away for as long, and a set may take so long to begin.
-constexpr std::int64_t still_seconds_max = 300;
+using BackupCause = cluster::backups::Cause;
+
 constexpr std::int64_t overdue_seconds_max = 24 * 3600;
 constexpr std::int64_t drill_overdue_seconds_max = 2 * 3600;
 
 std::int64_t seconds_behind(const Evidence& evidence, std::int64_t unix_seconds) {
   return std::chrono::duration_cast<std::chrono::seconds>(evidence.now.time_since_epoch()).count() -
          unix_seconds;
+}
+
+// Unix seconds, or 0.
+std::int64_t seconds_or_zero(std::optional<WallTime> time) {
+  return std::chrono::system_clock::to_time_t(time.value_or(WallTime{}));
 }
 
 std::string name_of(const BackupSeen& backup) {
@@ -28,23 +33,20 @@ std::string name_of(const BackupSeen& backup) {
 // What the service says, or how it does when it says nothing.
 std::string reason(const BackupSeen& backup) {
   if (!backup.problem.empty()) return backup.problem;
-  return backup.makes_a_set ? "the service is still taking a backup"
-                            : "the service is " + backup.state;
+  return !backup.running.empty() ? "the service is still taking a backup"
+                                 : "the service is " + backup.state;
 }
 
-// The words are those of backup::Guard.
 bool has_other_history(const BackupSeen& backup) {
-  return backup.problem.find("does not match this cluster") != std::string::npos;
-}
-
-bool has_different_definitions(const BackupSeen& backup) {
-  return backup.problem.starts_with("the nodes have different definitions");
+  return backup.cause == BackupCause::repository_diverged;
 }
 
 void backup_definitions_differ(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups)
-    if (has_different_definitions(backup))
-      found.add(name_of(backup), backup.problem,
+    if (const bool reports = backup.cause == BackupCause::definitions_differ;
+        reports || backup.definitions_differ)
+      found.add(name_of(backup),
+                reports ? backup.problem : "the nodes have different definitions of this service",
                 "copy the same " + backup.name +
                     ".toml to every node. `mainstay service list --json` shows a hash of each "
                     "node's definition",
@@ -64,7 +66,7 @@ void backup_diverged(const Evidence& evidence, Found& found) {
 
 void backup_missing(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups) {
-    if (backup.last_full != 0 || backup.makes_a_set || has_other_history(backup)) continue;
+    if (backup.full.at || !backup.running.empty() || has_other_history(backup)) continue;
     found.add(
         name_of(backup), "no full backup has finished yet: " + reason(backup),
         backup.state == "paused"
@@ -79,42 +81,38 @@ void backup_missing(const Evidence& evidence, Found& found) {
 
 void backup_stands_still(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups) {
-    if (backup.last_full == 0 || has_other_history(backup)) continue;
-    const bool log =
-        backup.behind && seconds_behind(evidence, backup.restorable_until) > still_seconds_max;
-    // A wrong or shared repository does not recover by itself, so it is reported at once.
-    const bool other = !backup.problem.empty() && !has_different_definitions(backup) &&
-                       (backup.problem.find(to_string(Errc::conflict)) != std::string::npos ||
-                        seconds_behind(evidence, backup.problem_since) > still_seconds_max);
-    if (!log && !other) continue;
+    if (!backup.full.at || has_other_history(backup)) continue;
+    const auto exposure = exposure_of(backup, evidence.now);
+    if (!exposure.needs_attention) continue;
+    const std::int64_t until = seconds_or_zero(exposure.restorable_until);
     found.add(
         name_of(backup),
-        backup.restorable_until == 0
-            ? reason(backup)
-            : fmt::format("the backup can restore the data only up to {}. Reason: {}",
-                          time_text(backup.restorable_until), reason(backup)),
+        until == 0 ? reason(backup)
+                   : fmt::format("the backup can restore the data only up to {}. Reason: {}",
+                                 time_text(until), reason(backup)),
         backup.state == "paused"
             ? "mainstay service resume " + backup.name
             : "run `mainstay backup status` and fix the problem with the repository. The service "
               "retries automatically",
         {{"service", backup.name},
          {"state", backup.state},
-         {"restorable_until", time_value(backup.restorable_until)},
+         {"restorable_until", time_value(until)},
          {"detail", backup.problem}});
   }
 }
 
 void backup_overdue(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups)
-    if (backup.last_full != 0 && backup.next_full != 0 && !backup.makes_a_set &&
-        seconds_behind(evidence, backup.next_full) > overdue_seconds_max)
+    if (backup.full.at && backup.next_full && backup.running.empty() &&
+        seconds_behind(evidence, seconds_or_zero(backup.next_full)) > overdue_seconds_max)
       found.add(name_of(backup),
                 fmt::format("the last full backup was made at {}, and the next one was due at {}",
-                            time_text(backup.last_full), time_text(backup.next_full)),
+                            time_text(seconds_or_zero(backup.full.at)),
+                            time_text(seconds_or_zero(backup.next_full))),
                 "mainstay backup run " + backup.name + " --full --wait",
                 {{"service", backup.name},
-                 {"last_full", time_value(backup.last_full)},
-                 {"due", time_value(backup.next_full)}});
+                 {"last_full", time_value(seconds_or_zero(backup.full.at))},
+                 {"due", time_value(seconds_or_zero(backup.next_full))}});
 }
 
 void drill_failed(const Evidence& evidence, Found& found) {
@@ -205,7 +203,7 @@ constexpr std::array backup_table{
               "a backup service has never finished a full backup",
               "you cannot restore the cluster from this repository", backup_missing},
     Condition{"backup-stands-still", Severity::warning,
-              "a backup service has not saved new writes for five minutes",
+              "a backup service has not saved new writes for a minute",
               "if all nodes fail, you lose the writes that are not backed up", backup_stands_still},
     Condition{
         "backup-overdue", Severity::warning, "a full backup is more than one day overdue",

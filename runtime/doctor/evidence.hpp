@@ -12,6 +12,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/cluster/cluster_view.hpp"
+#include "runtime/cluster/recovery.hpp"
 #include "runtime/config/config.hpp"
 #include "runtime/upgrade/plan.hpp"
 
@@ -100,17 +101,7 @@ struct ServiceSeen {
   std::uint64_t dead_letters = 0;
 };
 
-// A service that makes backups. Times in Unix seconds; 0: none.
-struct BackupSeen {
-  std::string name;
-  std::string state;  // of the service
-  bool behind = false;
-  std::int64_t restorable_until = 0;
-  std::int64_t last_full = 0, next_full = 0;
-  bool makes_a_set = false;
-  std::string problem;
-  std::int64_t problem_since = 0;
-};
+using BackupSeen = cluster::backups::SavedState;
 
 // A service that restores backups as a test. Times in Unix seconds; 0: none.
 struct DrillSeen {

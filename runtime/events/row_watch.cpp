@@ -76,7 +76,7 @@ Events RowWatch::observe(const record::StateReader& view, WallTime now) {
   watch_workers(view, placement::services, services_);
   watch_workers(view, placement::adapters, adapters_);
   record::scan_rows(view, backups::states, "", [this](std::string_view name, const Value& row) {
-    watch_backup(std::string{name}, row);
+    watch_backup(std::string{name}, backups::saved_state_of(row));
     return true;
   });
   record::scan_rows(view, backups::drills, "", [this](std::string_view name, const Value& row) {
@@ -168,7 +168,7 @@ void RowWatch::watch_letters(const placement::Tables& tables, const std::string&
   found_.push_back(std::move(event));
 }
 
-void RowWatch::watch_backup(const std::string& name, const Value& row) {
+void RowWatch::watch_backup(const std::string& name, const backups::SavedState& saved) {
   Backup& known = backups_[name];
   const auto report = [&](WallTime time, const char* code, const std::string& what) -> Event& {
     found_.push_back({time,
@@ -180,23 +180,21 @@ void RowWatch::watch_backup(const std::string& name, const Value& row) {
     return found_.back();
   };
   for (const std::string type : {"full", "increment"}) {
-    const Value* set = row.find(type);
-    if (set == nullptr || known.sets[type] == text_of(*set, "set")) continue;
-    known.sets[type] = text_of(*set, "set");
-    report(time_or_now(text_of(*set, "at")), "backup_completed",
+    const backups::SavedState::Set& set = type == "full" ? saved.full : saved.increment;
+    if (set.name.empty() || std::exchange(known.sets[type], set.name) == set.name) continue;
+    report(std::min(set.at.value_or(now_), now_), "backup_completed",
            type == "full" ? "completed a full backup" : "completed a differential backup")
         .parameters.emplace_back("type", Value::string(type));
   }
-  const std::string problem = text_of(row, "problem");
+  const std::string& problem = saved.problem;
   if (!problem.empty() && !known.failing_since) {
-    known.failing_since = time_or_now(text_of(row, "problem_since"));
+    known.failing_since = std::min(saved.problem_since.value_or(now_), now_);
     Event& event = report(*known.failing_since, "backup_failed", "cannot back up: " + problem);
     event.severity = Severity::error;
     event.parameters.emplace_back("problem", Value::string(problem));
   }
   // A service that has just started reports no problem yet, which proves nothing.
-  const auto saved_until = time_of(text_of(row, "restorable_until"));
-  if (problem.empty() && known.failing_since && saved_until > known.failing_since) {
+  if (problem.empty() && known.failing_since && saved.restorable_until > known.failing_since) {
     known.failing_since.reset();
     report(now_, "backup_recovered", "is backing up again");
   }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "runtime/cluster/recovery.hpp"
 #include "runtime/events/event_log.hpp"
 #include "runtime/events/region_watch.hpp"
 #include "runtime/integration/hub/letters/letter_counter.hpp"
@@ -45,7 +46,7 @@ class RowWatch {
                        placement::Placement placed);
   void watch_letters(const placement::Tables& tables, const std::string& name, Worker& worker,
                      std::size_t letters);
-  void watch_backup(const std::string& name, const json::Value& row);
+  void watch_backup(const std::string& name, const cluster::backups::SavedState& saved);
   void watch_drill(const std::string& name, const json::Value& row);
   void watch_upgrade(const upgrade::Plan& plan);
   WallTime time_or_now(const std::string& text) const;

@@ -11,6 +11,8 @@ namespace {
 namespace backups = cluster::backups;
 using http::Method;
 
+constexpr const char* saved_at = "2023-11-14T22:13:20.000Z";
+
 class BackupsTest : public testing::Test, protected ApiFixture {
  protected:
   BackupsTest() {
@@ -24,7 +26,7 @@ class BackupsTest : public testing::Test, protected ApiFixture {
   void save_all(const std::string& problem = "") {
     const auto revision = backend.revision();
     json::Value row = json::Value::object({{"revision", json::Value::number(revision)},
-                                           {"restorable_until", json::Value::string("then")}});
+                                           {"restorable_until", json::Value::string(saved_at)}});
     record::set_if_any(row, "problem", problem);
     put_row(backend, backups::states, "backup", row);
   }
@@ -57,21 +59,21 @@ TEST_F(BackupsTest, WhatIsSavedWhileNobodyWritesIsRestorableUntilNow) {
   clock.passed += Millis{3'600'000};
   EXPECT_EQ(told().at("behind"), false);
   EXPECT_EQ(told().at("restorable_until"), "2023-11-14T23:13:20.000Z");
-  EXPECT_EQ(told("?level=local").at("restorable_until"), "then") << "the view may be an old one";
+  EXPECT_EQ(told("?level=local").at("restorable_until"), saved_at) << "the view may be an old one";
   put_row(backend, "orders", "A-1", json::Value::object());
   EXPECT_EQ(told().at("behind"), true);
-  EXPECT_EQ(told().at("restorable_until"), "then");
+  EXPECT_EQ(told().at("restorable_until"), saved_at);
 }
 
 TEST_F(BackupsTest, AServiceThatCannotSaveDoesNotPromiseThePresent) {
   save_all("the repository is gone");
   EXPECT_EQ(told().at("behind"), false);
-  EXPECT_EQ(told().at("restorable_until"), "then");
+  EXPECT_EQ(told().at("restorable_until"), saved_at);
   EXPECT_EQ(ask(Method::post, "/v1/services/backup/pause").status, 200);
   save_all();
   EXPECT_EQ(told().at("state"), "paused");
   EXPECT_EQ(told().at("behind"), false);
-  EXPECT_EQ(told().at("restorable_until"), "then");
+  EXPECT_EQ(told().at("restorable_until"), saved_at);
 }
 
 TEST_F(BackupsTest, DrillsAreShownWithWhatCameOfTheLastOne) {

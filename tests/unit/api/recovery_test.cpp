@@ -9,10 +9,12 @@ class RecoveryTest : public FlowFixture {
  protected:
   // The service reports that it has saved everything up to now.
   void save_all(const std::string& more = "") {
-    put_row(backend, cluster::backups::states, "backup",
-            json::parse(R"({"repository":"/mnt","full":{"entry":9},"restorable_until":")" + now() +
-                        R"(","revision":)" + std::to_string(backend.revision()) + more + "}")
-                .value());
+    put_row(
+        backend, cluster::backups::states, "backup",
+        json::parse(R"({"repository":"/mnt","full":{"entry":9,"at":"2023-01-01T00:00:00Z"},)"
+                    R"("restorable_until":")" +
+                    now() + R"(","revision":)" + std::to_string(backend.revision()) + more + "}")
+            .value());
   }
   void write_order() {
     clock.passed += Millis{1'000};
@@ -53,6 +55,47 @@ TEST_F(RecoveryTest, TheLossIsWhatWasWrittenSinceTheLastSavedCommit) {
   clock.passed += std::chrono::hours{50};
   write_order();
   EXPECT_EQ(exposure(), "failing null null") << "the unsaved commits can no longer be counted";
+}
+
+TEST_F(RecoveryTest, TheLossIsUnknownIfTheRepositoryIsNotTheOneThatWasWritten) {
+  fill_services(backend);
+  const auto report = [this](const std::string& problem, const std::string& coded_at) {
+    save_all(R"(,"problem":")" + problem + R"(","problem_since":")" + now() +
+             R"(","problem_cause":{"code":"repository_wrong","since":")" + coded_at + R"("})");
+    return exposure() + " " + at(get("/v1/recovery"), "/exposure/cause");
+  };
+  EXPECT_EQ(report("any words", now()), "failing null null repository_wrong");
+  EXPECT_THAT(at(get("/v1/recovery"), "/exposure/text"), testing::HasSubstr("could lose all"));
+  // Release 0.6.0 has run the service since, and has kept the old code.
+  EXPECT_EQ(report("the disk is full", "earlier"), "failing 0 0 repository_error");
+  EXPECT_EQ(report("cannot use it: conflict: empty", "earlier"),
+            "failing null null repository_wrong");
+}
+
+TEST_F(RecoveryTest, TheReportOfASilentNodeProvesNothing) {
+  fill_services(backend);
+  save_all();
+  backend.cluster_view.members.resize(1);
+  backend.cluster_view.members[0].id = NodeId{3};
+  backend.cluster_view.members[0].connected = false;
+  EXPECT_EQ(exposure(), "unknown null null");
+  EXPECT_EQ(at(get("/v1/services"), "/services/0/state"), "unknown");
+}
+
+TEST_F(RecoveryTest, DoctorAgreesOnWhenABackupIsLate) {
+  fill_services(backend);
+  save_all();
+  const auto is_reported = [this] {
+    return get("/v1/doctor").body.view().find("backup-stands-still") != std::string::npos;
+  };
+  clock.passed += std::chrono::minutes{30};
+  write_order();
+  clock.passed += Millis{60'000};
+  EXPECT_EQ(exposure(), "protected 1 60000");
+  EXPECT_FALSE(is_reported()) << "the idle time before the write does not count";
+  clock.passed += Millis{1};
+  EXPECT_EQ(exposure(), "behind 1 60001");
+  EXPECT_TRUE(is_reported());
 }
 
 TEST_F(RecoveryTest, TheNewestWindowGrowsOnlyWhileTheListingIsCurrent) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -28,8 +29,8 @@ void judge_paths(const record::StateReader& view, const std::string& adapter, Wa
     const auto path = path_row(value);
     if (!path) return true;
     if (path->path == export_path) health.exported_until = path->sent;
-    all_measured = all_measured && !path->sent.empty();
     const bool is_late = is_overdue(*path, now);
+    all_measured = all_measured && (is_late || !path->sent.empty());
     const Millis delay = is_late ? heartbeat_age(*path, now) : heartbeat_delay(*path);
     health.delay = std::max(health.delay.value_or(Millis{}), delay);
     if (path->breaker == "open") worsen(health, AdapterState::breaker_open, path->trouble);
@@ -43,12 +44,17 @@ void judge_paths(const record::StateReader& view, const std::string& adapter, Wa
   health.delay.reset();
 }
 
-void judge_placement(const placement::Placement& placed, const std::set<std::uint64_t>& silent,
-                     AdapterHealth& health) {
+void judge_placement(const std::set<std::uint64_t>& silent, AdapterHealth& health) {
+  const placement::Health& hosting = health.hosting;
+  const placement::Placement& placed = hosting.placed;
+  for (const auto& [node, mistake] : hosting.mistakes)
+    worsen(health, AdapterState::misconfigured, fmt::format("node {}: {}", node, mistake));
   if (health.kind.empty())
     worsen(health, AdapterState::not_defined,
            health.state == AdapterState::misconfigured ? health.detail
                                                        : "no node has its definition file");
+  if (hosting.state == placement::Health::State::stopped)
+    worsen(health, AdapterState::failing, hosting.detail.empty() ? hosting.cause : hosting.detail);
   if (placed.node == 0) worsen(health, AdapterState::no_node, "no node runs it");
   if (silent.contains(placed.node))
     worsen(health, AdapterState::no_node, fmt::format("node {} does not respond", placed.node));
@@ -68,29 +74,15 @@ std::string_view to_string(AdapterState state) {
 std::map<std::string, AdapterHealth> adapter_health(const record::StateReader& view, WallTime now,
                                                     const std::set<std::uint64_t>& silent) {
   std::map<std::string, AdapterHealth> all;
-  std::map<std::string, placement::Placement> placements;
-  scan_rows(view, hub::adapters, "", [&](std::string_view name, const json::Value& value) {
-    const auto placed = placement::placement_of(placement::adapters, value);
-    if (placed) placements[std::string{name}] = *placed;
-    all[std::string{name}].node = placed ? placed->node : 0;
-    return true;
-  });
-  scan_rows(view, hub::nodes, "", [&all](std::string_view, const json::Value& value) {
-    const auto node = placement::node_of(placement::adapters, value);
-    if (!node) return true;
-    for (const placement::Candidate& candidate : node->candidates) {
-      AdapterHealth& health = all[candidate.name];
-      health.kind = candidate.kind;
-      if (health.node == node->node) health.definition_hash = candidate.hash;
-    }
-    for (const auto& [name, mistake] : node->mistakes)
-      worsen(all[name], AdapterState::misconfigured,
-             fmt::format("node {}: {}", node->node, mistake));
-    return true;
-  });
   const placement::RegionRole role = placement::region_role(view);
-  for (auto& [name, health] : all) {
-    judge_placement(placements[name], silent, health);
+  for (auto& [name, hosting] : placement::health_of(view, placement::adapters, silent)) {
+    AdapterHealth& health = all[name];
+    health.kind = hosting.kind;
+    health.node = hosting.placed.node;
+    if (const auto host = hosting.hosts.find(health.node); host != hosting.hosts.end())
+      health.definition_hash = host->second.candidate.hash;
+    health.hosting = std::move(hosting);
+    judge_placement(silent, health);
     if (role.is_standby) {
       worsen(health, AdapterState::standby, standby_detail(role));
       continue;

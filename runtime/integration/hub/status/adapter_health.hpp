@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/placement/health.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::integration {
@@ -21,7 +22,7 @@ enum class AdapterState : std::uint8_t {
   misconfigured,  // a node cannot read its files
   verifying,      // after a restore or a take-over
   overdue,        // heartbeats are missing
-  failing,        // calls to the external system fail
+  failing,        // its workers, or its calls to the external system, fail
   breaker_open,
   no_node,
   not_defined,
@@ -41,6 +42,7 @@ struct AdapterHealth {
   std::optional<Millis> delay;  // of its slowest path; empty until every path has a heartbeat
   std::string definition_hash;  // on its node
   std::string exported_until;   // every earlier change has been mapped to outbound operations
+  placement::Health hosting;
 };
 
 // By name. `silent` are the nodes that do not respond.

@@ -131,32 +131,31 @@ std::vector<Case> cases() {
        {"backup-missing"},
        "no full backup has finished yet: the service is failed"},
       {"a log that is not saved any more",
-       [](Evidence& e) { e.backups[0].restorable_until = now_seconds - 301; },
+       [](Evidence& e) { e.backups[0].restorable_until = e.now - std::chrono::seconds{61}; },
        {"backup-stands-still"},
-       "restore the data only up to 2027-01-15T07:54:59Z. Reason: the service is running"},
+       "restore the data only up to 2027-01-15T07:58:59Z. Reason: the service is running"},
       {"a repository that is full, while nobody writes",
        [](Evidence& e) {
-         e.backups[0].behind = false;
-         e.backups[0].restorable_until = now_seconds - day;
+         e.backups[0].unsaved_commits = 0;
+         e.backups[0].restorable_until = e.now - std::chrono::seconds{day};
          e.backups[0].problem = "no space left";
-         e.backups[0].problem_since = now_seconds - 301;
+         e.backups[0].problem_since = e.now - std::chrono::seconds{61};
        },
        {"backup-stands-still"},
        "no space left"},
       {"nodes that are older than their backups",
        [](Evidence& e) {
-         e.backups[0].problem = "the repository '/mnt' does not match this cluster (conflict)";
+         e.backups[0].problem = "any words";
+         e.backups[0].cause = cluster::backups::Cause::repository_diverged;
        },
        {"backup-diverged"},
-       "does not match this cluster"},
+       "any words"},
       {"a key that was changed on one node only",
-       [](Evidence& e) {
-         e.backups[0].problem = "the nodes have different definitions of this service";
-       },
+       [](Evidence& e) { e.backups[0].definitions_differ = true; },
        {"backup-definitions-differ"},
        "different definitions"},
       {"a full set that nobody makes",
-       [](Evidence& e) { e.backups[0].next_full = now_seconds - day - 1; },
+       [](Evidence& e) { e.backups[0].next_full = e.now - std::chrono::seconds{day + 1}; },
        {"backup-overdue"},
        "the next one was due at 2027-01-14T07:59:59Z"},
       {"a backup that cannot be restored",

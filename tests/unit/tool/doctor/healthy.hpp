@@ -104,10 +104,10 @@ inline Evidence healthy() {
   BackupSeen backup;
   backup.name = "vault";
   backup.state = "running";
-  backup.behind = true;
-  backup.restorable_until = now_seconds - 2;
-  backup.last_full = now_seconds - 3 * day;
-  backup.next_full = now_seconds + 4 * day;
+  backup.revision = 7;
+  backup.restorable_until = evidence.now - std::chrono::seconds{2};
+  backup.full.at = evidence.now - std::chrono::days{3};
+  backup.next_full = evidence.now + std::chrono::days{4};
   evidence.backups.push_back(backup);
   evidence.drills = {{"night", "running", now_seconds - 3600, now_seconds - day, true, ""},
                      {"weekly", "running", now_seconds + day, now_seconds - 6 * day, true, ""},

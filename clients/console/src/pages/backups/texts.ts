@@ -19,7 +19,7 @@ export const useTexts = defineTexts(
       behind: 'The backup service is behind. Check its state below, and the connection to its repository.',
       failing: 'The backup service is not saving new writes. Fix the problem that is shown below.',
       no_backup: 'The cluster has no backup that can be restored.',
-      unknown: 'This node cannot confirm the cluster’s latest write. The figures below are the last that it knows.',
+      unknown: 'This node cannot confirm the latest write or reach the backup service. The figures below are the last that it knows.',
     },
     protections: { protected: 'Up to date', behind: 'Behind', failing: 'Failing', no_backup: 'No backup', unknown: 'Unknown' },
     atRisk: 'Data at risk (RPO)',
@@ -47,6 +47,7 @@ export const useTexts = defineTexts(
     state: 'State',
     states: {
       running: 'Running', starting: 'Starting', failed: 'Failed', 'not started': 'Not started', 'not answering': 'Not responding',
+      unknown: 'Unknown',
       stuck: 'Stuck', paused: 'Paused', quarantined: 'Quarantined', waiting: 'Waiting for a node', 'not defined': 'Not defined',
     },
     node: 'Runs on',
@@ -156,7 +157,7 @@ export const useTexts = defineTexts(
       behind: '备份服务已落后。请检查下方的服务状态，以及它与备份仓库的连接。',
       failing: '备份服务没有保存新的写入。请解决下方显示的问题。',
       no_backup: '集群没有可以恢复的备份。',
-      unknown: '本节点无法确认集群的最新写入。以下是它最后掌握的数据。',
+      unknown: '本节点无法确认集群的最新写入，或无法连接备份服务。以下是它最后掌握的数据。',
     },
     protections: { protected: '已同步', behind: '已落后', failing: '故障', no_backup: '没有备份', unknown: '未知' },
     atRisk: '可能丢失的数据（RPO）',
@@ -184,6 +185,7 @@ export const useTexts = defineTexts(
     state: '状态',
     states: {
       running: '运行中', starting: '启动中', failed: '失败', 'not started': '未启动', 'not answering': '无响应',
+      unknown: '未知',
       stuck: '停滞', paused: '已暂停', quarantined: '已隔离', waiting: '等待分配节点', 'not defined': '未定义',
     },
     node: '所在节点',
