@@ -64,6 +64,7 @@ struct Node::Impl {
                   std::function<void(Result<std::string>)> done);
 
   Slot add(Row row) { return rows.emplace_back(std::move(row)).slot; }
+  Slot add_job(const std::string& name);
 
   caf::actor_system& system;
   const NodeParts parts;
@@ -116,6 +117,8 @@ struct Node::Impl {
       .start =
           [this](const Start& start) { return start.spawn<admin::Reporter>(reporter_parts()); },
   });
+  const Slot metric_history = add_job("metric_history");
+  const Slot event_log = add_job("event_log");
   const Slot steward = add({
       .name = "steward",
       .own_thread =
@@ -261,6 +264,7 @@ struct Node::Impl {
   std::shared_ptr<admin::Ports> admin_ports = std::make_shared<admin::Ports>();
   std::shared_ptr<StewardPorts> steward_ports = std::make_shared<StewardPorts>();
   std::unique_ptr<gateway::NodeBackend> backend;
+  replica::Published<std::vector<metrics::Job>> jobs;
   std::mutex supervisors_mutex;
   caf::actor node_supervisor;  // guarded, as the next
   caf::actor replication_supervisor;

@@ -1,5 +1,6 @@
 #include "actors/node/node.hpp"
 
+#include <algorithm>
 #include <future>
 #include <utility>
 
@@ -33,6 +34,26 @@ Result<void> Node::start() {
       kit::spawn_detached_supervisor(impl_->system, impl_->children_of(Supervisor::node));
   impl_->watch(impl_->node_supervisor);
   return {};
+}
+
+void Node::start_jobs(std::vector<metrics::Job> jobs) {
+  for (const metrics::Job& job : jobs)
+    ASSERT(std::ranges::count(impl_->rows, job.name, &Row::name) == 1);
+  impl_->jobs.set(std::make_shared<const std::vector<metrics::Job>>(std::move(jobs)));
+}
+
+Slot Node::Impl::add_job(const std::string& name) {
+  const metrics::JobActor::Find find = [this, name]() -> std::optional<metrics::Job> {
+    const auto all = jobs.get();
+    const auto job = std::ranges::find(*all, name, &metrics::Job::name);
+    return job == all->end() ? std::nullopt : std::optional{*job};
+  };
+  return add(
+      {.name = name,
+       .own_thread = "This actor needs its own thread so that a stalled disk delays no other job.",
+       .start = [name, find](const Start& start) {
+         return start.spawn<metrics::JobActor>(name, find);
+       }});
 }
 
 std::uint16_t Node::peer_port() const {

@@ -5,11 +5,13 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <caf/actor_system.hpp>
 
 #include "actors/adapter_host/adapter_host.hpp"
 #include "actors/gateway/node_backend.hpp"
+#include "actors/metrics/job.hpp"
 #include "actors/service_host/hosted.hpp"
 #include "runtime/api/backend.hpp"
 #include "runtime/base/random.hpp"
@@ -59,6 +61,8 @@ class Node {
   // Starts links and steward; the rest follows when the node belongs to a cluster. Errors:
   // certificates, addresses.
   Result<void> start();
+  // Gives work to the job actors of the same names. What the jobs use must live until stop().
+  void start_jobs(std::vector<metrics::Job> jobs);
 
   // Where the node takes other nodes' connections; 0 without links.
   std::uint16_t peer_port() const;

@@ -314,7 +314,8 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
     return EXIT_FAILURE;
   }
   server_meter.look_at([&server] { return (*server)->counts(); });
-  monitor.start();
+  node.start_jobs({{"metric_history", Millis{250}, [&monitor] { monitor.observe_node(); }},
+                   {"event_log", Millis{1'000}, [&monitor] { monitor.observe_records(); }}});
   tell_where(config, node, **server);
   if (const auto told = sys::notify_started(); !told)
     log_warn("mainstayd", "{}", to_string(told.error()));
@@ -331,7 +332,6 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
   watchdog = std::jthread{watch_the_stop, grace + actors_stop_max + last_resort};
   (*server)->stop(grace);
   server_meter.look_at(nullptr);
-  monitor.stop();
   // Whoever does not end holds nothing that is not durable.
   if (node.stop(actors_stop_max)) return EXIT_SUCCESS;
   if (node.actors_ended())

@@ -1,8 +1,6 @@
 #include "runtime/daemon/monitor.hpp"
 
 #include <algorithm>
-#include <condition_variable>
-#include <functional>
 #include <utility>
 
 #include "runtime/integration/hub/status/adapter_health.hpp"
@@ -11,21 +9,7 @@ namespace mainstay::daemon {
 
 namespace {
 
-constexpr Millis observe_node_every{250};
-constexpr Millis observe_records_every{1'000};
 constexpr Millis delay_valid_for{5'000};
-
-std::jthread repeat_every(Millis interval, std::function<void()> work) {
-  return std::jthread{[interval, work = std::move(work)](const std::stop_token& stop) {
-    std::mutex mutex;
-    std::condition_variable_any stopped;
-    std::unique_lock lock{mutex};
-    while (!stop.stop_requested()) {
-      work();
-      stopped.wait_for(lock, stop, interval, [] { return false; });
-    }
-  }};
-}
 
 // How long the slowest heartbeat took, or how long an overdue one has been missing.
 std::optional<double> worst_heartbeat_seconds(const record::StateReader& view, WallTime now) {
@@ -43,16 +27,6 @@ Monitor::Monitor(api::Backend& backend, metrics::NodeMetrics& metrics, const sys
       clock_{clock},
       started_{clock.wall()},
       sampler_{backend.cluster().self, metrics} {}
-
-void Monitor::start() {
-  node_thread_ = repeat_every(observe_node_every, [this] { observe_node(); });
-  records_thread_ = repeat_every(observe_records_every, [this] { observe_records(); });
-}
-
-void Monitor::stop() {
-  node_thread_.request_stop();
-  records_thread_.request_stop();
-}
 
 void Monitor::observe_node() {
   const cluster::ClusterView view = backend_.cluster();

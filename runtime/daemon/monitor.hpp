@@ -4,7 +4,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <thread>
 
 #include "runtime/api/backend.hpp"
 #include "runtime/events/cluster_watch.hpp"
@@ -19,11 +18,7 @@ class Monitor {
   // The arguments outlive the monitor.
   Monitor(api::Backend& backend, metrics::NodeMetrics& metrics, const sys::Clock& clock);
 
-  // Calls the next two functions periodically until stop() or destruction. Each has a thread of
-  // its own, so that a stalled disk leaves no gap in the charts that should show the stall.
-  void start();
-  // Does not wait for the threads. The destructor does.
-  void stop();
+  // Separate actors call the next two, so that a stalled disk leaves no gap in the charts.
   // Uses only what is in memory.
   void observe_node();
   // Reads records, and may wait for the disk.
@@ -46,8 +41,6 @@ class Monitor {
   std::mutex mutex_;  // Guards the next two members.
   std::optional<double> delay_seconds_;
   MonotonicTime delay_measured_;
-
-  std::jthread node_thread_, records_thread_;
 };
 
 }  // namespace mainstay::daemon
