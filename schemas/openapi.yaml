@@ -4052,6 +4052,7 @@ components:
         group: {type: string, description: The ID of its group. It is absent in lists.}
         pointer: {type: string, description: "A JSON pointer to the value in the body that caused the failure, if that is known."}
         edited: {type: boolean}
+        barrier: {type: string, description: "For the class `sequence`, identifies the stored sequence that a replay may override."}
         revision: {type: integer, description: The revision number of the body.}
     LetterPage:
       type: object

@@ -203,8 +203,9 @@ void leader_flapping(const Evidence& evidence, Found& found) {
   }
 }
 
+// Only a restored node has its cluster ID while it waits for the cluster to form.
 bool awaits_restored_cluster(const NodeSeen& node) {
-  return failure_of_check(&node, "formed").find("the restored cluster") != std::string::npos;
+  return node.view && node.view->formed && !failure_of_check(&node, "formed").empty();
 }
 
 void not_formed(const Evidence& evidence, Found& found) {

@@ -73,6 +73,7 @@ std::string column_letters(std::uint32_t column) {
   return name;
 }
 
+// Fails with not_found if there is no header, and with precondition_failed if it lacks a column.
 Result<Table> Table::open_sheet(SheetRows rows, TableForm form) {
   if (form.separator == '\0') form.separator = ',';
   Table table{Source::of(std::string{}), std::move(form)};
@@ -94,7 +95,7 @@ Result<void> Table::look_at_sheet() {
     if (row->number >= form_.header_line) rows.push_back(*std::move(row));
   }
   if (rows.empty())
-    return fail(Errc::invalid_argument,
+    return fail(Errc::not_found,
                 form_.header_line == 0
                     ? "there is no header row with column names"
                     : fmt::format("there is no row {} to use as the header", form_.header_line));
@@ -119,7 +120,7 @@ Result<void> Table::take_header(const SheetRow& header) {
   for (const std::string& name : form_.required)
     if (!column(name))
       return fail(
-          Errc::invalid_argument,
+          Errc::precondition_failed,
           fmt::format("there is no column '{}'. The header in row {} has {}{}", name, header.number,
                       quoted_names(names), fault.empty() ? "" : ", and " + fault));
   if (!fault.empty()) return fail(Errc::invalid_argument, fault);

@@ -42,6 +42,10 @@ Result<SheetFit> fit_of(text::Table& table, const text::TableForm& form) {
   return fit;
 }
 
+bool lacks_header(const Error& error) {
+  return error.code == Errc::not_found || error.code == Errc::precondition_failed;
+}
+
 }  // namespace
 
 Result<Workbook> Workbook::open(Bytes bytes, WorkbookForm form, text::TableForm table) {
@@ -81,13 +85,13 @@ Result<void> Workbook::select_best() {
   for (const SheetEntry& sheet : parts_->sheets) {
     if (sheet.is_hidden) continue;
     TRY(select(sheet));
-    auto opened = table();
+    auto rows = rows_of(parts_, sheet_, merged_, form_.cells);
+    auto opened = rows ? text::Table::open_sheet(*std::move(rows), table_) : Failure{rows.error()};
     if (!opened) {
       const std::string& message = opened.error().message;
-      if (!message.starts_with("there is no "))
+      if (!rows || !lacks_header(opened.error()))
         return fail(opened.error().code, fmt::format("sheet '{}': {}", sheet.name, message));
-      if (!no_header || no_header->message.starts_with("there is no header"))
-        no_header = opened.error();
+      if (!no_header || no_header->code == Errc::not_found) no_header = opened.error();
       continue;
     }
     TRY_ASSIGN(const SheetFit fit, fit_of(*opened, table_));
@@ -98,7 +102,8 @@ Result<void> Workbook::select_best() {
     best_merged = merged_;
   }
   if (best.empty()) {
-    Error error = no_header.value_or(Error{Errc::invalid_argument, "there is no visible sheet"});
+    Error error{Errc::invalid_argument,
+                no_header ? no_header->message : "there is no visible sheet"};
     if (parts_->sheets.size() > 1)
       error.message += fmt::format(". The workbook has the sheets {}. {}",
                                    sheet_names(parts_->sheets), sheet_advice);
@@ -114,7 +119,9 @@ Result<void> Workbook::select_best() {
 
 Result<text::Table> Workbook::table() const {
   TRY_ASSIGN(text::SheetRows rows, rows_of(parts_, sheet_, merged_, form_.cells));
-  return text::Table::open_sheet(std::move(rows), table_);
+  auto opened = text::Table::open_sheet(std::move(rows), table_);
+  if (!opened && lacks_header(opened.error())) opened.error().code = Errc::invalid_argument;
+  return opened;
 }
 
 }  // namespace mainstay::workbook

@@ -108,7 +108,8 @@ bool Intake::is_ledger(const record::StateReader& view, const std::string& colle
   return known.second;
 }
 
-void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan) {
+void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,
+                  std::string barrier) {
   const RawMessage& message = incoming.message;
   plan.end = Plan::End::parked;
   plan.actions.clear();
@@ -135,6 +136,7 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
   letter.trace = plan.inbox.trace.empty() ? letter.trace : plan.inbox.trace;
   letter.kind = to_string(kind);
   letter.reason = beginning_of(reason, reason_bytes_max);
+  letter.barrier = std::move(barrier);
   letter.body = well_formed(beginning_of(message.body, limits::record_value_bytes_max));
   letter.body_bytes = 0;
   letter.body_hash.clear();

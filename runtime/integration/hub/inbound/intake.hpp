@@ -102,7 +102,8 @@ class Intake {
                          Plan& plan);
   bool plan_record(const record::StateReader& view, const Incoming& incoming,
                    const Mapping& mapping, MappedRecord mapped, Plan& plan);
-  void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan);
+  void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,
+            std::string barrier = {});
   void resolve_letters(const record::StateReader& view, const Incoming& incoming, Plan& plan);
   bool is_ledger(const record::StateReader& view, const std::string& collection);
   bool waits_behind(const Incoming& incoming) const;

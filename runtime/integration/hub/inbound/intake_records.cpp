@@ -24,7 +24,8 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
   if (plan.approved) return true;
   LateDecision decision = decide_late(view, update);
   if (decision.outcome == Outcome::park) {
-    park(update.incoming, LetterClass::sequence, std::move(decision.reason), plan);
+    park(update.incoming, LetterClass::sequence, std::move(decision.reason), plan,
+         barrier_code(update));
     return false;
   }
   plan.remark(std::move(decision.reason), decision.warns);

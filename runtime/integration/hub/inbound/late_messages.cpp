@@ -38,7 +38,7 @@ std::string record_name(const MappedRecord& mapped) {
   return fmt::format("the record '{}' in '{}'", mapped.key, mapped.collection);
 }
 
-// A dead letter quotes this text. Its replay is valid only while the text is still true.
+// A dead letter of release 0.6.0 has no barrier code, and only quotes this text.
 std::string barrier_of(const LateUpdate& update) {
   return update.stored ? "the stored sequence " + quoted_value(sequence_of(*update.stored))
                        : "the sequence at which the record was deleted";
@@ -86,7 +86,7 @@ LateDecision decide_by_series(const record::StateReader& view, const LateUpdate&
   const std::string key =
       update.adapter + "/%late/" + key_part(mapped.collection + "/" + mapped.key);
   const auto last = find_value(view, hub::states, key);
-  const bool continues = last && text_of(*last, "barrier") == barrier_of(update) &&
+  const bool continues = last && text_of(*last, "barrier") == barrier_code(update) &&
                          compare_sequences(mapped.sequence, text_of(*last, "sequence")) >= 0;
   // A periodic export repeats the same old row, which is no sign of a restart.
   const std::string content = hex_of(xxh3_128(mapped.sequence + json::to_text(mapped.value)));
@@ -107,7 +107,7 @@ LateDecision decide_by_series(const record::StateReader& view, const LateUpdate&
           put_action(hub::states, key,
                      Value::object({{"adapter", Value::string(update.adapter)},
                                     {"at", Value::string(time_text(update.now))},
-                                    {"barrier", Value::string(barrier_of(update))},
+                                    {"barrier", Value::string(barrier_code(update))},
                                     {"sequence", Value::string(mapped.sequence)},
                                     {"content", Value::string(content)},
                                     {"since", Value::string(time_text(since))},
@@ -115,6 +115,10 @@ LateDecision decide_by_series(const record::StateReader& view, const LateUpdate&
 }
 
 }  // namespace
+
+std::string barrier_code(const LateUpdate& update) {
+  return update.stored ? hex_of(xxh3_128(sequence_of(*update.stored))) : "deleted";
+}
 
 LateDecision decide_late(const record::StateReader& view, const LateUpdate& update) {
   const Incoming& incoming = update.incoming;
@@ -127,7 +131,9 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
                     record_name(update.mapped), quoted_value(text_of(*update.stored, "status"))),
         !incoming.asked_for};
   if (incoming.letter && incoming.letter->kind == to_string(LetterClass::sequence) &&
-      incoming.letter->reason.find(barrier_of(update)) != std::string::npos)
+      (incoming.letter->barrier.empty()
+           ? incoming.letter->reason.find(barrier_of(update)) != std::string::npos
+           : incoming.letter->barrier == barrier_code(update)))
     return {LateOutcome::approved,
             lateness_of(update) + ". The hub applied the update, because it was replayed"};
   if (auto decision = decide_by_clock(update)) return *std::move(decision);

@@ -37,6 +37,9 @@ struct LateDecision {
   std::optional<record::Action> note = std::nullopt;
 };
 
+// A dead letter stores this. Its replay is approved only while the code is still the same.
+std::string barrier_code(const LateUpdate& update);
+
 LateDecision decide_late(const record::StateReader& view, const LateUpdate& update);
 
 // Whether a message replaces the dead letter of an earlier message about the same object. Versions

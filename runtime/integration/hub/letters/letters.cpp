@@ -61,6 +61,7 @@ Value to_value(const LetterRow& row) {
   value.set("first", Value::string(row.first));
   value.set("last", Value::string(row.last));
   value.set("state", Value::string(std::string{to_string(row.state)}));
+  if (!row.barrier.empty()) value.set("barrier", Value::string(row.barrier));
   value.set("edited", Value::boolean(row.edited));
   value.set("revision", Value::number(row.revision));
   if (is_open(row.state)) value.set("open", Value::string(row.adapter));
@@ -108,6 +109,7 @@ Result<LetterRow> letter_row(const Value& value) {
   const auto state = letter_state_of(value);
   if (!state) in.wrong("state", "a known state");
   row.state = state.value_or(LetterState::parked);
+  row.barrier = in.text("barrier");
   row.edited = in.boolean("edited");
   row.revision = in.number("revision");
   return in.result(std::move(row));

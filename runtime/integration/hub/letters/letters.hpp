@@ -65,6 +65,7 @@ struct LetterRow {
   LetterState state = LetterState::parked;
   bool edited = false;
   std::uint64_t revision = 1;  // of the body
+  std::string barrier = {};    // Of the class `sequence`: what the message lost against.
 
   bool has_whole_body() const { return body_hash.empty(); }
   // Not of a message or an effect: names facts of a record that cannot be counted (derived.hpp).
