@@ -225,10 +225,12 @@ groups:
             {{ $value | humanizeDuration }}. Run `mainstay flow status {{ $labels.adapter }}` to see the reason.
           runbook: docs/runbooks.md#mainstayeffectswait
       - alert: MainstayDeadLetters
+        # Releases up to 0.6.0 have only the counters.
         expr: >-
-          sum by (job, adapter) (increase(mainstay_adapter_messages_total{result="parked"}[1h])) > 0
+          (max by (job, adapter) (mainstay_adapter_dead_letters)
+          or sum by (job, adapter) (increase(mainstay_adapter_messages_total{result="parked"}[1h])) > 0
           or sum by (job, adapter) (increase(mainstay_adapter_effects_total{result="parked"}[1h])) > 0
-          or sum by (job, adapter) (increase(mainstay_adapter_changes_parked_total[1h])) > 0
+          or sum by (job, adapter) (increase(mainstay_adapter_changes_parked_total[1h])) > 0) > 0
         labels: {severity: warning}
         annotations:
           summary: >-

@@ -1,9 +1,9 @@
 #include "runtime/daemon/monitor.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/metrics/families.hpp"
 
 namespace mainstay::daemon {
 
@@ -24,6 +24,7 @@ std::optional<double> worst_heartbeat_seconds(const record::StateReader& view, W
 
 Monitor::Monitor(api::Backend& backend, metrics::NodeMetrics& metrics, const sys::Clock& clock)
     : backend_{backend},
+      registry_{metrics.registry},
       clock_{clock},
       started_{clock.wall()},
       sampler_{backend.cluster().self, metrics} {}
@@ -47,6 +48,8 @@ void Monitor::observe_records() {
   if (!view) return;
   const WallTime now = clock_.wall();
   events_->add(row_watch_.observe(**view, now));
+  for (const auto& [adapter, count] : row_watch_.adapter_letters())
+    metrics::adapter_dead_letters(registry_, adapter).set(static_cast<double>(count));
   const auto delay = worst_heartbeat_seconds(**view, now);
   const std::lock_guard lock{mutex_};
   delay_seconds_ = delay;

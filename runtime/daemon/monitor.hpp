@@ -31,6 +31,7 @@ class Monitor {
   std::optional<double> integration_delay();
 
   api::Backend& backend_;
+  metrics::Registry& registry_;
   const sys::Clock& clock_;
   const WallTime started_;
   const std::shared_ptr<events::EventLog> events_ = std::make_shared<events::EventLog>();

@@ -93,6 +93,12 @@ Events RowWatch::observe(const record::StateReader& view, WallTime now) {
   return std::exchange(found_, {});
 }
 
+std::map<std::string, std::size_t> RowWatch::adapter_letters() const {
+  std::map<std::string, std::size_t> counts;
+  for (const auto& [name, worker] : adapters_) counts[name] = worker.letters;
+  return counts;
+}
+
 void RowWatch::watch_workers(const record::StateReader& view, const placement::Tables& tables,
                              Workers& workers) {
   record::scan_rows(view, tables.placed, "", [&](std::string_view name, const Value& row) {

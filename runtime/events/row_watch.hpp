@@ -24,6 +24,8 @@ class RowWatch {
   static constexpr Millis letters_reported_every{30'000};
 
   Events observe(const record::StateReader& view, WallTime now);
+  // The open dead letters of each adapter in the last view.
+  std::map<std::string, std::size_t> adapter_letters() const;
 
  private:
   // A service or an adapter.

@@ -348,6 +348,21 @@ tests:
               runbook: docs/runbooks.md#mainstayeffectswait
   - interval: 1m
     input_series:
+      - {series: 'mainstay_adapter_dead_letters{job="mainstay",instance="10.0.0.1:7400",adapter="erp"}', values: 1x70}
+      - {series: 'mainstay_adapter_dead_letters{job="mainstay-well",instance="10.1.0.1:7400",adapter="erp"}', values: 1x60 0x9}
+      - {series: 'mainstay_adapter_changes_parked_total{job="mainstay-well",instance="10.1.0.1:7400",adapter="erp"}', values: 0x50 1x19}
+    alert_rule_test:
+      - alertname: MainstayDeadLetters
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: mainstay, adapter: erp}
+            exp_annotations:
+              summary: >-
+                The adapter erp in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
+                `mainstay flow dead-letters erp` to list them.
+              runbook: docs/runbooks.md#mainstaydeadletters
+  - interval: 1m
+    input_series:
       - {series: 'mainstay_adapter_messages_total{job="mainstay",instance="10.0.0.1:7400",adapter="erp",result="parked"}', values: 0 1x9}
       - {series: 'mainstay_adapter_messages_total{job="mainstay-well",instance="10.1.0.1:7400",adapter="erp",result="parked"}', values: 1x10}
       - {series: 'mainstay_adapter_effects_total{job="mainstay",instance="10.0.0.1:7400",adapter="mes",result="parked"}', values: 0 1x9}

@@ -1,5 +1,6 @@
 #include "runtime/daemon/monitor.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "runtime/placement/quarantine.hpp"
@@ -46,6 +47,15 @@ TEST_F(MonitorTest, AStuckAdapterHasAGrowingDelayUnlessItIsPaused) {
   placed.paused = true;
   api::put_row(backend_, "hub-adapters", "wms", to_value(placement::adapters, placed));
   EXPECT_EQ(delay(), std::nullopt);
+}
+
+TEST_F(MonitorTest, DeadLettersFromBeforeTheStartAreCounted) {
+  const auto open = integration::LetterCounter{}.count(*backend_.state, "wms");
+  ASSERT_GT(open.in + open.out, 0U);
+  monitor_.observe_records();
+  EXPECT_THAT(metrics_.registry.text(),
+              ::testing::HasSubstr("mainstay_adapter_dead_letters{adapter=\"wms\"} " +
+                                   std::to_string(open.in + open.out)));
 }
 
 TEST_F(MonitorTest, RecordsThatMayBeOldAreNotJudged) {
