@@ -37,8 +37,13 @@ std::string_view to_string(SpareReason reason) {
 }
 
 Sparing can_spare_voter(NodeId node, std::uint64_t voters, std::uint64_t others_taking_part,
-                        bool space_needed) {
+                        bool space_needed, std::size_t members) {
   const std::uint64_t quorum = quorum_of(voters);
+  if (voters <= quorum && members > quorum_of(members))
+    return {SpareReason::quorum_at_risk,
+            fmt::format("stopping node {} would interrupt the cluster, because a new or replaced "
+                        "node has not become a voter yet",
+                        node.value)};
   if (voters <= quorum)
     return {SpareReason::too_few_voters,
             fmt::format("stopping node {} would interrupt the cluster, because the cluster has "
@@ -78,7 +83,8 @@ Sparing can_spare(const ClusterView& view, NodeId node) {
   const bool voter = leads ? member != nullptr && member->voter : others < view.voters;
   if (!voter) return can_spare_non_voter(node);
   return can_spare_voter(node, view.voters, others,
-                         node == view.self ? view.space_needed : member->space_needed);
+                         node == view.self ? view.space_needed : member->space_needed,
+                         view.members.size());
 }
 
 }  // namespace mainstay::cluster

@@ -34,9 +34,9 @@ constexpr std::uint64_t quorum_of(std::uint64_t voters) {
 }
 
 // Decides for a voter, given how many of the other voters take part. `space_needed` is as in
-// MemberView.
+// MemberView. `members` includes the learners, which are about to become voters.
 Sparing can_spare_voter(NodeId node, std::uint64_t voters, std::uint64_t others_taking_part,
-                        bool space_needed = false);
+                        bool space_needed, std::size_t members);
 Sparing can_spare_non_voter(NodeId node);
 
 // The leader's view can decide for any node. Another node's view can decide only for that node.

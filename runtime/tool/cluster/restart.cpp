@@ -162,8 +162,7 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
                 fmt::format("node {} stopped responding before its restart. Run `mainstay doctor`",
                             step.node.value));
   // --accept-gap is for small clusters here. It must not let the restart run on without a leader.
-  const bool small =
-      std::ranges::count(seen.newest()->members, true, &cluster::MemberView::voter) < 3;
+  const bool small = seen.newest()->members.size() < 3;
   TRY(wait_until_spare(run, step.node, wait, options.accept_gap && small));
   tell_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));
   TRY(restart_and_verify(run, step, boot_of(*before), wait));

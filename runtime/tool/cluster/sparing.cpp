@@ -161,8 +161,8 @@ cluster::Sparing can_spare(const Look& seen, NodeId node) {
       missing += (missing.empty() ? "node " : ", node ") + to_string(member.id);
   }
   if (!is_voter) return cluster::can_spare_non_voter(node);
-  cluster::Sparing answer =
-      cluster::can_spare_voter(node, voters, others, is_space_needed(seen, *leader, node));
+  cluster::Sparing answer = cluster::can_spare_voter(
+      node, voters, others, is_space_needed(seen, *leader, node), leader->members.size());
   if (!missing.empty()) answer.detail += " (not ready: " + missing + ")";
   return answer;
 }
@@ -247,7 +247,7 @@ void add_can_stop_command(CLI::App& app, Run& run) {
   command->add_flag(
       "--accept-gap", options->accept_gap,
       "Allow the stop in two cases where waiting cannot help: the cluster has fewer than three "
-      "voters, or it has had no leader for 30 seconds. The stop then interrupts the cluster.");
+      "members, or it has had no leader for 30 seconds. The stop then interrupts the cluster.");
   on(run, command, [&run, options] { return can_stop(run, *options); });
 }
 

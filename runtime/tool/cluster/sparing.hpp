@@ -28,7 +28,7 @@ Result<bool> poll_until(const Run& run, Millis longest,
 
 // Repeats `ask` until the node can be stopped or `longest` has passed, and returns the last answer.
 // With `accept_gap`, the stop is also allowed when waiting cannot help: the cluster has fewer than
-// three voters, or has had no leader for 30 seconds.
+// three members, or has had no leader for 30 seconds.
 struct StopDecision {
   bool allowed = false;
   cluster::Sparing answer;

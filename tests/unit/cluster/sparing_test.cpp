@@ -42,6 +42,14 @@ TEST(SparingTest, OneOrTwoVotersCanSpareNone) {
   EXPECT_EQ(reason_for(2, {true, true}), SpareReason::too_few_voters);
 }
 
+TEST(SparingTest, WaitingHelpsWhileTheThirdNodeIsBeingReplaced) {
+  for (const std::uint64_t self : {1U, 2U}) {
+    ClusterView view = reported_to(self, {true, true});
+    view.members.emplace_back().voter = false;
+    EXPECT_EQ(can_spare(view, NodeId{2}).reason, SpareReason::quorum_at_risk);
+  }
+}
+
 TEST(SparingTest, WithoutAReportTheAnswerIsNo) {
   ClusterView view = reported_to(2, {true, true, true});
   EXPECT_FALSE(can_spare(view, NodeId{3}).ok()) << "a follower knows only about itself";
