@@ -1895,10 +1895,11 @@ paths:
       tags: [backups]
       x-role: operator
       parameters:
+        - $ref: "#/components/parameters/dry_run"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
-        "200": {$ref: "#/components/responses/Written"}
+        "200": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}

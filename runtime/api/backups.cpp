@@ -178,15 +178,23 @@ Result<Write> forgetting(const record::StateReader& view, const std::string& nam
 
 void forget_service(const CallPtr& call) {
   const auto name = [&call]() -> Result<std::string> {
-    TRY(check_query(call->request, {}));
+    TRY(check_query(call->request, {"dry_run"}));
     TRY(need_flows(call->principal, {backups::requests}));
     return placed_name_of(call->request, services);
   }();
   if (!name) return call->refuse(name.error());
-  change_rows(call, "forget backup service", *name,
-              [name = *name](const record::StateReader& view, const std::string& /*operation*/) {
-                return forgetting(view, name);
-              });
+  change_rows(
+      call, "forget backup service", *name,
+      [name = *name](const record::StateReader& view, const std::string& /*operation*/) {
+        return forgetting(view, name);
+      },
+      {},
+      [name = *name](const record::StateReader&) {
+        return PlannedChange{tool_command({"backup", "forget", name}),
+                             {{"forget_service",
+                               {{"service", Value::string(name)}},
+                               "forget the removed service " + name}}};
+      });
 }
 
 }  // namespace

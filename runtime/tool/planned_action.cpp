@@ -7,6 +7,14 @@ bool rejects_parameter(const Error& error, std::string_view name) {
   return error.code == Errc::invalid_argument && error.message.find(quoted) != std::string::npos;
 }
 
+Result<void> fail_if_rejected(const Run& run, const Error& error) {
+  if (http_status_of(error.code) < 500 && error.code != Errc::unauthorized &&
+      error.code != Errc::forbidden)
+    return Failure{error};
+  tell_notice(run, "the action would fail right now: " + error.message);
+  return {};
+}
+
 Result<json::Value> post_json(Run& run, const std::string& target, const std::string& body) {
   http::Call call{http::Method::post, target};
   if (!body.empty()) {
@@ -27,8 +35,7 @@ Result<int> tell_planned_action(Run& run, const std::string& target, const std::
                                 const std::string& fallback) {
   const auto plan = post_json(run, target + "?dry_run=true", body);
   if (plan) return print_planned_action(run, *plan);
-  if (!rejects_parameter(plan.error(), "dry_run"))
-    tell_notice(run, "the action would fail right now: " + plan.error().message);
+  if (!rejects_parameter(plan.error(), "dry_run")) TRY(fail_if_rejected(run, plan.error()));
   return tell_plan(run, fallback);
 }
 

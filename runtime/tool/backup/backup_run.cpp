@@ -190,9 +190,11 @@ Result<int> run_backup(Run& run, RunOptions options) {
 }
 
 Result<int> forget_service(Run& run, const RunOptions& options) {
-  if (run.plan) return tell_plan(run, "forget the removed service " + options.service);
   Write write{http::Method::post,
               "/v1/backups/" + http::percent_encode(options.service) + "/forget"};
+  if (run.plan)
+    return tell_planned_action(run, write.target, "",
+                               "forget the removed service " + options.service);
   write.operation = options.operation;
   TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
   TRY_ASSIGN(const json::Value answer, object_of(reply));

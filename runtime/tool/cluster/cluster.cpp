@@ -5,6 +5,7 @@
 #include "runtime/tool/cluster/restart.hpp"
 #include "runtime/tool/cluster/sparing.hpp"
 #include "runtime/tool/commands.hpp"
+#include "runtime/tool/planned_action.hpp"
 
 namespace mainstay::tool {
 
@@ -58,12 +59,6 @@ Result<Incarnation> incarnation_to_plan(Run& run, const cluster::ClusterView& vi
   return incarnation_at(run, options.api_address, node, look_wait_max);
 }
 
-// Scripts rely on the exit code 0 of the other plans, as in release 0.5.
-bool plan_fails_with(RequestKind kind, const Error& refusal) {
-  if (kind == RequestKind::end_drain) return refusal.code == Errc::not_found;
-  return kind == RequestKind::remove_member || kind == RequestKind::promote_member;
-}
-
 Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options) {
   // This gives the usual error if the cluster is unreachable or rejects the token.
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
@@ -73,19 +68,20 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
   request.member.id = NodeId{options.node};
   request.member.peer_address = options.peer_address;
   request.member.api_address = options.api_address;
-  std::optional<Error> refusal;
   if (kind == RequestKind::add_member) {
     if (const auto incarnation = incarnation_to_plan(run, view, options))
       request.member.incarnation = *incarnation;
     else
-      refusal = incarnation.error();
+      TRY(fail_if_rejected(run, incarnation.error()));
   }
   const auto plan = plan_cluster_action(look(*session, look_wait_max), request);
-  if (!refusal) refusal = plan.refusal;
-  if (refusal && plan_fails_with(kind, *refusal)) return Failure{*refusal};
   // The tool ends a drain at the node itself, which also works where forwarding is refused.
-  if (refusal && kind != RequestKind::end_drain)
-    tell_notice(run, "the action would fail right now: " + refusal->message);
+  if (plan.refusal && (kind != RequestKind::end_drain || plan.refusal->code == Errc::not_found))
+    return Failure{*plan.refusal};
+  if (kind == RequestKind::remove_member &&
+      std::ranges::count(view.members, request.member.id, &cluster::MemberView::id) == 0)
+    return tell_plan(run, "change nothing, because node " + to_string(request.member.id) +
+                              " is not a member" + members_now(view));
   for (const auto& effect : plan.effects)
     if (effect.is_warning) tell_notice(run, "warning: " + effect.text);
   return tell_plan(run,

@@ -56,12 +56,18 @@ Result<int> change_retention(Run& run, const RetentionOptions& options) {
   TRY_ASSIGN(const std::uint64_t hours, retention_hours_of(options.window));
   TRY_ASSIGN(const json::Value status, get_retention(run));
   const std::uint64_t before = json::number_at(status, "window_hours");
-  if (run.plan)
+  if (run.plan) {
+    TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+    if (view.cluster_version < record::retention_setting_version)
+      return fail(Errc::conflict,
+                  "changing the retention window requires cluster version 3. Run `mainstay upgrade "
+                  "finalize`");
     return tell_plan(run,
                      fmt::format("change the retention window from {} to {} hours{}", before, hours,
                                  hours < before ? " and delete older idempotency keys, feed "
                                                   "changes and record versions"
                                                 : ""));
+  }
   TRY(send_write(run, {.target = retention_target,
                        .body = fmt::format(R"({{"window_hours":{},"accept_loss":{}}})", hours,
                                            options.accept_loss),

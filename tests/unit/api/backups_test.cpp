@@ -95,6 +95,7 @@ TEST_F(BackupsTest, TheBackupsOfTheClusterBeforeARestoreAreNotShown) {
 TEST_F(BackupsTest, OnlyAServiceThatIsGoneCanBeForgotten) {
   put_row(backend, backups::states, "offsite", json::Value::object());
   EXPECT_EQ(problem_of(ask(Method::post, "/v1/backups/backup/forget")), "conflict");
+  EXPECT_EQ(ask(Method::post, "/v1/backups/offsite/forget?dry_run=true").status, 200);
   EXPECT_EQ(ask(Method::post, "/v1/backups/offsite/forget").status, 200);
   EXPECT_EQ(problem_of(ask(Method::post, "/v1/backups/offsite/forget")), "not_found");
 }

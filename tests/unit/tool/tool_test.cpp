@@ -232,24 +232,20 @@ TEST_F(ToolTest, PlansChangeNothing) {
     EXPECT_THAT(ok(with_plan), StartsWith("would ")) << testing::PrintToString(arguments);
   }
   EXPECT_THAT(ok({"member", "remove", "4", "--plan"}),
-              HasSubstr("remove node 4 from the cluster; members now: 1 (voter)"));
+              HasSubstr("because node 4 is not a member; members now: 1 (voter)"));
   EXPECT_EQ(tool({"member", "remove", "1", "--plan"}).code, 4) << "the only voter";
   EXPECT_EQ(node_.backend.admin.size(), 0U);
   EXPECT_EQ(node_.backend.commands.size(), 1U) << "the one put";
 }
 
-TEST_F(ToolTest, APlanOfAnActionThatWouldFailSaysSoAndSucceeds) {
+TEST_F(ToolTest, APlanOfAnActionThatWouldBeRejectedFails) {
   node_.backend.cluster_view.self = node_.backend.cluster_view.leader = NodeId{1};
   node_.backend.cluster_view.members = {member_view(1, 9, true, "p:1", node_.address(), true)};
-  for (const std::vector<std::string>& arguments :
-       {std::vector<std::string>{"transfer", "--to", "2", "--plan"},
-        {"drain", "2", "--plan"},
-        {"member", "add", "4", "h:1", "h:2", "--incarnation", "x", "--plan"}}) {
-    const Ran ran = tool(arguments);
-    EXPECT_EQ(ran.code, 0) << arguments[0];
-    EXPECT_THAT(ran.out, StartsWith("would "));
-    EXPECT_THAT(ran.err, HasSubstr("the action would fail right now: "));
-  }
+  EXPECT_EQ(tool({"transfer", "--to", "2", "--plan"}).code, 2);
+  EXPECT_EQ(tool({"drain", "2", "--plan"}).code, 3);
+  EXPECT_EQ(tool({"member", "add", "4", "h:1", "h:2", "--incarnation", "x", "--plan"}).code, 2);
+  EXPECT_EQ(tool({"backup", "run", "nope", "--dry-run"}).code, 3);
+  EXPECT_EQ(tool({"backup", "forget", "nope", "--dry-run"}).code, 3);
   EXPECT_EQ(tool({"drain", "2", "--end", "--plan"}).code, 3) << "as in release 0.5";
 }
 

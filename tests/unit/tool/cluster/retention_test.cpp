@@ -7,6 +7,9 @@ using RetentionCommandTest = ToolTest;
 
 TEST_F(RetentionCommandTest, ShorteningTheWindowNeedsConsent) {
   using testing::HasSubstr;
+  node_.backend.cluster_view.self = NodeId{1};
+  node_.backend.cluster_view.cluster_version = 2;
+  EXPECT_EQ(tool({"retention", "set", "72h", "--dry-run"}).code, 4);
   node_.backend.cluster_view.cluster_version = 3;
   EXPECT_THAT(tool({"retention", "set", "12h"}).err, HasSubstr("--accept-loss"));
   EXPECT_THAT(tool({"retention", "set", "150m"}).err, HasSubstr("whole number of hours"));

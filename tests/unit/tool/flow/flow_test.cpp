@@ -114,16 +114,14 @@ TEST_F(FlowTest, AdaptersArePausedResumedAndMoved) {
   EXPECT_EQ(tool({"flow", "pause", "none"}).code, 3);
 }
 
-TEST_F(FlowTest, ADryRunOnlyWarnsIfTheActionWouldFail) {
-  const Ran unknown = tool({"flow", "pause", "none", "--plan"});
+TEST_F(FlowTest, ADryRunFailsIfRejectedButNeedsNoRole) {
+  EXPECT_EQ(tool({"flow", "pause", "none", "--plan"}).code, 3);
   const FakeNode secured{api::ApiOptions{}};
-  const Ran refused =
+  const Ran ran =
       run_tool({"flow", "pause", "wms", "--plan"}, {{"MAINSTAY_ENDPOINTS", secured.address()}});
-  for (const Ran& ran : {unknown, refused}) {
-    EXPECT_EQ(ran.code, 0) << ran.err;
-    EXPECT_THAT(ran.out, testing::StartsWith("would pause adapter "));
-    EXPECT_THAT(ran.err, HasSubstr("the action would fail right now: "));
-  }
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_THAT(ran.out, testing::StartsWith("would pause adapter "));
+  EXPECT_THAT(ran.err, HasSubstr("the action would fail right now: "));
   EXPECT_EQ(tool({"flow", "sweep", "wms", "--plan"}).err, "") << "a sweep has no plan";
 }
 
