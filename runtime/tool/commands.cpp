@@ -11,6 +11,7 @@
 #include "runtime/client/operation_id.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/tool/cluster/look.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {
@@ -37,6 +38,10 @@ Result<void> Run::open(Context context, const char* ca_option) {
   }
   opened = std::make_unique<client::Session>(std::move(options), world.clock, world.pause);
   return {};
+}
+
+Millis Run::look_wait() const {
+  return has_deadline ? deadline : look_wait_max;
 }
 
 Result<http::Reply> Run::ask(const http::Call& call, client::Repeat repeat, Millis attempt_max) {

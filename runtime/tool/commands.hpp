@@ -29,8 +29,12 @@ struct Run {
   // Set by the subcommand that was chosen; returns the exit code.
   std::function<Result<int>()> action = nullptr;
   std::unique_ptr<client::Session> opened = nullptr;
-  Millis deadline{};       // with the session
-  bool has_token = false;  // whether the session sends one
+  Millis deadline{};          // with the session
+  bool has_token = false;     // whether the session sends one
+  bool has_deadline = false;  // whether --deadline was given
+
+  // How long to wait when all nodes are asked at once. REQUIRES: the session is open.
+  Millis look_wait() const;
 
   // The session with the cluster, opened when it is first asked for. Errors: those of the context.
   Result<client::Session*> session();

@@ -42,6 +42,7 @@ void add_context_options(CLI::App& app, Run& run) {
       "endpoint given as `host:port` uses HTTPS. Default: `MAINSTAY_CA`, or the context file.");
   app.add_option("--deadline", run.deadline_text,
                  "Maximum time to spend on a request, including retries.")
+      ->each([&run](const std::string&) { run.has_deadline = true; })
       ->capture_default_str();
   app.add_flag("--json", run.json, "Print results and errors as JSON.");
 }

@@ -56,7 +56,7 @@ Result<Incarnation> incarnation_to_plan(Run& run, const cluster::ClusterView& vi
   const NodeId node{options.node};
   if (std::ranges::find(view.members, node, &cluster::MemberView::id) == view.members.end())
     return Incarnation{};
-  return incarnation_at(run, options.api_address, node, look_wait_max);
+  return incarnation_at(run, options.api_address, node, run.look_wait());
 }
 
 Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options) {
@@ -74,7 +74,7 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
     else
       TRY(fail_if_rejected(run, incarnation.error()));
   }
-  const auto plan = plan_cluster_action(look(*session, look_wait_max), request);
+  const auto plan = plan_cluster_action(look(*session, run.look_wait()), request);
   // The tool ends a drain at the node itself, which also works where forwarding is refused.
   if (plan.refusal && (kind != RequestKind::end_drain || plan.refusal->code == Errc::not_found))
     return Failure{*plan.refusal};

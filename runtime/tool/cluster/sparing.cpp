@@ -87,7 +87,7 @@ Result<cluster::Sparing> ask_endpoint(Run& run) {
                 "several endpoints are configured, so name the node that you want to stop, as in "
                 "`mainstay can-stop 2`");
   const auto reply =
-      session->ask_each({{session->endpoints().front(), "/sparez"}}, look_wait_max)[0];
+      session->ask_each({{session->endpoints().front(), "/sparez"}}, run.look_wait())[0];
   if (!reply && reply.error().code == Errc::unauthorized) return Failure{reply.error()};
   if (!reply)
     return cluster::Sparing{
@@ -169,7 +169,7 @@ cluster::Sparing can_spare(const Look& seen, NodeId node) {
 
 Result<Look> look_at_cluster(Run& run, bool metrics) {
   TRY_ASSIGN(client::Session * session, run.session());
-  Look seen = look(*session, std::min(run.deadline, look_wait_max), metrics);
+  Look seen = look(*session, run.look_wait(), metrics);
   if (seen.refused())
     return fail(Errc::unauthorized,
                 "cannot read the state of the cluster: " + seen.nodes.front().problem);

@@ -269,7 +269,7 @@ Result<int> show(Run& run, const StatusOptions& options) {
     const bool may_wait = !options.watch && !run.json;
     TRY(poll_until(run, may_wait ? std::min(deadline, first_comparison_wait) : Millis{0},
                    [&](Millis) -> Result<bool> {
-                     seen = look(*session, std::min(deadline, look_wait_max));
+                     seen = look(*session, run.look_wait());
                      return std::ranges::none_of(seen.nodes, awaits_first_comparison);
                    }));
     const std::string output = status_output(run, *session, seen, options.tree);

@@ -78,7 +78,7 @@ class Bundle {
       return {};
     }
     evidence_.has_token = run_.has_token;
-    const Look seen = look(**session, look_wait_max, true);
+    const Look seen = look(**session, run_.look_wait(), true);
     evidence_.nodes = doctor::nodes_seen(seen, seen);
     for (const NodeStatus& node : seen.nodes) {
       const std::string place =

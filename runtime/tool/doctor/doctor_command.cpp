@@ -21,9 +21,9 @@ struct DoctorOptions {
 
 void look_online(client::Session& session, const Run& run, Millis interval,
                  doctor::Evidence& evidence) {
-  const Look before = look(session, look_wait_max, true);
+  const Look before = look(session, run.look_wait(), true);
   run.world.pause(interval);
-  evidence.nodes = doctor::nodes_seen(before, look(session, look_wait_max, true));
+  evidence.nodes = doctor::nodes_seen(before, look(session, run.look_wait(), true));
 }
 
 // The leader's copy of the stored state is the most recent, so the leader is asked if it responds.
