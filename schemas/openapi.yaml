@@ -5057,8 +5057,8 @@ components:
             additionalProperties: false
             required: [what, reason, node, detail]
             properties:
-              what: {type: string, description: A node or an API path.}
-              reason: {enum: [no_link, silent, old_release, no_metrics, forbidden, failed]}
+              what: {type: string, description: "A node, an API path or a backup service."}
+              reason: {enum: [no_link, silent, old_release, no_metrics, forbidden, failed, backup_pending]}
               node: {type: [integer, "null"]}
               detail: {type: string}
     ZoneSurvey:

@@ -391,6 +391,9 @@ std::vector<api::Check> NodeBackend::readiness() {
                                           : "no leader is known"});
   checks.push_back(
       catch_up_check(*view, parts_.storage->applied, *parts_.state->snapshot_problem.get()));
+  if (const auto problem = parts_.state->snapshot_problem.get();
+      !checks.back().ok && view->participation.needs_snapshot && !problem->empty())
+    checks.push_back({"snapshot", false, *problem});
   // A learner counts for no quorum, so whoever restarts nodes must not count on it.
   if (view->member && !view->status.membership.is_voter(parts_.node))
     checks.push_back({"voter", false, "this node is a learner and has not become a voter yet"});

@@ -121,6 +121,8 @@ SavedState saved_state_of(const json::Value& row) {
       *newest = {text_of(*set, "set"), time_of(text_of(*set, "at"))};
       saved.newest_set_entry = std::max(saved.newest_set_entry, json::number_at(*set, "entry"));
     }
+  for (const json::Value& rival : json::items_at(row, "rivals"))
+    saved.rivals.push_back(rival.text());
   saved.name = text_of(row, "service");
   saved.state = text_of(row, "state");
   saved.definitions_differ = json::flag_at(row, "definitions_differ");

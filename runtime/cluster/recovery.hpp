@@ -57,6 +57,7 @@ struct SavedState {
   Set full, increment;            // the newest of each kind
   record::Revision revision = 0;  // the last commit that can be restored; 0 if it is not known
   std::uint64_t newest_set_entry = 0;
+  std::vector<std::string> rivals;  // related clusters between which a restore cannot choose
 
   // The row does not have the rest.
   std::string name, state;  // of the service, as in GET /v1/services

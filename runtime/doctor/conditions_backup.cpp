@@ -64,6 +64,15 @@ void backup_diverged(const Evidence& evidence, Found& found) {
                 {{"service", backup.name}, {"detail", backup.problem}});
 }
 
+void backup_rivals(const Evidence& evidence, Found& found) {
+  for (const BackupSeen& backup : evidence.backups)
+    for (const std::string& rival : backup.rivals)
+      found.add(name_of(backup), "the repository also holds the related cluster " + rival,
+                "shut down the cluster that is not production, then run `mainstay backup retire "
+                "REPOSITORY --cluster ID` with its ID",
+                {{"service", backup.name}, {"cluster", rival}});
+}
+
 void backup_missing(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups) {
     if (backup.full.at || !backup.running.empty() || has_other_history(backup)) continue;
@@ -194,6 +203,9 @@ constexpr std::array backup_table{
               "a backup repository contains writes that are not part of the cluster's history",
               "the cluster may have lost acknowledged writes, and new writes are not backed up",
               backup_diverged},
+    Condition{"backup-rivals", Severity::warning,
+              "two clusters in a backup repository continue the same history",
+              "a restore must be told which cluster to use", backup_rivals},
     Condition{"backup-definitions-differ", Severity::warning,
               "the nodes have different definitions of a backup service",
               "if the service moves to another node, it may use different encryption keys or a "

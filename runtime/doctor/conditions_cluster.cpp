@@ -32,6 +32,13 @@ std::string own_reason_for_lag(const Evidence& evidence, NodeId id) {
   return reason.empty() ? reason : ". It reports: " + reason;
 }
 
+std::string unless_snapshot_lacks_space(const Evidence& evidence, NodeId id,
+                                        const std::string& advice) {
+  if (failure_of_check(find_node(evidence, id), "snapshot").empty()) return advice;
+  return "free space on the disk of " + node_name(id) +
+         ", or enlarge it. The node then fetches the snapshot again by itself";
+}
+
 // A node answers under the member's ID, but not with the member's data directory.
 bool has_other_data(const Evidence& evidence, const MemberView& member) {
   const NodeSeen* node = find_node(evidence, member.id);
@@ -344,7 +351,9 @@ void stuck_peer(const Evidence& evidence, Found& found) {
           fmt::format(
               "the node is {} entries behind the leader and made no progress during this check{}",
               behind(*leader, member), own_reason_for_lag(evidence, member.id)),
-          fmt::format("ssh {} systemctl restart mainstayd", host_of(member.peer_address)),
+          unless_snapshot_lacks_space(
+              evidence, member.id,
+              fmt::format("ssh {} systemctl restart mainstayd", host_of(member.peer_address))),
           {{"node", member.id},
            {"leader", leader->self},
            {"connected", true},
@@ -366,14 +375,16 @@ void learner_stuck(const Evidence& evidence, Found& found) {
                             node_name(member.id), member.id.value),
                 {{"node", member.id}, {"connected", false}, {"behind", behind(*leader, member)}});
     else if (stands_still(evidence, *leader, member))
-      found.add(
-          node_name(member.id),
-          fmt::format("the node is a new member (learner) that is {} log entries behind the "
-                      "leader. It made no progress during this check{}",
-                      behind(*leader, member), own_reason_for_lag(evidence, member.id)),
-          fmt::format("check the disk and the log of {}, or remove it: mainstay member remove {}",
-                      node_name(member.id), member.id.value),
-          {{"node", member.id}, {"connected", true}, {"behind", behind(*leader, member)}});
+      found.add(node_name(member.id),
+                fmt::format("the node is a new member (learner) that is {} log entries behind the "
+                            "leader. It made no progress during this check{}",
+                            behind(*leader, member), own_reason_for_lag(evidence, member.id)),
+                unless_snapshot_lacks_space(
+                    evidence, member.id,
+                    fmt::format(
+                        "check the disk and the log of {}, or remove it: mainstay member remove {}",
+                        node_name(member.id), member.id.value)),
+                {{"node", member.id}, {"connected", true}, {"behind", behind(*leader, member)}});
   }
 }
 

@@ -116,7 +116,8 @@ void disk_low(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes)
     if (node.view && node.view->disk_low)
       found.add(name_of(node),
-                size_text(node.view->disk_free_bytes) + " free, which is below storage.free_min",
+                size_text(node.view->disk_free_bytes) +
+                    " free. The node needs 1.5 times storage.free_min to recover",
                 "enlarge the disk or free some space. To find large directories, run: du -xh "
                 "--max-depth=1 / | sort -h",
                 {{"node", node.id}, {"free_bytes", node.view->disk_free_bytes}});

@@ -145,6 +145,16 @@ Diagnosis diagnose(const Survey& survey, const Evidence& evidence) {
   for (const SurveyedNode& node : survey.nodes)
     if (auto gap = unchecked_of(survey, node)) diagnosis.unchecked.push_back(*std::move(gap));
   for (const Unseen& unseen : evidence.unseen) diagnosis.unchecked.push_back(unchecked_of(unseen));
+  // A short interruption is no finding, but the cluster is not known to be healthy meanwhile.
+  for (const BackupSeen& backup : evidence.backups)
+    if (const auto exposure = exposure_of(backup, evidence.now);
+        evidence.strict && !exposure.needs_attention &&
+        exposure.cause != cluster::backups::Cause::none)
+      diagnosis.unchecked.push_back(
+          {backup.name,
+           "backup_pending",
+           {},
+           "the service has not confirmed that it is backing up new writes"});
   return diagnosis;
 }
 

@@ -175,6 +175,7 @@ struct HostSeen {
   std::uint64_t files_max = 0;  // open files allowed; 0 unknown
   // Who answers at the API address: a node id; 0: nobody.
   std::uint64_t answers = 0;
+  std::vector<std::string> repositories_on_data_disk = {};
 };
 
 // What doctor asked for and did not get.

@@ -20,6 +20,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"backup-missing", "runbooks.md#mainstaybackupmissing"},
     {"backup-none", "runbooks.md#mainstaybackupmissing"},
     {"backup-overdue", "runbooks.md#mainstaybackupold"},
+    {"backup-rivals", "backup.md#retire-a-cluster"},
     {"backup-stands-still", "runbooks.md#mainstaybackupold"},
     {"certificate-expired", "runbooks.md#mainstaycertificateexpires"},
     {"certificate-expiring", "runbooks.md#mainstaycertificateexpires"},

@@ -2,6 +2,10 @@
 
 #include <sstream>
 
+#include <sys/stat.h>
+
+#include "runtime/cluster/backups.hpp"
+#include "runtime/config/toml.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/service_unit.hpp"
@@ -91,6 +95,20 @@ void check_node_access(HostSeen& host, const std::string& file, const config::Co
                                   user.name()});
 }
 
+void find_local_repositories(HostSeen& host, const config::Config& config, std::uint64_t device) {
+  for (const auto& [option, file] : files_of_node(config)) {
+    if (option != "services.directory") continue;
+    const auto service =
+        config::read_table(file, sys::read_file(file, configuration_bytes_max).value_or(""));
+    if (!service || text_of(*service, "kind") != cluster::backups::kind) continue;
+    const json::Value* settings = service->find("settings");
+    const std::string path = settings == nullptr ? "" : text_of(*settings, "repository");
+    struct stat status {};
+    if (::stat(path.c_str(), &status) == 0 && status.st_dev == device)
+      host.repositories_on_data_disk.push_back(path);
+  }
+}
+
 void check_port(HostSeen& host, const std::string& option, const std::string& address) {
   const auto endpoint = config::parse_endpoint(address);
   if (!endpoint || endpoint->port == 0 || is_free(*endpoint)) return;
@@ -131,6 +149,7 @@ HostSeen look_at_host(const std::string& file, const config::Settings& environme
   check_identity(host, config);
   check_node_access(host, file, config);
   host.directory = look_at_directory(config.data_directory);
+  find_local_repositories(host, config, host.directory->device);
   // What a node that does not run may open is known when it runs.
   if (host.directory->holder != 0) host.files_max = open_files_max(host.directory->holder);
   // Without a look at the lock nobody knows whether it is the node itself that listens.

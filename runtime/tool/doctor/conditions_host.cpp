@@ -183,6 +183,11 @@ void tls_off(const Evidence& evidence, Found& found) {
 }
 
 void shared_disk(const Evidence& evidence, Found& found) {
+  for (const HostSeen& host : evidence.hosts)
+    for (const std::string& path : host.repositories_on_data_disk)
+      found.add(host.file,
+                "the backup repository " + path + " is on the disk of the data directory",
+                "mount a share of another machine there, or use an S3 or SFTP repository");
   for (std::size_t i = 0; i < evidence.hosts.size(); ++i)
     for (std::size_t j = i + 1; j < evidence.hosts.size(); ++j) {
       const HostSeen& a = evidence.hosts[i];
@@ -264,8 +269,9 @@ constexpr std::array host_table{
               "acknowledged writes can be lost, because a network file system may report data as "
               "saved before it is on disk",
               network_disk},
-    Condition{"shared-disk", Severity::warning, "two nodes store their data on the same disk",
-              "if the disk fails, both nodes lose their data", shared_disk},
+    Condition{"shared-disk", Severity::warning,
+              "a node shares its disk with another node or with a backup repository",
+              "if the disk fails, both copies of the data are lost", shared_disk},
     Condition{"evidence-kept", Severity::note,
               "a node's data differed from the other nodes' data in the past, and the node's "
               "evidence/ directory still holds a copy of the incorrect data",

@@ -98,6 +98,15 @@ TEST_F(RecoveryTest, DoctorAgreesOnWhenABackupIsLate) {
   EXPECT_TRUE(is_reported());
 }
 
+TEST_F(RecoveryTest, TheStrictDiagnosisNamesABackupThatHasJustStopped) {
+  fill_services(backend);
+  save_all();
+  const auto strict = [this] { return std::string{get("/v1/doctor?strict=true").body.view()}; };
+  EXPECT_THAT(strict(), testing::Not(testing::HasSubstr("backup_pending")));
+  post("/v1/services/backup/pause");
+  EXPECT_THAT(strict(), testing::HasSubstr("backup_pending"));
+}
+
 TEST_F(RecoveryTest, TheNewestWindowGrowsOnlyWhileTheListingIsCurrent) {
   fill_services(backend);
   const std::string listed = now();

@@ -1,5 +1,8 @@
 #include "runtime/tool/local_node.hpp"
 
+#include <filesystem>
+#include <fstream>
+
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/context.hpp"
 #include "tests/unit/tool/fake_node.hpp"
@@ -36,6 +39,20 @@ TEST_F(LocalNodeTest, TheAddressIsOneThatTheCertificateNames) {
   const LocalApi api = api_with_certificate_for("plant.invalid");
   EXPECT_EQ(api.endpoints, "https://plant.invalid:443");
   EXPECT_EQ(api.ca, "ca.pem");
+}
+
+TEST_F(LocalNodeTest, DoctorFindsARepositoryOnTheDataDisk) {
+  for (const char* folder : {"data", "services", "vault"})
+    std::filesystem::create_directory(path(folder));
+  const std::string file = node_file("listen = \"" + node_.address() +
+                                     "\"\n[services]\ndirectory = \"" + path("services") + "\"\n");
+  const auto findings_with = [&](const std::string& repository) {
+    std::ofstream{path("services/a.toml")} << "kind = 'backup'\n[settings]\nrepository = '"
+                                           << repository << "'\n";
+    return run_tool({"doctor", "--offline", "--config", file}).out;
+  };
+  EXPECT_THAT(findings_with(path("vault")), testing::HasSubstr("shared-disk"));
+  EXPECT_THAT(findings_with("/proc"), testing::Not(testing::HasSubstr("shared-disk")));
 }
 
 TEST_F(LocalNodeTest, DoctorAndTheBundleAskTheNodeOfTheFile) {

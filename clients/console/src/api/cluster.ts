@@ -96,7 +96,7 @@ async function loadNodes(signal: AbortSignal): Promise<Nodes> {
 }
 
 export function usePolledCluster(): Cluster {
-  return { nodes: useLoad('nodes', loadNodes, { every: 2000 }), doctor: useApi<Doctor>('v1/doctor', { every: 2000 }) };
+  return { nodes: useLoad('nodes', loadNodes, { every: 2000 }), doctor: useApi<Doctor>('v1/doctor?strict=true', { every: 2000 }) };
 }
 
 export const ClusterContext = createContext<Cluster | undefined>(undefined);

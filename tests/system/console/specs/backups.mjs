@@ -13,7 +13,7 @@ test('backups: a reader sees what a disaster would lose, but cannot start a back
 
 async function takeBackups(page) {
   const sets = page.getByRole('table', { name: 'Backups in the repository' });
-  await see(page, 'If all nodes were lost now, you would lose no data.');
+  await see(page, 'All writes are saved in the backup repository.');
   await see(sets, /^Full$/);
   await see(page, 'This page lists only this cluster’s backups');
   await lab.call('save_part', 'P-1');

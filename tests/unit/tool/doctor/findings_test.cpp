@@ -154,6 +154,10 @@ std::vector<Case> cases() {
        [](Evidence& e) { e.backups[0].definitions_differ = true; },
        {"backup-definitions-differ"},
        "different definitions"},
+      {"an old site that runs again",
+       [](Evidence& e) { e.backups[0].rivals = {"0abc"}; },
+       {"backup-rivals"},
+       "the related cluster 0abc"},
       {"a full set that nobody makes",
        [](Evidence& e) { e.backups[0].next_full = e.now - std::chrono::seconds{day + 1}; },
        {"backup-overdue"},
@@ -476,6 +480,14 @@ TEST(Findings, ANodeThatMovedNeedsMemberAdd) {
   evidence.nodes[2].address = "10.0.0.13:7400";
   EXPECT_THAT(reports_of(evidence, "stuck-peer"),
               testing::ElementsAre(HasSubstr("member add 3 PEER-ADDRESS 10.0.0.13:7400")));
+}
+
+TEST(Findings, ANodeWithoutSpaceForASnapshotNeedsNoRestart) {
+  Evidence evidence = healthy();
+  evidence.nodes[0].view->members[2].match = evidence.nodes[0].before->members[2].match = 400;
+  evidence.nodes[2].checks = {{"snapshot", false, "any words"}};
+  EXPECT_THAT(reports_of(evidence, "stuck-peer"),
+              testing::ElementsAre(HasSubstr("; free space on the disk of node 3")));
 }
 
 TEST(Findings, NoLeaderIsQuotedIfThereIsNone) {

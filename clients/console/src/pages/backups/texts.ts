@@ -9,13 +9,13 @@ export interface RunParams {
 export const useTexts = defineTexts(
   {
     title: 'Backups',
-    losesNothing: 'If all nodes were lost now, you would lose no data.',
+    losesNothing: 'All writes are saved in the backup repository.',
     losesSome: (duration: string) => `If all nodes were lost now, you would lose the writes of the last ${duration}.`,
     losesAfter: (time: string) => `If all nodes were lost now, you would lose everything written after ${time}.`,
     losesAll: 'If all nodes were lost now, you would lose all data.',
     lossUnknown: 'How much data a disaster would lose now is unknown.',
     exposures: {
-      protected: 'The backup service is keeping up with the cluster. To restore from its repository, you need a private key.',
+      protected: 'The backup service is keeping up. A restore needs a private key, and a repository that is not on the nodes’ disks.',
       behind: 'The backup service is behind. Check its state below, and the connection to its repository.',
       failing: 'The backup service is not saving new writes. Fix the problem that is shown below.',
       no_backup: 'The cluster has no backup that can be restored.',
@@ -147,13 +147,13 @@ export const useTexts = defineTexts(
   },
   {
     title: '备份',
-    losesNothing: '如果此刻所有节点全部损毁，你不会丢失任何数据。',
+    losesNothing: '所有写入都已保存到备份仓库。',
     losesSome: (duration) => `如果此刻所有节点全部损毁，你将丢失最近 ${duration}内的写入。`,
     losesAfter: (time) => `如果此刻所有节点全部损毁，你将丢失 ${time} 之后的所有写入。`,
     losesAll: '如果此刻所有节点全部损毁，你将丢失全部数据。',
     lossUnknown: '无法确定此刻发生灾难会丢失多少数据。',
     exposures: {
-      protected: '备份服务与集群保持同步。从备份仓库恢复时需要私钥。',
+      protected: '备份服务与集群保持同步。恢复时需要私钥，并且备份仓库不能位于节点自己的磁盘上。',
       behind: '备份服务已落后。请检查下方的服务状态，以及它与备份仓库的连接。',
       failing: '备份服务没有保存新的写入。请解决下方显示的问题。',
       no_backup: '集群没有可以恢复的备份。',
