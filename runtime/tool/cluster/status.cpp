@@ -216,26 +216,29 @@ const NodeStatus* best_informed(const Look& seen) {
   return asked;
 }
 
-Result<json::Value> read_from(client::Session& session, const NodeStatus* node, const char* path) {
+Result<json::Value> read_from(const Run& run, client::Session& session, const NodeStatus* node,
+                              const char* path) {
   if (node == nullptr) return fail(Errc::unavailable, "no node responds");
   TRY_ASSIGN(const auto endpoint, config::parse_endpoint(node->address));
   TRY_ASSIGN(const auto reply,
-             session.ask_node(endpoint, {http::Method::get, path}, look_wait_max));
+             session.ask_node(endpoint, {http::Method::get, path}, run.look_wait()));
   return object_of(reply);
 }
 
 // The state of the pair. Empty if the cluster is not paired.
-std::optional<json::Value> paired_region_of(client::Session& session, const Look& seen) {
+std::optional<json::Value> paired_region_of(const Run& run, client::Session& session,
+                                            const Look& seen) {
   const NodeStatus* asked = best_informed(seen);
   if (asked == nullptr || asked->view->cluster_version < record::regions_version) return {};
-  auto region = read_from(session, asked, "/v1/region?level=local");
+  auto region = read_from(run, session, asked, "/v1/region?level=local");
   if (!region || !flag_at(*region, "paired")) return {};
   return *std::move(region);
 }
 
 std::string status_output(const Run& run, client::Session& session, const Look& seen, bool tree) {
-  const auto region = paired_region_of(session, seen);
-  const auto nodes = tree ? read_from(session, best_informed(seen), "/v1/nodes") : json::Value{};
+  const auto region = paired_region_of(run, session, seen);
+  const auto nodes =
+      tree ? read_from(run, session, best_informed(seen), "/v1/nodes") : json::Value{};
   if (!run.json) {
     std::string output = screen(seen) + (region ? "\n" + region_summary(*region) + "\n" : "");
     if (!nodes)

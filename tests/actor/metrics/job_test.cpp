@@ -23,7 +23,7 @@ TEST_F(JobActorTest, AFailingJobRunsOncePerPeriodAndOutlastsTheRestartBudget) {
                                                             JobActor::Find{[&job] { return job; }});
                            }});
   const caf::actor supervisor = spawn<kit::Supervisor>(spec);
-  for (int period = 0; period < 30; ++period) advance(job.every);
+  run_for(Millis{3'050});
   EXPECT_EQ(calls, 30);
   stop(supervisor);
 }

@@ -1,5 +1,8 @@
 // The tool's records, members and status, against real HTTP servers over the API's fake backend.
+#include <thread>
+
 #include "runtime/tls/certificates.hpp"
+#include "runtime/tool/cluster/look.hpp"
 #include "tests/unit/client/skipping_clock.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
@@ -261,6 +264,24 @@ TEST_F(ToolTest, ThePlanToAddAMemberAgainWarnsIfItsDiskWasReplaced) {
   EXPECT_EQ(tool(plan).err, "");
   second.backend.cluster_view.incarnation = Incarnation{8};
   EXPECT_THAT(tool(plan).err, HasSubstr("The new data directory replaces the old one"));
+}
+
+TEST_F(ToolTest, StatusWaitsForASlowNodeAsLongAsTheDeadlineSays) {
+  node_.backend.cluster_view.self = NodeId{1};
+  node_.backend.cluster_view.release = "7.7.7";
+  http::ServerOptions options;
+  options.listen = {"127.0.0.1", 0};
+  options.threads = 1;
+  const auto slow =
+      http::Server::start(options, sys::system_clock(),
+                          [this](http::Request request, const http::Responder& responder) {
+                            if (request.target == "/v1/cluster")
+                              std::this_thread::sleep_for(look_wait_max + Millis{200});
+                            node_.router(std::move(request), responder);
+                          });
+  const std::string address = to_string(slow.value()->endpoint());
+  EXPECT_THAT(run_tool({"status", "--json", "--endpoint", address, "--deadline", "60s"}).out,
+              HasSubstr("7.7.7"));
 }
 
 TEST(ToolUsage, MistakesAreExitCode2) {
