@@ -3681,6 +3681,7 @@ components:
         accept_loss: {type: boolean}
         since: {$ref: "#/components/schemas/Time"}
         why: {type: string, description: "The reason why the upgrade is waiting, is rolling back or was rolled back."}
+        cause: {enum: [snapshot, requested], description: "Present if `why` describes no fault."}
         asked_by: {type: string}
         rehearsal_note: {type: string, description: "Present if the rehearsal is waiting for writes, or has replayed only a few."}
     Backup:

@@ -409,6 +409,7 @@ Result<void> Upgrader::set_version(const upgrade::Plan& plan, record::ClusterVer
     if (current.state != plan.state || current.why == why) return std::nullopt;
     upgrade::Plan told = current;
     told.why = why;
+    told.cause = upgrade::Plan::Cause::other;
     return told;
   });
 }

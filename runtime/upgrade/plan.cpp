@@ -43,23 +43,20 @@ std::string named(std::uint64_t node) {
   return "node " + std::to_string(node);
 }
 
-Plan with(Plan plan, State state, std::uint64_t now, std::string why) {
+Plan with(Plan plan, State state, std::uint64_t now, std::string why,
+          Plan::Cause cause = Plan::Cause::other) {
   if (plan.state == State::rehearsing && (state == State::returning || state == State::ended))
     plan.rehearsal_note.clear();
   plan.state = state;
   plan.since = now;
   plan.why = std::move(why);
+  plan.cause = cause;
   if (state == State::returning || state == State::ended) plan.paused = false;
   return plan;
 }
 
 bool is_over(const Plan& plan, Millis time, std::uint64_t now) {
   return now >= plan.since + static_cast<std::uint64_t>(time.count());
-}
-
-// The second wording is that of release 0.5.1.
-bool was_rolled_back_on_request(const Plan& plan) {
-  return plan.why.starts_with("rollback requested by ") || plan.why.starts_with("taken back by ");
 }
 
 bool serves(const Facts& facts, std::uint64_t node) {
@@ -85,7 +82,7 @@ bool can_spare(const Plan& plan, const Facts& facts, std::uint64_t node) {
 }
 
 bool waits_for_snapshot(const Plan& plan) {
-  return plan.why.starts_with(snapshot_wait);
+  return plan.cause == Plan::Cause::snapshot;
 }
 
 // A node that has yet to move, and cannot. One with a problem comes before one that is still
@@ -117,7 +114,8 @@ std::optional<Plan> await_node(const Plan& plan, const Host& host, std::uint64_t
   if (!host.problem.empty() || (waits && is_over(plan, snapshot_wait_max, now)))
     return with(plan, plan.state == State::moving ? State::returning : State::ended, now,
                 why_not_moved(host.node, &host));
-  Plan waiting = with(plan, plan.state, waits ? plan.since : now, snapshot_wait + named(host.node));
+  Plan waiting = with(plan, plan.state, waits ? plan.since : now, snapshot_wait + named(host.node),
+                      Plan::Cause::snapshot);
   return waiting == plan ? std::nullopt : std::optional{std::move(waiting)};
 }
 
@@ -263,12 +261,12 @@ std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t 
   }
   if (plan.moved == 0) {
     if (!has_recovered(facts) && !is_over(plan, step_max, now)) return std::nullopt;
-    return with(plan, State::ended, now, plan.why);
+    return with(plan, State::ended, now, plan.why, plan.cause);
   }
   // Not for ever: the release that it leaves may be why the others do not serve.
   if (!can_spare(plan, facts, plan.order[plan.moved - 1]) && !is_over(plan, step_max, now))
     return std::nullopt;
-  Plan further = with(plan, State::returning, now, plan.why);
+  Plan further = with(plan, State::returning, now, plan.why, plan.cause);
   further.moved -= 1;
   return further;
 }
@@ -351,8 +349,11 @@ Result<Plan> make_plan(const Wish& wish, const Facts& facts, std::uint64_t leade
                                     "release manually, one host at a time");
   if (facts.voters.size() < 3 && !wish.accept_gap)
     return fail(Errc::conflict,
-                "the cluster has fewer than three voters, so requests must wait while a node "
-                "restarts. To allow this, use --accept-gap");
+                !facts.needed.empty()
+                    ? "a new or replaced node has not become a voter yet. Wait until `mainstay "
+                      "status` shows that it is ready"
+                    : "the cluster has fewer than three voters, so requests must wait while a node "
+                      "restarts. To allow this, use --accept-gap");
   if (!facts.hashes_agree)
     return fail(Errc::conflict, "the nodes' records have diverged. Run `mainstay doctor`");
   Plan plan;
@@ -411,7 +412,7 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
       // Who lets a node go on that was neither slower nor as good goes by its faults alone.
       if (ask == Ask::resume && plan.paused && !plan.why.empty() && !waits_for_snapshot(plan))
         plan.compare = false;
-      if (ask == Ask::resume) plan.why.clear();
+      if (ask == Ask::resume) plan = with(plan, plan.state, plan.since, "");
       plan.paused = ask == Ask::pause;
       return plan;
     case Ask::back:
@@ -421,7 +422,8 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
                     "cannot roll back an upgrade that is being finalized. When it has finished, "
                     "run: mainstay downgrade --to " +
                         plan.from);
-      return with(plan, State::returning, now, "rollback requested by " + who);
+      return with(plan, State::returning, now, "rollback requested by " + who,
+                  Plan::Cause::requested);
     case Ask::finalize:
       break;
   }
@@ -435,7 +437,7 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
 
 std::string question_of(const Plan& plan, std::uint64_t now) {
   if (plan.state == State::ended)
-    return plan.why.empty() || was_rolled_back_on_request(plan) || is_over(plan, told_for, now)
+    return plan.why.empty() || plan.cause == Plan::Cause::requested || is_over(plan, told_for, now)
                ? ""
                : "rolled back: " + plan.why;
   if (plan.paused)

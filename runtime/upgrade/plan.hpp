@@ -60,6 +60,9 @@ struct Plan {
   std::string why;            // it returns, waits or ended; "": all went well
   std::string asked_by;
   std::string rehearsal_note = {};  // That of the node that runs the rehearsal.
+  // The code of `why`. The last two are no faults.
+  enum class Cause : std::uint8_t { other, snapshot, requested };
+  Cause cause = Cause::other;
 
   // Of the measurements by which nodes are compared; 0: they are not.
   Millis window() const;

@@ -62,6 +62,9 @@ Value to_value(const Plan& plan) {
                                {"accept_loss", Value::boolean(plan.accept_loss)},
                                {"since", time_value(plan.since)}});
   record::set_if_any(value, "why", plan.why);
+  if (plan.cause != Plan::Cause::other)
+    value.set("cause",
+              Value::string(plan.cause == Plan::Cause::snapshot ? "snapshot" : "requested"));
   record::set_if_any(value, "asked_by", plan.asked_by);
   record::set_if_any(value, "rehearsal_note", plan.rehearsal_note);
   return value;
@@ -90,6 +93,13 @@ Result<Plan> plan_of(const Value& value) {
   plan.accept_loss = in.boolean("accept_loss");
   plan.since = millis_at(value, "since");
   plan.why = in.text("why");
+  // Releases up to 0.6.0 store only these words.
+  const std::string cause = in.text("cause");
+  if (cause == "snapshot" || plan.why.starts_with("waiting for the snapshot that a rollback"))
+    plan.cause = Plan::Cause::snapshot;
+  if (cause == "requested" || plan.why.starts_with("rollback requested by ") ||
+      plan.why.starts_with("taken back by "))
+    plan.cause = Plan::Cause::requested;
   plan.asked_by = in.text("asked_by");
   plan.rehearsal_note = in.text("rehearsal_note");
   return in.result(std::move(plan));

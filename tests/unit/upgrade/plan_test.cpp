@@ -393,6 +393,8 @@ TEST_F(PlanTest, PeoplePauseItAndTakeItBack) {
   pass(Millis{30'000});
   EXPECT_EQ(plan.state, State::ended);
   EXPECT_EQ(plan.why, "rollback requested by ops");
+  plan.why = "any words";
+  EXPECT_EQ(plan_of(to_value(plan)).value().cause, Plan::Cause::requested);
   EXPECT_EQ(steer(plan, Ask::back, "ops", now).error().code, Errc::conflict);
 }
 
@@ -402,7 +404,7 @@ TEST_F(PlanTest, TellsWhatWaitsForPeople) {
     plan.state = state;
     plan.why = why;
     plan.paused = paused;
-    return question_of(plan, plan.since + after);
+    return question_of(plan_of(to_value(plan)).value(), plan.since + after);
   };
   EXPECT_EQ(asked(State::moving, "", false, day), "");
   EXPECT_EQ(asked(State::moving, "", true, 0), "an operator paused the upgrade");
