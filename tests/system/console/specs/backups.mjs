@@ -72,6 +72,9 @@ test('backups: the page follows a cluster from no backup through backups, a dril
     page = await open('#/backups', { origin, token: operator });
     await see(page, 'If all nodes were lost now, you would lose all data.');
     await see(page, 'No backup service is defined');
+    await visit(page, '#/overview');
+    await page.locator('.finding', { hasText: /no backup service|no node defines a backup service/i }).waitFor({ state: 'attached' });
+    await visit(page, '#/backups');
     const repository = await lab.call('define_backup');
     await takeBackups(page);
     await checkDrill(page);
