@@ -3480,6 +3480,7 @@ components:
               hash: {type: string, description: The hash of the definition on that node. It should be the same on all nodes.}
               draining: {type: boolean}
               state: {type: string, description: The state of the adapter's workers on that node. It is absent if they do not run there.}
+              declines: {type: string, description: The reason why another node should run it.}
               detail: {type: string}
         positions:
           type: object
@@ -3561,6 +3562,7 @@ components:
               hash: {type: string, description: The hash of the definition on that node.}
               draining: {type: boolean}
               state: {type: string, description: The state of the service on that node. It is absent if the service does not run there.}
+              declines: {type: string, description: The reason why another node should run it.}
               lag_seconds: {type: integer, description: The age of the oldest unprocessed change. It is absent below 5 seconds.}
               stuck: {type: string, description: The reason why the service makes no progress.}
               rejected_writes: {type: integer, description: The writes that were rejected since the service started on its node.}

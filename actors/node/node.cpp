@@ -50,6 +50,7 @@ Slot Node::Impl::add_job(const std::string& name) {
   };
   return add(
       {.name = name,
+       .optional = true,
        .own_thread = "This actor needs its own thread so that a stalled disk delays no other job.",
        .start = [name, find](const Start& start) {
          return start.spawn<metrics::JobActor>(name, find);

@@ -77,6 +77,7 @@ void add_placement(Value& object, const placement::Health& health) {
                                    {"draining", Value::boolean(host.draining)}}));
     record::set_if_any(nodes.back(), "state", host.candidate.state);
     record::set_if_any(nodes.back(), "detail", host.candidate.detail);
+    record::set_if_any(nodes.back(), "declines", host.candidate.declines);
     add_progress(nodes.back(), host.candidate.progress);
   }
   object.set("candidates", Value::array(std::move(nodes)));

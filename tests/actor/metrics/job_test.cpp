@@ -1,10 +1,7 @@
 #include "actors/metrics/job.hpp"
 
-#include <stdexcept>
-
 #include <gtest/gtest.h>
 
-#include "actors/kit/supervisor.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 
 namespace mainstay::metrics {
@@ -12,20 +9,16 @@ namespace {
 
 using JobActorTest = testing::ActorTest;
 
-TEST_F(JobActorTest, AFailingJobRunsOncePerPeriodAndOutlastsTheRestartBudget) {
+TEST_F(JobActorTest, ItWaitsForItsJobAndThenRunsItOncePerPeriod) {
   int calls = 0;
-  const Job job{"job", Millis{100}, [&calls] {
-                  if (++calls <= 20) throw std::runtime_error{"broken"};
-                }};
-  kit::SupervisorSpec spec;
-  spec.children.push_back({"job", [&job](kit::StartContext& context) -> Result<caf::actor> {
-                             return context.spawn<JobActor>(job.name,
-                                                            JobActor::Find{[&job] { return job; }});
-                           }});
-  const caf::actor supervisor = spawn<kit::Supervisor>(spec);
-  run_for(Millis{3'050});
-  EXPECT_EQ(calls, 30);
-  stop(supervisor);
+  std::optional<Job> job;
+  const caf::actor actor =
+      spawn<JobActor>(std::string{"job"}, JobActor::Find{[&job] { return job; }});
+  run_for(Millis{500});
+  job = Job{"job", Millis{100}, [&calls] { ++calls; }};
+  run_for(Millis{950});
+  EXPECT_EQ(calls, 10);
+  stop(actor);
 }
 
 }  // namespace
