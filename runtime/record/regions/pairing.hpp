@@ -125,6 +125,8 @@ struct Pairing {
 
 // A cluster that was never paired gives Pairing{}.
 Pairing read_pairing(const StateReader& view);
+// The pairing as it was at a revision. Empty if that revision is not held.
+std::optional<Pairing> pairing_at(const StateReader& view, Revision revision);
 
 // The last take-over by either region that is known here. A removal that promotes this region
 // counts as one. It stays readable after the pairing has ended.

@@ -25,9 +25,6 @@ json::Value progress_row(const Pairing& pairing);
 json::Value home_row(const Home& home);
 Home home_of_row(const json::Value& row);
 
-// The pairing as it was at a revision. Empty if that revision is not held.
-std::optional<Pairing> pairing_at(const StateReader& view, Revision revision);
-
 // The least timestamp of a version that this region writes in commit `revision`.
 HlcStamp version_stamp(const Pairing& pairing, Revision revision, HlcStamp commit_stamp);
 

@@ -9,6 +9,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::integration {
@@ -70,6 +71,14 @@ record::Revision start_of_loss(const record::StateReader& view, const placement:
   return std::max(role.paired_at, read ? read->record.revision : 0);
 }
 
+// Whether the lost region had this write before it made the commits that never arrived.
+bool precedes_lost_commits(const record::StateReader& view, const placement::RegionRole& role,
+                           const record::Record& write) {
+  if (!role.take_over || role.take_over->region != role.number) return false;
+  const auto then = record::pairing_at(view, role.take_over->revision);
+  return then && write.revision <= then->acknowledged && write.stamp.millis < then->position_millis;
+}
+
 LateDecision decide_recovered(const record::StateReader& view, const RereadUpdate& update,
                               std::optional<RecordVersion> version) {
   const placement::RegionRole role = placement::region_role(view);
@@ -78,6 +87,7 @@ LateDecision decide_recovered(const record::StateReader& view, const RereadUpdat
        version = before) {
     before = version_before(view, *version);
     if (role.is_paired() && version->record.origin_region != role.number) continue;
+    if (precedes_lost_commits(view, role, version->record)) break;
     const Author author = author_of(view, *version);
     if (author == Author::derivation || author == Author::recovered_message) continue;
     // Messages that are not known to be lost follow each other as usual.

@@ -81,5 +81,19 @@ TEST_P(LostChangesTest, AChangeInTheSurvivorIsARealConflict) {
   EXPECT_EQ(conflicts(), 1u);
 }
 
+// The adapter reads nothing between south's edit and the cut, so its position is older than both.
+TEST_P(LostChangesTest, AnEditThatBothRegionsHadDoesNotStopALostMessage) {
+  hand_over(north);
+  order(south, "A", "edited");
+  hand_over(south);
+  pass(Millis{1'000});
+  exchange();
+  counterpart.messages.push_back(order_message("A", "2", "new"));
+  read(north);
+  ASSERT_EQ(north.text("orders", "A", "/state"), "new");
+  take_over();
+  EXPECT_EQ(south.text("orders", "A", "/state"), "new");
+}
+
 }  // namespace
 }  // namespace mainstay::integration
