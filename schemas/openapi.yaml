@@ -2819,6 +2819,38 @@ paths:
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/alerts/test:
+    post:
+      operationId: testAlerts
+      summary: Send a test message to every alert channel
+      description: The node loads its alert definition again, and waits up to 20 seconds for the receivers. It needs no quorum.
+      tags: [cluster]
+      x-role: operator
+      responses:
+        "200":
+          description: The result for each channel.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [node, channels]
+                properties:
+                  node: {type: integer, description: The node that sent the messages.}
+                  channels:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [channel, delivered, problem]
+                      properties:
+                        channel: {type: string}
+                        delivered: {type: boolean, description: Whether the message was accepted for at least one recipient.}
+                        problem: {type: string, description: What went wrong. It is empty if the channel works.}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/events:
     get:
       operationId: listEvents

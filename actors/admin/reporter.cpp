@@ -76,6 +76,7 @@ void Reporter::report() {
   cluster::NodeReport own{parts_.backend->cluster(), parts_.backend->readiness(), samples_,
                           parts_.supervisors, parts_.own_history ? parts_.own_history() : ""};
   if (parts_.branches) own.branches = parts_.branches();
+  if (parts_.own_alerts) own.alerts = parts_.own_alerts();
   const Bytes bytes{encode(own)};
   for (const auto& [node, heard] : book_.reports())
     if (heard.linked && heard.sends_reports) parts_.send(node, wire::StatusReport{bytes});

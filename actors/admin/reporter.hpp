@@ -27,6 +27,8 @@ struct ReporterParts {
   // Optional: they supply and take cluster::NodeReport::history.
   std::function<std::string()> own_history;
   std::function<void(NodeId, std::string_view)> take_history;
+  // Optional: it supplies cluster::NodeReport::alerts.
+  std::function<std::string()> own_alerts = {};
 };
 
 class Reporter final : public caf::event_based_actor {

@@ -73,6 +73,8 @@ struct Node::Impl {
       std::make_shared<replica::ClusterClock>(*parts.clock);
   SeededRandom core_random;
   BootId boot;
+  using AlertSource = replica::Published<std::function<std::string()>>;
+  const std::shared_ptr<AlertSource> alert_status = std::make_shared<AlertSource>();
 
   // --- the actors, in the order in which they start ---
   std::vector<Row> rows;
@@ -119,6 +121,8 @@ struct Node::Impl {
   });
   const Slot metric_history = add_job("metric_history");
   const Slot event_log = add_job("event_log");
+  const Slot alert_checks = add_job("alert_checks");
+  const Slot alert_sender = add_job("alert_sender");
   const Slot steward = add({
       .name = "steward",
       .own_thread =

@@ -79,6 +79,10 @@ admin::ReporterParts Node::Impl::reporter_parts() {
     return all;
   };
   made.reports = reports;
+  made.own_alerts = [source = alert_status] {
+    const auto read = source->get();
+    return *read ? (*read)() : "";
+  };
   made.own_history = [history = parts.metrics->history] { return history->recent(); };
   made.take_history = [history = parts.metrics->history](NodeId from, std::string_view text) {
     history->receive(from, text);

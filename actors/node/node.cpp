@@ -81,6 +81,10 @@ void Node::show_api_certificate(std::int64_t expires_unix) {
   impl_->parts.metrics->api_certificate_expires.set(static_cast<double>(expires_unix));
 }
 
+void Node::report_alerts(std::function<std::string()> status) {
+  impl_->alert_status->set(std::make_shared<const std::function<std::string()>>(std::move(status)));
+}
+
 std::string Node::dump_inputs() {
   const auto promise = std::make_shared<std::promise<std::string>>();
   auto dump = promise->get_future();

@@ -74,6 +74,8 @@ class Node {
   // For the cluster view: when the API's certificate ends, Unix time in seconds; 0: none. Any
   // thread.
   void show_api_certificate(std::int64_t expires_unix);
+  // The function supplies cluster::NodeReport::alerts until stop(). It must not block.
+  void report_alerts(std::function<std::string()> status);
 
   // The last inputs of the core, for the simulator; "" when no replica runs.
   std::string dump_inputs();

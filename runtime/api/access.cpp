@@ -125,6 +125,7 @@ constexpr Access table[] = {
     {Method::get, "/v1/sla", Role::reader},
     {Method::get, "/v1/metrics/history", Role::reader},
     {Method::get, "/v1/events", Role::reader},
+    {Method::post, "/v1/alerts/test", Role::operating},
     {Method::get, "/v1/identity", Role::reader},
     {Method::get, "/v1/audit", Role::operating},
     {Method::get, "/v1/tokens", Role::admin},

@@ -272,6 +272,7 @@ void add_routes(http::Router& router, Backend& backend, const sys::Clock& clock,
   add_sla_routes(routes);
   add_metric_history_routes(routes);
   add_event_routes(routes);
+  add_alert_routes(routes);
   add_cluster_routes(routes);
   add_cluster_time_routes(routes);
   add_retention_routes(routes);

@@ -38,6 +38,8 @@ struct ApiOptions {
   std::shared_ptr<const metrics::History> history = {};
   std::shared_ptr<const events::EventLog> events = {};
   WallTime started = {};  // When the node began to record them.
+  // Sends a test alert, and passes the result to its argument on any thread. It may be empty.
+  std::function<void(const std::function<void(Result<json::Value>)>&)> test_alerts = {};
 };
 
 // Adds every route. `backend` and `clock` must outlive the router. Handlers run on HTTP threads,

@@ -1,4 +1,6 @@
 // GET /v1/doctor: the findings that need no access to a host.
+#include "runtime/api/doctor.hpp"
+
 #include <deque>
 #include <mutex>
 #include <optional>
@@ -87,7 +89,6 @@ class LocalReader {
 // Only an admin may list tokens, but monitoring runs as a reader and must see an expiry coming. So
 // every caller learns IDs and times, and those who may read the audit log also learn the names.
 void collect_tokens(const Call& call, doctor::Evidence& evidence) {
-  if (!call.context->options.auth_enabled) return;
   const auto view = call.backend().view();
   if (!view) return evidence.unseen.push_back({"/v1/tokens", view.error().message});
   const bool knows_names = call.principal.may_see(record::system_collection::audit);
@@ -104,28 +105,48 @@ void collect_tokens(const Call& call, doctor::Evidence& evidence) {
   (*view)->scan_records(record::system_collection::tokens, "", "", add);
 }
 
+doctor::Diagnosis diagnosis_for(const Call& call, bool strict, bool uses_tokens) {
+  const doctor::Survey survey = survey_nodes(*call.context);
+  doctor::Evidence evidence = doctor::evidence_of(survey, call.context->clock.wall());
+  evidence.strict = strict;
+  const LocalReader reader{call};
+  const doctor::Fetch fetch = [&reader](const std::string& target) { return reader.get(target); };
+  doctor::collect_stored_state(fetch, evidence);
+  if (uses_tokens) collect_tokens(call, evidence);
+  const auto upgrade = doctor::collect_upgrade(fetch, evidence);
+  doctor::Diagnosis diagnosis = doctor::diagnose(survey, evidence);
+  if (!upgrade)
+    diagnosis.unchecked.push_back(doctor::unchecked_of(
+        {"/v1/upgrade", upgrade.error().message, upgrade.error().code == Errc::forbidden}));
+  return diagnosis;
+}
+
 void show_diagnosis(const CallPtr& call) {
   const auto strict = [&call]() -> Result<bool> {
     TRY(check_query(call->request, {"strict"}));
     return switch_parameter(call->request, "strict");
   }();
   if (!strict) return call->refuse(strict.error());
-  const doctor::Survey survey = survey_nodes(*call->context);
-  doctor::Evidence evidence = doctor::evidence_of(survey, call->context->clock.wall());
-  evidence.strict = *strict;
-  const LocalReader reader{*call};
-  const doctor::Fetch fetch = [&reader](const std::string& target) { return reader.get(target); };
-  doctor::collect_stored_state(fetch, evidence);
-  collect_tokens(*call, evidence);
-  const auto upgrade = doctor::collect_upgrade(fetch, evidence);
-  doctor::Diagnosis diagnosis = doctor::diagnose(survey, evidence);
-  if (!upgrade)
-    diagnosis.unchecked.push_back(doctor::unchecked_of(
-        {"/v1/upgrade", upgrade.error().message, upgrade.error().code == Errc::forbidden}));
+  const doctor::Diagnosis diagnosis =
+      diagnosis_for(*call, *strict, call->context->options.auth_enabled);
   call->answer(http::json_response(200, json::to_text(to_json(diagnosis))));
 }
 
 }  // namespace
+
+// The routes of this context need no token, and only this function can reach them.
+std::function<doctor::Diagnosis()> own_doctor(Backend& backend, const sys::Clock& clock,
+                                              ApiOptions options) {
+  const bool uses_tokens = std::exchange(options.auth_enabled, false);
+  const auto context = std::make_shared<const Context>(Context{backend, clock, std::move(options)});
+  return [context, uses_tokens] {
+    const Call call{
+        context,   {},           http::Responder{std::make_shared<LocalExchange>()},
+        anybody(), Role::reader, context->clock.monotonic() + context->options.deadline_default};
+    call.answer({});  // Nobody waits for a response.
+    return diagnosis_for(call, true, uses_tokens);
+  };
+}
 
 void add_doctor_routes(Routes& routes) {
   routes.add(http::Method::get, "/v1/doctor", show_diagnosis);

@@ -9,6 +9,7 @@ void add_identity_routes(Routes& routes);
 void add_sla_routes(Routes& routes);
 void add_metric_history_routes(Routes& routes);
 void add_event_routes(Routes& routes);
+void add_alert_routes(Routes& routes);
 void add_audit_list_routes(Routes& routes);
 
 // The query parameter `since`, or the epoch if it is not given. Errors: invalid_argument.

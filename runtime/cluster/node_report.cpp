@@ -49,6 +49,7 @@ std::string encode(const NodeReport& report) {
                                    {"samples", Value::object(std::move(samples))},
                                    {"supervisors", Value::object(std::move(supervisors))},
                                    {"branches", Value::array(std::move(branches))},
+                                   {"alerts", Value::string(report.alerts)},
                                    {"history", Value::string(report.history)}})));
 }
 
@@ -71,6 +72,7 @@ Result<NodeReport> decode_node_report(std::string_view json) {
                                text_of(branch, "state"), number_at(branch, "restarts"),
                                text_of(branch, "last_end"), number_at(branch, "pid")});
   report.history = text_of(object, "history");
+  report.alerts = text_of(object, "alerts");
   return report;
 }
 

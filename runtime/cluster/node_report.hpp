@@ -30,6 +30,8 @@ struct NodeReport {
   // The node's recent chart values, in the format of metrics::History.
   std::string history;
   std::vector<Branch> branches = {};
+  // An encoded doctor::AlertStatus, or empty.
+  std::string alerts = {};
 };
 
 std::string encode(const NodeReport& report);

@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "runtime/alerts/definition.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/services.hpp"
@@ -55,6 +56,7 @@ std::vector<std::string> check_files(const config::Config& config) {
     for (const auto& [name, mistake] : definitions->mistakes) problems.push_back(mistake);
     for (const auto& definition : definitions->usable) find_unmapped_types(*definition, problems);
   }
+  note(alerts::load_definition(config.services_directory));
   const auto services =
       ServiceFiles::open(config.services_directory, sys::system_clock(), nullptr, libraries);
   note(services);

@@ -18,6 +18,7 @@
 #include "runtime/api/api.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/daemon/adapters.hpp"
+#include "runtime/daemon/alerting.hpp"
 #include "runtime/daemon/allocator.hpp"
 #include "runtime/daemon/child_processes.hpp"
 #include "runtime/daemon/load_report.hpp"
@@ -299,9 +300,11 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
     return EXIT_FAILURE;
   }
   Monitor monitor{node.backend(), metrics, node.clock()};
+  api::ApiOptions routes = api_options(config, metrics, monitor, adapters);
+  alerts::Notifier notifier{notifier_parts(config, node.backend(), node.clock(), routes)};
+  routes.test_alerts = [&notifier](const auto& done) { notifier.test(done); };
   http::Router router;
-  api::add_routes(router, node.backend(), node.clock(),
-                  api_options(config, metrics, monitor, adapters));
+  api::add_routes(router, node.backend(), node.clock(), routes);
   if (config.console_enabled) http::add_static_files(router, "/console", around.console);
   const sys::Clock& clock = *around.clock;
   const RequestMeter meter{router, metrics, clock};
@@ -315,7 +318,10 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
   }
   server_meter.look_at([&server] { return (*server)->counts(); });
   node.start_jobs({{"metric_history", Millis{250}, [&monitor] { monitor.observe_node(); }},
-                   {"event_log", Millis{1'000}, [&monitor] { monitor.observe_records(); }}});
+                   {"event_log", Millis{1'000}, [&monitor] { monitor.observe_records(); }},
+                   {"alert_checks", alert_tick, [&notifier] { notifier.read(); }},
+                   {"alert_sender", alert_tick, [&notifier] { notifier.notify(); }}});
+  node.report_alerts([&notifier] { return notifier.status(); });
   tell_where(config, node, **server);
   if (const auto told = sys::notify_started(); !told)
     log_warn("mainstayd", "{}", to_string(told.error()));
@@ -330,6 +336,7 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
     tell_clean_end(*installation);
   const Millis grace = drain(node, **server, config.drain_timeout);
   watchdog = std::jthread{watch_the_stop, grace + actors_stop_max + last_resort};
+  notifier.stop();
   (*server)->stop(grace);
   server_meter.look_at(nullptr);
   // Whoever does not end holds nothing that is not durable.

@@ -44,6 +44,7 @@ struct NodeSeen {
   // The next two are set only by a node, for a linked peer that has sent no view.
   bool runs_old_release = false;  // It is up, but its release sends no reports.
   std::string release = {};
+  std::string alerts = {};  // As in cluster::NodeReport. Only a node collects it.
 };
 
 struct CollectionSeen {

@@ -75,6 +75,7 @@ std::span<const Condition> service_conditions();
 std::span<const Condition> backup_conditions();
 std::span<const Condition> region_conditions();
 std::span<const Condition> token_conditions();
+std::span<const Condition> alert_conditions();
 std::span<const Condition> sight_conditions();
 // Every condition, in the order in which findings are listed. The tool adds those of a host.
 std::vector<const Condition*> catalogue(std::span<const Condition> host = {});

@@ -42,6 +42,7 @@ SurveyedNode surveyed_self(ClusterView own, std::vector<Check> checks,
     if (now - at->second.received <= cluster::report_age_max) {
       report.branches = at->second.latest->branches;
       report.samples = at->second.latest->samples;
+      report.alerts = at->second.latest->alerts;
       node.earlier = at->second.earlier;
     }
   }
@@ -141,6 +142,7 @@ Evidence evidence_of(const Survey& survey, WallTime now) {
     seen.checks = node.report->checks;
     seen.ready = cluster::is_ready(seen.checks);
     seen.metrics = node.report->samples;
+    seen.alerts = node.report->alerts;
     if (!node.earlier) continue;
     seen.before = node.earlier->view;
     seen.metrics_before = node.earlier->samples;

@@ -1,5 +1,5 @@
-// A handle of libcurl with its connection. Private to runtime/files and actors/adapters/web. One
-// thread.
+// A handle of libcurl with its connection. Private to runtime/files, runtime/alerts and
+// actors/adapters/web. One thread.
 #pragma once
 
 #include <cstdint>

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/services/backup/settings.hpp"
+#include "runtime/alerts/definition.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/config/toml.hpp"
@@ -54,7 +55,7 @@ Result<std::vector<NamedDefinition>> definitions_in(const std::string& folder,
   if (folder.empty()) return found;
   for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
     const fs::path& file = at->path();
-    if (file.extension() != ".toml") continue;
+    if (file.extension() != ".toml" && file.filename() != alerts::definition_file) continue;
     TRY_ASSIGN(const std::string text, sys::read_file(file, definition_bytes_max));
     TRY_ASSIGN(json::Value content, config::read_table(file.string(), text));
     files.insert(file.lexically_normal());

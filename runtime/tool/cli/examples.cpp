@@ -16,6 +16,7 @@ constexpr Example examples[] = {
     {"sla", "--month 2026-12"},
     {"sla", "--budget"},
     {"events", "--limit 20"},
+    {"alerts test", ""},
     {"whoami", ""},
     {"time status", ""},
     {"time reset", ""},

@@ -26,7 +26,7 @@ struct Task {
 
 // A test checks that each top-level command is listed here.
 constexpr Task tasks[] = {
-    {"Monitor and troubleshoot", "status doctor events sla time metrics debug"},
+    {"Monitor and troubleshoot", "status doctor alerts events sla time metrics debug"},
     {"Read and write data",
      "collection get put patch delete list history watch txn ledger op operation import export"},
     {"Integrate external systems", "flow map"},

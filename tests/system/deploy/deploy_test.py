@@ -4,6 +4,7 @@ import pathlib
 import shutil
 import unittest
 
+from tests.system.alerts.receivers import WebServer
 from tests.system.deploy.site import CONFIGURATION, HOSTS, Site, enter_namespaces
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
@@ -63,6 +64,18 @@ class DeployTest(unittest.TestCase):
         self.deploy(0, "remove /etc/mainstay/services/levels.toml")
         self.assertEqual(([own], []), (list(own.parent.iterdir()), site.take_restarts()))
         self.deploy(0, *(f"node {node}: nothing" for node in HOSTS))
+
+    def test_an_alert_definition_is_checked_and_installed_with_its_credential(self):
+        site, services = self.site, self.site.plant / "services"
+        site.add(SERVICES)
+        services.mkdir()
+        (services / "alerts.conf").write_text('[channels.pager]\nkind = "webhook"\nurl_file = "/etc/mainstay/services/pager.url"\n')
+        self.deploy(4, "/etc/mainstay/services/alerts.conf: channels.pager.url_file")
+        pager = WebServer()
+        self.addCleanup(pager.close)
+        (services / "pager.url").write_text(pager.url("webhook"))
+        self.deploy(0, "write /etc/mainstay/services/alerts.conf")
+        self.assertIn("pager: delivered", site.tool("alerts", "test").stdout)
 
     def test_a_node_that_does_not_start_gets_its_previous_files_back(self):
         before = self.installed(1)

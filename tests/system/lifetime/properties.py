@@ -11,7 +11,8 @@ from .site import record_path
 AGREE, STAYS, SETTINGS, TRUE = "the systems agree", "nothing goes back", "settings stay", "answers are true"
 RECOVERS, RESTORABLE, WORKING = "it recovers", "protected means restorable", "healthy means working"
 # These findings describe the test's machine, its clock and its pace.
-LAB_FINDINGS = {"shared-host", "slow-disk", "starved-host", "disk-filling", "clocks-jumped", "leader-flapping", "writes-unknown"}
+LAB_FINDINGS = {"shared-host", "slow-disk", "starved-host", "disk-filling", "clocks-jumped", "leader-flapping", "writes-unknown",
+                "disk-forecast", "disk-full-soon"}
 DEPOT_WORKS = "!depot-away !depot-paused"
 CHECKS = []
 

@@ -413,6 +413,9 @@ TEST(Findings, NoConditionIsWithoutACase) {
   // These have their cases in tests/unit/doctor/conditions_zones_test.cpp.
   for (const Condition& condition : mainstay::doctor::zone_conditions())
     shown.emplace(condition.name);
+  // These have their cases in tests/unit/alerts/notifier_test.cpp.
+  for (const Condition& condition : mainstay::doctor::alert_conditions())
+    shown.emplace(condition.name);
   std::set<std::string> names;
   for (const Condition* condition : conditions()) {
     EXPECT_TRUE(names.insert(std::string{condition->name}).second) << "twice: " << condition->name;

@@ -4,7 +4,7 @@ import { Card, Load, Page, defineTexts, href, request, url, useLanguage, useLoad
 import { Markdown, sectionOf } from './markdown';
 
 /** The pages that build.sh copies. */
-const translated = ['disaster-recovery', 'operations', 'sites', 'upgrade'];
+const translated = ['alerts', 'disaster-recovery', 'operations', 'sites', 'upgrade'];
 const builtIn = [...translated, 'definition', 'doctor', 'reconciliation', 'runbooks', 'troubleshooting', 'zones'];
 
 const useTexts = defineTexts(

@@ -98,6 +98,11 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'region-arbiter': ['仲裁节点不可用', '无法自动接管。如果链路也中断，租约就会过期。', '在站点页查看原因，并检查仲裁节点。'],
   'region-definitions-missing': ['备用地域无法运行主地域的全部适配器和服务', '移交会被拒绝，也不会自动接管。', '运行 `mainstay region status`，把缺少的定义复制到备用地域。'],
   'region-homes-away': ['本地域仍持有属于 {peer} 的 {count} 项写入权', '对端不能写入相应的集合。', '对端追平后，运行 `mainstay region hand-over --back`。'],
+  'disk-full-soon': ['按当前速度，节点 {node} 的磁盘将在 {seconds}后写满，目前剩余 {free_bytes}', '多数节点空间不足时，写入会失败。', '立即扩容，或查明增长的原因并释放空间。'],
+  'disk-forecast': ['按当前速度，节点 {node} 的磁盘将在 {seconds}后写满，目前剩余 {free_bytes}', '多数节点空间不足时，写入会失败。', '安排扩容，或查明增长的原因并释放空间。'],
+  'alerts-failing': ['节点 {node} 向告警渠道 {channel} 投递失败', '你可能收不到故障通知。', '检查接收方和 alerts.conf 中该渠道的配置，然后运行 `mainstay alerts test`。'],
+  'alerts-invalid': ['节点 {node} 无法加载告警定义', '该节点会沿用上一个有效的定义，重启后则不再发送告警。', '修正 alerts.conf。节点会自动重新加载。'],
+  'alerts-differ': ['节点 {reference} 与节点 {node} 的告警定义不一致', '节点故障时，告警可能发给其他人，或无人收到。', '将相同的 alerts.conf 复制到每个节点。'],
   'not-seen': ['集群没有返回 {what}', '依赖该信息的检查已跳过，可能会遗漏问题。', '稍后重试，并先处理其他问题。'],
   'not-for-this-token': ['你的令牌无权读取 {what}', '依赖该信息的检查已跳过，可能会遗漏问题。', '使用不限集合的令牌登录。'],
 };

@@ -1,0 +1,104 @@
+#include "runtime/alerts/delivery.hpp"
+
+#include <string_view>
+
+#include "runtime/alerts/formats.hpp"
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/files/curl_handle.hpp"
+
+namespace mainstay::alerts {
+
+namespace {
+
+constexpr std::size_t problem_bytes_max = 400;
+
+int abort_if_stopped(void* stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+  return static_cast<const std::stop_token*>(stop)->stop_requested() ? 1 : 0;
+}
+
+// libcurl reports only the number of an SMTP error, and none if some recipient was accepted. An old
+// server answers EHLO with 500 or 502, after which libcurl uses HELO.
+std::size_t keep_first_rejection(char* data, std::size_t size, std::size_t count, void* kept) {
+  const std::string_view line{data, size * count};
+  auto& rejection = *static_cast<std::string*>(kept);
+  const int code = digits_at(line, 0, 3);
+  if (rejection.empty() && code >= 400 && code != 500 && code != 502)
+    rejection = trimmed(line, " \r\n");
+  return line.size();
+}
+
+void prepare(files::CurlHandle& curl, const Channel& channel, const std::stop_token& stop) {
+  curl.set(CURLOPT_TIMEOUT_MS, static_cast<long>(delivery_time_max.count()));
+  curl.set(CURLOPT_QUICK_EXIT, 1L);  // Otherwise, a hanging name lookup outlasts the timeout.
+  curl.set(CURLOPT_XFERINFOFUNCTION, &abort_if_stopped);
+  curl.set(CURLOPT_XFERINFODATA, static_cast<const void*>(&stop));
+  curl.set(CURLOPT_NOPROGRESS, 0L);
+  if (!channel.ca_file.empty()) curl.set(CURLOPT_CAINFO, channel.ca_file.c_str());
+  curl.receive(limits::mib);
+}
+
+Delivery send_mail(const Channel& channel, const Message& message, const std::stop_token& stop) {
+  const std::string mail = mail_of(channel, message);
+  std::string rejection;  // The handle still writes here when it closes its connection.
+  files::CurlHandle curl;
+  prepare(curl, channel, stop);
+  curl.set(CURLOPT_URL, channel.url.c_str());
+  curl.set(CURLOPT_PROXY, "");
+  // This also limits the wait for the response to QUIT.
+  curl.set(CURLOPT_SERVER_RESPONSE_TIMEOUT, static_cast<long>(delivery_time_max.count() / 1'000));
+  if (channel.requires_tls) curl.set(CURLOPT_USE_SSL, static_cast<long>(CURLUSESSL_ALL));
+  if (!channel.user.empty()) {
+    curl.set(CURLOPT_USERNAME, channel.user.c_str());
+    curl.set(CURLOPT_PASSWORD, channel.secret.c_str());
+  }
+  curl.set(CURLOPT_MAIL_FROM, channel.from.c_str());
+  for (const std::string& address : channel.to) curl.add(address);
+  curl.set(CURLOPT_MAIL_RCPT, curl.lines());
+  curl.set(CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L);
+  curl.set(CURLOPT_HEADERFUNCTION, &keep_first_rejection);
+  curl.set(CURLOPT_HEADERDATA, static_cast<void*>(&rejection));
+  curl.send(mail);
+  const auto done = curl.perform();
+  if (done.code == CURLE_OK)
+    return {true, rejection.empty() ? "" : "the mail server rejected a recipient: " + rejection};
+  if (!rejection.empty()) return {false, "the mail server responded: " + rejection};
+  if (done.code == CURLE_USE_SSL_FAILED)
+    return {false, "the mail server offers no STARTTLS. To send without it, set tls = \"none\""};
+  return {false, done.why};
+}
+
+Delivery send_request(const Channel& channel, const Message& message, const std::stop_token& stop) {
+  const WebRequest request = request_of(channel, message);
+  files::CurlHandle curl;
+  prepare(curl, channel, stop);
+  curl.set(CURLOPT_URL, request.url.c_str());
+  curl.set(CURLOPT_USERAGENT, "Mainstay");
+  if (!channel.proxy.empty()) {
+    curl.set(CURLOPT_PROXY, channel.proxy.c_str());
+    curl.set(CURLOPT_NOPROXY, "");
+  }
+  for (const std::string& header : request.headers) curl.add(header);
+  curl.set(CURLOPT_HTTPHEADER, curl.lines());
+  if (!request.body.empty()) curl.set(CURLOPT_POSTFIELDS, request.body.c_str());
+  if (const auto done = curl.perform(); done.code != CURLE_OK) return {false, done.why};
+  long status = 0;
+  curl.get(CURLINFO_RESPONSE_CODE, &status);
+  const std::string rejection = rejection_in(channel, status, curl.take_received());
+  return {rejection.empty(), rejection};
+}
+
+}  // namespace
+
+Delivery deliver(const Channel& channel, const Message& message, const std::stop_token& stop) {
+  Delivery result =
+      (channel.kind == ChannelKind::email ? send_mail : send_request)(channel, message, stop);
+  // libcurl quotes a proxy setting that it cannot use, including the password.
+  if (const std::size_t at = result.problem.find(channel.proxy);
+      !channel.proxy.empty() && at != std::string::npos)
+    result.problem.replace(at, channel.proxy.size(), "proxy");
+  result.problem = one_line(result.problem, problem_bytes_max);
+  return result;
+}
+
+}  // namespace mainstay::alerts

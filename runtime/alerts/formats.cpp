@@ -1,0 +1,182 @@
+#include "runtime/alerts/formats.hpp"
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+#include <string_view>
+#include <utility>
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/base64.hpp"
+#include "runtime/base/json.hpp"
+#include "runtime/base/percent.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/sys/clock.hpp"
+#include "runtime/tls/digest.hpp"
+
+namespace mainstay::alerts {
+
+namespace {
+
+constexpr std::size_t mail_text_bytes_max = 100'000;
+constexpr std::size_t wecom_text_bytes_max = 2'048;
+// DingTalk and Feishu accept a request of 20,000 bytes, and JSON escapes can double a text.
+constexpr std::size_t chat_text_bytes_max = 9'000;
+
+// RFC 2047 limits a line with an encoded word to 76 characters, and forbids splitting a character.
+std::string subject_field(std::string_view title) {
+  constexpr std::size_t word_bytes_max = 39;
+  if (title.find("=?") == std::string_view::npos &&
+      std::ranges::all_of(title, [](unsigned char c) { return c < 0x80; }))
+    return std::string{title};
+  std::string field;
+  while (!title.empty()) {
+    const std::string word = beginning_of(title, word_bytes_max);
+    field += fmt::format("{}=?UTF-8?B?{}?=", field.empty() ? "" : "\r\n ", base64(word));
+    title.remove_prefix(word.size());
+  }
+  return field;
+}
+
+std::string mail_body(std::string_view text) {
+  constexpr std::size_t line_bytes = 57;
+  std::string canonical, body;
+  for (const char c : text) (canonical += c == '\n' ? "\r" : "") += c;
+  for (std::size_t at = 0; at < canonical.size(); at += line_bytes)
+    body += base64(canonical.substr(at, line_bytes)) + "\r\n";
+  return body;
+}
+
+std::string hmac_base64(std::string_view key, std::string_view text) {
+  const std::string hex = tls::hmac_sha256_hex(key, text);
+  std::string bytes;
+  for (std::size_t at = 0; at < hex.size(); at += 2)
+    bytes += static_cast<char>(std::stoi(hex.substr(at, 2), nullptr, 16));
+  return base64(bytes);
+}
+
+json::Value webhook_body(const Message& message) {
+  constexpr std::array statuses{"firing", "reminder", "resolved"};
+  json::Array items;
+  for (const Notice& notice : message.notices) {
+    const doctor::Problem& problem = notice.problem;
+    items.push_back(
+        to_json(doctor::Params{{"id", notice.id},
+                               {"status", statuses.at(static_cast<std::size_t>(notice.status))},
+                               {"code", problem.code},
+                               {"severity", to_string(problem.severity)},
+                               {"subject", problem.subject},
+                               {"summary", notice.summary},
+                               {"params", problem.params},
+                               {"runbook", runbook_link(message, problem)}}));
+  }
+  return to_json(doctor::Params{{"cluster", message.cluster},
+                                {"node", message.node},
+                                {"time", time_text(message.time)},
+                                {"test", message.notices.empty()},
+                                {"title", title_of(message)},
+                                {"text", chat_text(message, chat_text_bytes_max)},
+                                {"alerts", json::Value::array(std::move(items))}});
+}
+
+// DingTalk and WeCom use the same document.
+json::Value robot_body(const Message& message, std::size_t bytes_max) {
+  const doctor::Params text{{"content", chat_text(message, bytes_max)}};
+  return to_json(doctor::Params{{"msgtype", "text"}, {"text", to_json(text)}});
+}
+
+// DingTalk signs the time in milliseconds, and takes the signature in the URL.
+std::string dingtalk_url(const Channel& channel, WallTime time) {
+  if (channel.secret.empty()) return channel.url;
+  const std::string stamp = std::to_string(sys::millis_of(time));
+  return fmt::format("{}{}timestamp={}&sign={}", channel.url,
+                     channel.url.find('?') == std::string::npos ? '?' : '&', stamp,
+                     percent_encode(hmac_base64(channel.secret, stamp + "\n" + channel.secret)));
+}
+
+// Feishu signs an empty text. The time in seconds is part of the key.
+json::Value feishu_body(const Channel& channel, const Message& message) {
+  const doctor::Params text{{"text", chat_text(message, chat_text_bytes_max)}};
+  doctor::Params body{{"msg_type", "text"}, {"content", to_json(text)}};
+  if (!channel.secret.empty()) {
+    const std::string stamp = std::to_string(sys::millis_of(message.time) / 1'000);
+    body.emplace_back("timestamp", stamp);
+    body.emplace_back("sign", hmac_base64(stamp + "\n" + channel.secret, ""));
+  }
+  return to_json(body);
+}
+
+bool is_chat(const Channel& channel) {
+  return channel.kind != ChannelKind::webhook && channel.kind != ChannelKind::heartbeat;
+}
+
+}  // namespace
+
+std::string mail_of(const Channel& channel, const Message& message) {
+  const std::string body = mail_body(mail_text(message, mail_text_bytes_max) + "\n");
+  const std::uint64_t millis = sys::millis_of(message.time);
+  return fmt::format(
+      "Date: {:%a, %d %b %Y %H:%M:%S} +0000\r\n"
+      "From: Mainstay <{}>\r\n"
+      "To: {}\r\n"
+      "Subject: {}\r\n"
+      "Message-ID: <{}.{:.16}{}>\r\n"
+      "Auto-Submitted: auto-generated\r\n"
+      "MIME-Version: 1.0\r\n"
+      "Content-Type: text/plain; charset=UTF-8\r\n"
+      "Content-Transfer-Encoding: base64\r\n\r\n{}",
+      fmt::gmtime(static_cast<std::time_t>(millis / 1'000)), channel.from,
+      fmt::join(channel.to, ",\r\n "), subject_field(title_of(message)), millis,
+      tls::sha256_hex(channel.name + body), channel.from.substr(channel.from.find('@')), body);
+}
+
+WebRequest request_of(const Channel& channel, const Message& message) {
+  WebRequest request{channel.url, {}, {}};
+  if (!is_chat(channel) && !channel.secret.empty())
+    request.headers.push_back("Authorization: Bearer " + channel.secret);
+  json::Value body;
+  switch (channel.kind) {
+    case ChannelKind::email:
+    case ChannelKind::heartbeat:
+      return request;
+    case ChannelKind::webhook:
+      body = webhook_body(message);
+      break;
+    case ChannelKind::dingtalk:
+      request.url = dingtalk_url(channel, message.time);
+      body = robot_body(message, chat_text_bytes_max);
+      break;
+    case ChannelKind::wecom:
+      body = robot_body(message, wecom_text_bytes_max);
+      break;
+    case ChannelKind::feishu:
+      body = feishu_body(channel, message);
+      break;
+  }
+  request.headers.emplace_back("Content-Type: application/json; charset=utf-8");
+  request.body = well_formed(json::to_text(body));
+  return request;
+}
+
+// Error pages often repeat the URL with its key, so only a service's own explanation is quoted.
+std::string rejection_in(const Channel& channel, long status, const std::string& body) {
+  const bool feishu = channel.kind == ChannelKind::feishu;
+  const json::Value reply = json::parse(is_chat(channel) ? body : "").value_or(json::Value{});
+  const json::Value* code = reply.find(feishu ? "code" : "errcode");
+  if (code == nullptr && feishu) code = reply.find("StatusCode");
+  const std::string number{code == nullptr ? "" : trimmed(json::to_text(*code), "\"")};
+  if (code != nullptr && number != "0")
+    return fmt::format("the service rejected the message with error {}: {}", number,
+                       text_of(reply, feishu ? "msg" : "errmsg"));
+  if (status / 100 != 2) return fmt::format("the server responded with HTTP status {}", status);
+  if (is_chat(channel) && code == nullptr)
+    return "the response has no result code of this chat service. Check the kind, URL and proxy";
+  return {};
+}
+
+}  // namespace mainstay::alerts

@@ -1,0 +1,247 @@
+#include "runtime/alerts/notifier.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "runtime/base/log.hpp"
+
+namespace mainstay::alerts {
+
+namespace {
+
+constexpr Millis load_interval{2'000};
+// DingTalk and WeCom accept 20 messages a minute.
+constexpr Millis message_gap_min{4'000};
+constexpr Millis retry_wait_max{30'000};
+constexpr Millis heartbeat_interval_max{60'000};
+// Work that is this late is taken to hang.
+constexpr Millis lateness_max{10'000};
+
+// The findings about the nodes need no records.
+doctor::Diagnosis diagnosis_from_memory(const doctor::Survey& survey, WallTime now) {
+  doctor::Evidence evidence = doctor::evidence_of(survey, now);
+  evidence.unseen.push_back({"/v1/doctor", "node " + to_string(survey.observer) +
+                                               " cannot read its records in time. Check its disk"});
+  return doctor::diagnose(survey, evidence);
+}
+
+}  // namespace
+
+Notifier::Notifier(NotifierParts parts) : parts_{std::move(parts)} {}
+
+void Notifier::stop() {
+  stop_.request_stop();
+  std::future<void> running;  // Its destructor waits, after the mutex is released.
+  const std::lock_guard lock{mutex_};
+  running = std::move(test_);
+}
+
+// An invalid definition leaves the last valid one in use, which then reports the error.
+Result<DefinitionPtr> Notifier::reload() {
+  auto loaded = parts_.load();
+  const std::lock_guard lock{mutex_};
+  const MonotonicTime now = parts_.clock->monotonic();
+  next_load_ = now + load_interval;
+  const std::string error = loaded ? "" : loaded.error().message;
+  if (std::exchange(definition_error_, error) != error && !loaded)
+    log_error("alerts", "cannot load the alert definition: {}", error);
+  if (!loaded || (*loaded && definition_ && **loaded == *definition_)) return loaded;
+  if (*loaded) log_info("alerts", "loaded the alert definition");
+  if (!definition_) defined_ = diagnosed_ = now;
+  definition_ = *loaded;
+  for (auto& [name, outbox] : outboxes_) outbox.status = {};
+  return loaded;
+}
+
+void Notifier::read() {
+  const MonotonicTime now = parts_.clock->monotonic();
+  std::unique_lock lock{mutex_};
+  if (now >= next_load_) {
+    lock.unlock();
+    std::ignore = reload();  // The status reports the error.
+    lock.lock();
+  }
+  if (!definition_ || now - diagnosed_ < definition_->check_interval()) return;
+  lock.unlock();
+  const bool was_current = parts_.is_current();
+  const Reading reading{parts_.diagnose(), now, was_current && parts_.is_current()};
+  lock.lock();
+  diagnosed_ = now;
+  if (definition_ && now > observed_) observe(reading);
+}
+
+void Notifier::observe(const Reading& reading) {
+  tracker_.observe(reading, *definition_);
+  observed_ = reading.time;
+  sees_all_ = reading.is_current && std::ranges::count(reading.diagnosis.unchecked, "failed",
+                                                       &doctor::Unchecked::reason) == 0;
+}
+
+void Notifier::notify() {
+  if (stop_.stop_requested()) return;
+  const doctor::Survey survey = parts_.survey();
+  const std::lock_guard lock{mutex_};
+  const MonotonicTime now = notified_ = parts_.clock->monotonic();
+  if (const std::uint64_t free = survey.own().disk_free_bytes; survey.own().disk_total_bytes != 0)
+    disk_.observe(now, free - std::min(free, parts_.disk_reserve_bytes));
+  if (!definition_) return;
+  const Millis interval = definition_->check_interval();
+  if (now - diagnosed_ >= interval + lateness_max && now - observed_ >= interval)
+    observe({diagnosis_from_memory(survey, parts_.clock->wall()), now, parts_.is_current()});
+  const Peers peers = hear_peers(survey);
+  for (const Channel& channel : definition_->channels) serve(channel, peers);
+}
+
+Notifier::Peers Notifier::hear_peers(const doctor::Survey& survey) {
+  Peers peers;
+  for (const doctor::SurveyedNode& node : survey.nodes) {
+    if (node.unknown || node.member.id == parts_.node) continue;
+    auto theirs = doctor::decode_alert_status(node.report->alerts);
+    if (!theirs) continue;
+    // The channel works again. The time of the failure stays, so the other node keeps sending.
+    for (const auto& channel : tracker_.merge(theirs->sent, *definition_, parts_.clock->wall()))
+      outboxes_[channel].status.problem.clear();
+    peers.emplace(node.member.id, *std::move(theirs));
+  }
+  return peers;
+}
+
+// A node that keeps restarting never sees a finding for long enough, so it must not be preferred.
+bool Notifier::is_settled() const {
+  return sees_all_ && observed_ - defined_ >= 2 * definition_->delay;
+}
+
+bool Notifier::is_sender(const std::string& channel, const Peers& peers) const {
+  const auto rank = [](const doctor::ChannelStatus& of, bool settled, NodeId node) {
+    return std::tuple{!of.sending, !settled, of.failed_ms, node.value};
+  };
+  const auto own = rank(outboxes_.at(channel).status, is_settled(), parts_.node);
+  return std::ranges::none_of(peers, [&](const auto& peer) {
+    const auto at = peer.second.channels.find(channel);
+    return at != peer.second.channels.end() &&
+           rank(at->second, peer.second.settled, peer.first) < own;
+  });
+}
+
+bool Notifier::reaches_nobody() const {
+  bool has_failure = false;
+  for (const Channel& channel : definition_->channels) {
+    if (channel.kind == ChannelKind::heartbeat) continue;
+    const auto at = outboxes_.find(channel.name);
+    if (at == outboxes_.end()) return false;
+    const doctor::ChannelStatus& last = at->second.status;
+    if (last.failed_ms == 0 || last.problem.empty()) return false;
+    has_failure = true;
+  }
+  return has_failure;
+}
+
+void Notifier::serve(const Channel& channel, const Peers& peers) {
+  const MonotonicTime now = parts_.clock->monotonic();
+  const bool is_heartbeat = channel.kind == ChannelKind::heartbeat;
+  Outbox& outbox = outboxes_[channel.name];
+  if (outbox.delivery.valid()) {
+    if (outbox.delivery.wait_for(Millis{0}) != std::future_status::ready) return;
+    const Delivery result = outbox.delivery.get();
+    note_result(channel.name, result);
+    Millis wait = std::min(definition_->delay / 2, retry_wait_max);
+    if (result.delivered) {
+      tracker_.record_sent(channel.name, outbox.notices, parts_.clock->wall());
+      wait = is_heartbeat ? std::min(definition_->delay, heartbeat_interval_max) : Millis{0};
+    }
+    outbox.next_attempt = now + std::max(wait, message_gap_min);
+  }
+  // A new sender first waits for the previous sender's last report.
+  if (!is_heartbeat && !is_sender(channel.name, peers))
+    outbox.next_attempt = std::max(outbox.next_attempt, now + message_gap_min);
+  if (now < outbox.next_attempt) return;
+  outbox.notices = is_heartbeat ? std::vector<Notice>{}
+                                : tracker_.due(channel.name, *definition_, parts_.clock->wall());
+  // If no channel works, a missing heartbeat is the only way left to tell somebody.
+  if (is_heartbeat ? reaches_nobody() : outbox.notices.empty()) return;
+  const Message message = message_of(*definition_, outbox.notices);
+  if (!is_heartbeat) log_info("alerts", "sending to {}: {}", channel.name, title_of(message));
+  outbox.delivery = parts_.send(channel, message, stop_.get_token());
+  outbox.status.sending = true;
+}
+
+void Notifier::note_result(const std::string& channel, const Delivery& result) {
+  doctor::ChannelStatus& known = outboxes_[channel].status;
+  if (!result.problem.empty())
+    log_warn("alerts", "a delivery to {} failed: {}", channel, result.problem);
+  known = {result.problem, result.delivered ? 0 : sys::millis_of(parts_.clock->wall()), false};
+}
+
+Message Notifier::message_of(const Definition& definition, std::vector<Notice> notices) const {
+  return {definition.name.empty() ? parts_.cluster : definition.name,
+          parts_.node,
+          definition.console_url.empty() ? parts_.console_url : definition.console_url,
+          definition.chinese,
+          parts_.clock->wall(),
+          std::move(notices)};
+}
+
+std::string Notifier::status() const {
+  const std::lock_guard lock{mutex_};
+  if (next_load_ == MonotonicTime{} || parts_.clock->monotonic() - notified_ > lateness_max)
+    return {};
+  doctor::AlertStatus own;
+  own.definition_error = definition_error_;
+  own.disk_seconds_left = disk_.seconds_left();
+  if (definition_) {
+    own.definition_hash = definition_->hash;
+    own.settled = is_settled();
+    own.sent = tracker_.shared();
+    for (const Channel& channel : definition_->channels)
+      if (const auto at = outboxes_.find(channel.name); at != outboxes_.end())
+        own.channels[channel.name] = at->second.status;
+  }
+  return encode(own);
+}
+
+void Notifier::test(const std::function<void(Result<json::Value>)>& done) {
+  std::future<void> previous;  // Its destructor waits for the thread, after the mutex is released.
+  std::unique_lock lock{mutex_};
+  if (is_testing_ || stop_.stop_requested()) {
+    lock.unlock();
+    return done(
+        fail(Errc::busy, "the node is running another test, or is stopping. Retry shortly"));
+  }
+  auto work = [this, respond = done]() mutable {
+    auto result = send_samples();
+    std::unique_lock ending{mutex_};
+    is_testing_ = false;
+    ending.unlock();
+    // The future outlives the test, and must not keep the caller's connection.
+    std::exchange(respond, nullptr)(std::move(result));
+  };
+  previous = std::exchange(test_, std::async(std::launch::async, std::move(work)));
+  is_testing_ = true;
+}
+
+// The caller learns of a failure directly, so only a success changes the channel's status.
+Result<json::Value> Notifier::send_samples() {
+  const auto loaded = reload();
+  if (!loaded) return fail(Errc::invalid_argument, loaded.error().message);
+  if (!*loaded)
+    return fail(Errc::not_found, "node " + to_string(parts_.node) +
+                                     " has no alert definition. Set services.directory, and save "
+                                     "alerts.conf there, as described in docs/alerts.md");
+  const Definition& definition = **loaded;
+  std::map<std::string, std::future<Delivery>> deliveries;
+  for (const Channel& channel : definition.channels)
+    deliveries[channel.name] = parts_.send(channel, message_of(definition, {}), stop_.get_token());
+  json::Array results;
+  for (auto& [name, delivery] : deliveries) {
+    const Delivery result = delivery.get();
+    results.push_back(to_json(doctor::Params{
+        {"channel", name}, {"delivered", result.delivered}, {"problem", result.problem}}));
+    const std::lock_guard lock{mutex_};
+    if (result.problem.empty()) note_result(name, result);
+  }
+  return to_json(
+      doctor::Params{{"node", parts_.node}, {"channels", json::Value::array(std::move(results))}});
+}
+
+}  // namespace mainstay::alerts

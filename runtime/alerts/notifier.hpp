@@ -1,0 +1,90 @@
+// Sends a node's alerts. It uses neither the log nor the disk, so it works when they do not.
+//
+// All nodes watch the findings, and one node sends to each channel. If its delivery fails, the next
+// node tries. During a partition, each side has a sender.
+#pragma once
+
+#include <functional>
+#include <future>
+#include <map>
+#include <mutex>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "runtime/alerts/delivery.hpp"
+#include "runtime/alerts/disk_trend.hpp"
+#include "runtime/alerts/tracker.hpp"
+#include "runtime/doctor/alert_status.hpp"
+#include "runtime/sys/clock.hpp"
+
+namespace mainstay::alerts {
+
+struct NotifierParts {
+  NodeId node;
+  std::string cluster, console_url;  // The definition may replace them.
+  std::uint64_t disk_reserve_bytes = 0;
+  const sys::Clock* clock = nullptr;
+  // These two may wait for a disk.
+  std::function<Result<DefinitionPtr>()> load;
+  std::function<doctor::Diagnosis()> diagnose;
+  // The others must not wait.
+  std::function<doctor::Survey()> survey;
+  std::function<bool()> is_current;
+  std::function<std::future<Delivery>(const Channel&, const Message&, const std::stop_token&)> send;
+};
+
+// Thread-safe. Its owner calls read() and notify() about twice a second, each on its own thread.
+class Notifier {
+ public:
+  explicit Notifier(NotifierParts parts);
+  // Aborts the deliveries, and starts no more. The destructor waits for them.
+  void stop();
+
+  // Loads the definition and runs the doctor when they are due. It may wait for a disk.
+  void read();
+  // Starts the deliveries that are due, and takes their results. It does not wait.
+  void notify();
+  // The encoded doctor::AlertStatus for the node's report, or "" if notify() has stopped.
+  std::string status() const;
+
+  // Sends a sample to every channel, and calls `done` on another thread with the response of
+  // POST /v1/alerts/test. Errors: not_found, invalid_argument, busy.
+  void test(const std::function<void(Result<json::Value>)>& done);
+
+ private:
+  struct Outbox {
+    std::future<Delivery> delivery;  // It is valid while `notices` are being sent.
+    std::vector<Notice> notices;
+    MonotonicTime next_attempt;
+    doctor::ChannelStatus status;
+  };
+  using Peers = std::map<NodeId, doctor::AlertStatus>;
+
+  Result<DefinitionPtr> reload();
+  Result<json::Value> send_samples();
+  Message message_of(const Definition& definition, std::vector<Notice> notices) const;
+  // The functions below require the mutex.
+  void observe(const Reading& reading);
+  Peers hear_peers(const doctor::Survey& survey);
+  bool is_settled() const;
+  bool is_sender(const std::string& channel, const Peers& peers) const;
+  bool reaches_nobody() const;
+  void serve(const Channel& channel, const Peers& peers);
+  void note_result(const std::string& channel, const Delivery& result);
+
+  const NotifierParts parts_;
+  std::stop_source stop_;
+  mutable std::mutex mutex_;  // It guards all that follows, and is never held during I/O.
+  DefinitionPtr definition_;
+  std::string definition_error_;
+  MonotonicTime next_load_, defined_, diagnosed_, observed_, notified_;
+  bool sees_all_ = false;  // The last reading was current, and included the records.
+  Tracker tracker_;
+  DiskTrend disk_;
+  std::map<std::string, Outbox> outboxes_;
+  bool is_testing_ = false;
+  std::future<void> test_;
+};
+
+}  // namespace mainstay::alerts

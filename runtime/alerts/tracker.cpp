@@ -1,0 +1,219 @@
+#include "runtime/alerts/tracker.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/sys/clock.hpp"
+#include "runtime/tls/digest.hpp"
+
+namespace mainstay::alerts {
+
+namespace {
+
+// This bounds the status reports. Further warnings wait until others have ended.
+constexpr std::size_t alerts_max = 500;
+constexpr std::chrono::hours resolved_kept{1};
+
+bool is_critical(const doctor::Problem& problem) {
+  return problem.severity == doctor::Severity::critical;
+}
+
+bool is_ignored(const std::string& code, const Definition& definition) {
+  return std::ranges::count(definition.ignore, code) != 0;
+}
+
+std::string id_of(const doctor::Problem& problem) {
+  // A node that cannot read one list can usually read none.
+  std::string identity = problem.code + "\n" + (problem.code == "not-seen" ? "" : problem.subject);
+  const auto add = [&](const char* name) {
+    if (const json::Value* value = problem.params.find(name)) identity += json::to_text(*value);
+  };
+  for (const char* name : {"actor", "certificate", "path", "reconciliation"}) add(name);
+  // During a rolling restart, some node is always down. Each node gets the whole delay.
+  if (!is_critical(problem)) add("down");
+  return tls::sha256_hex(identity).substr(0, 16);
+}
+
+Millis delay_of(const doctor::Problem& problem, const Definition& definition) {
+  const bool is_maintenance = problem.code == "version-mix" || problem.code == "forgotten-drain";
+  if (is_maintenance) return definition.delay * 60;
+  return is_critical(problem) ? definition.delay / 2 : definition.delay;
+}
+
+// A finding also disappears if its evidence is missing, or if a worse one takes its place, as
+// disk-low does for disk-filling.
+bool proves_end(const Reading& reading, const doctor::Problem& problem, NodeId node) {
+  const bool needs_records =
+      std::ranges::count(doctor::cluster_conditions(), problem.code, &doctor::Condition::name) +
+          std::ranges::count(doctor::node_conditions(), problem.code, &doctor::Condition::name) ==
+      0;
+  const auto hides = [&](const doctor::Unchecked& gap) {
+    if (gap.reason == "backup_pending") return problem.code.starts_with("backup-");
+    return gap.node ? gap.node == node : needs_records;
+  };
+  const auto replaces = [&](const doctor::Problem& other) {
+    return is_critical(other) && other.subject == problem.subject &&
+           other.code.starts_with(problem.code.substr(0, problem.code.find('-')));
+  };
+  return reading.is_current && std::ranges::none_of(reading.diagnosis.unchecked, hides) &&
+         std::ranges::none_of(reading.diagnosis.problems, replaces);
+}
+
+// The clock may have been set back since.
+Millis age_of(std::uint64_t time_ms, WallTime now) {
+  const std::uint64_t now_ms = sys::millis_of(now);
+  return Millis{static_cast<Millis::rep>(std::max(time_ms, now_ms) - std::min(time_ms, now_ms))};
+}
+
+doctor::Problem bare_problem(std::string code, bool critical, std::string subject) {
+  doctor::Problem problem;
+  problem.code = std::move(code);
+  problem.severity = critical ? doctor::Severity::critical : doctor::Severity::warning;
+  problem.subject = std::move(subject);
+  return problem;
+}
+
+}  // namespace
+
+bool Tracker::is_kept(const std::string& channel, const Sent& sent, const Definition& definition,
+                      WallTime now) {
+  return std::ranges::count(definition.channels, channel, &Channel::name) != 0 &&
+         (!sent.resolved || age_of(sent.time_ms, now) < resolved_kept);
+}
+
+// Only the time between two readings that agree counts. An outage that is shorter than the delay
+// therefore sends nothing, but a node that keeps crashing does.
+void Tracker::observe(const Reading& reading, const Definition& definition) {
+  const Millis step = std::clamp(std::chrono::ceil<Millis>(reading.time - observed_), Millis{0},
+                                 2 * definition.check_interval());
+  observed_ = reading.time;
+  std::set<std::string> found;
+  for (const doctor::Problem& problem : reading.diagnosis.problems) {
+    if (problem.severity == doctor::Severity::note || is_ignored(problem.code, definition))
+      continue;
+    const std::string id = id_of(problem);
+    const bool has_room =
+        alerts_.size() < alerts_max || alerts_.contains(id) || is_critical(problem);
+    if (!has_room || !found.insert(id).second) continue;
+    Alert& alert = alerts_[id];
+    alert.problem = problem;
+    alert.summary = summary_of(problem, definition.chinese);
+    alert.node = NodeId{number_at(problem.params, "node")};
+  }
+  for (auto& [id, alert] : alerts_) {
+    const bool was_present = std::exchange(alert.present, found.contains(id));
+    if (was_present == alert.present)
+      alert.lasted = std::clamp(alert.lasted + (alert.present ? step : -step), Millis{0},
+                                delay_of(alert.problem, definition));
+    if (alert.present || !proves_end(reading, alert.problem, alert.node))
+      alert.gone_for.reset();
+    else
+      alert.gone_for = alert.gone_for ? *alert.gone_for + step : Millis{0};
+    std::erase_if(alert.sent, [&](const auto& entry) {
+      return !is_kept(entry.first, entry.second, definition, reading.diagnosis.time);
+    });
+  }
+  std::erase_if(alerts_, [&](const auto& entry) {
+    const Alert& alert = entry.second;
+    return is_ignored(alert.problem.code, definition) ||
+           (!alert.present && alert.lasted == Millis{0} && alert.sent.empty());
+  });
+}
+
+std::vector<Notice> Tracker::due(const std::string& channel, const Definition& definition,
+                                 WallTime now) const {
+  std::vector<Notice> notices;
+  bool is_due = false;
+  for (const auto& entry : alerts_) {
+    const Alert& alert = entry.second;
+    const auto add = [&](Notice::Status status, Millis waited, Millis wait) {
+      is_due = is_due || waited >= wait;
+      if (waited < wait / 4) return;
+      const doctor::Problem& problem = alert.problem;
+      notices.push_back({status, entry.first, alert.summary,
+                         alert.present
+                             ? problem
+                             : bare_problem(problem.code, is_critical(problem), problem.subject)});
+    };
+    const auto sent = alert.sent.find(channel);
+    const Millis delay = delay_of(alert.problem, definition);
+    if (sent == alert.sent.end() || sent->second.resolved) {
+      if (alert.present) add(Notice::Status::firing, alert.lasted, delay);
+    } else if (alert.gone_for) {
+      add(Notice::Status::resolved, *alert.gone_for, definition.delay);
+    } else if (alert.present && alert.lasted >= delay && is_critical(alert.problem)) {
+      add(Notice::Status::reminder, age_of(sent->second.time_ms, now), definition.repeat);
+    }
+  }
+  if (!is_due) return {};
+  // A finding about one node says more than its consequence for the cluster.
+  std::ranges::sort(notices, {}, [](const Notice& notice) {
+    const doctor::Problem& problem = notice.problem;
+    return std::tuple{notice.status, problem.severity, problem.subject == "cluster", problem.code,
+                      problem.subject};
+  });
+  return notices;
+}
+
+void Tracker::record_sent(const std::string& channel, const std::vector<Notice>& notices,
+                          WallTime now) {
+  for (const Notice& notice : notices) {
+    const auto [at, is_new] = alerts_.try_emplace(notice.id);
+    Alert& alert = at->second;
+    if (is_new) {  // It ended during the delivery.
+      alert.problem = notice.problem;
+      alert.summary = notice.summary;
+    }
+    Sent& sent = alert.sent[channel];
+    sent = {std::max(sys::millis_of(now), sent.time_ms + 1),
+            notice.status == Notice::Status::resolved};
+  }
+}
+
+json::Value Tracker::shared() const {
+  json::Array items;
+  for (const auto& [id, alert] : alerts_) {
+    json::Array channels;
+    for (const auto& [channel, sent] : alert.sent)
+      channels.push_back(to_json(doctor::Params{
+          {"channel", channel}, {"time_ms", sent.time_ms}, {"resolved", sent.resolved}}));
+    if (channels.empty()) continue;
+    items.push_back(to_json(doctor::Params{{"id", id},
+                                           {"code", alert.problem.code},
+                                           {"critical", is_critical(alert.problem)},
+                                           {"subject", alert.problem.subject},
+                                           {"summary", alert.summary},
+                                           {"node", alert.node},
+                                           {"sent", json::Value::array(std::move(channels))}}));
+  }
+  return json::Value::object({{"alerts", json::Value::array(std::move(items))}});
+}
+
+std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition& definition,
+                                     WallTime now) {
+  std::set<std::string> advanced;
+  for (const json::Value& item : items_at(theirs, "alerts")) {
+    if (is_ignored(text_of(item, "code"), definition)) continue;
+    for (const json::Value& entry : items_at(item, "sent")) {
+      const std::string channel = text_of(entry, "channel");
+      const Sent sent{number_at(entry, "time_ms"), flag_at(entry, "resolved")};
+      if (!is_kept(channel, sent, definition, now)) continue;
+      const auto [at, is_new] = alerts_.try_emplace(text_of(item, "id"));
+      Alert& alert = at->second;
+      if (is_new) {
+        alert.problem = bare_problem(text_of(item, "code"), flag_at(item, "critical"),
+                                     text_of(item, "subject"));
+        alert.summary = text_of(item, "summary");
+        alert.node = NodeId{number_at(item, "node")};
+      }
+      if (sent.time_ms <= alert.sent[channel].time_ms) continue;
+      alert.sent[channel] = sent;
+      advanced.insert(channel);
+    }
+  }
+  return advanced;
+}
+
+}  // namespace mainstay::alerts

@@ -1,0 +1,16 @@
+// Connects the notifier to a running node.
+#pragma once
+
+#include "runtime/alerts/notifier.hpp"
+#include "runtime/api/api.hpp"
+#include "runtime/config/config.hpp"
+
+namespace mainstay::daemon {
+
+inline constexpr Millis alert_tick{500};
+
+// `backend` and `clock` must outlive the notifier.
+alerts::NotifierParts notifier_parts(const config::Config& config, api::Backend& backend,
+                                     const sys::Clock& clock, const api::ApiOptions& options);
+
+}  // namespace mainstay::daemon

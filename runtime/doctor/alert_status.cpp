@@ -1,0 +1,44 @@
+#include "runtime/doctor/alert_status.hpp"
+
+#include <utility>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/doctor/findings.hpp"
+
+namespace mainstay::doctor {
+
+std::string encode(const AlertStatus& status) {
+  json::Array channels;
+  for (const auto& [name, channel] : status.channels)
+    channels.push_back(to_json(Params{{"name", name},
+                                      {"problem", channel.problem},
+                                      {"failed_ms", channel.failed_ms},
+                                      {"sending", channel.sending}}));
+  Params members{{"definition_hash", status.definition_hash},
+                 {"definition_error", status.definition_error},
+                 {"settled", status.settled},
+                 {"channels", json::Value::array(std::move(channels))},
+                 {"sent", status.sent}};
+  if (status.disk_seconds_left)
+    members.emplace_back("disk_seconds_left", *status.disk_seconds_left);
+  return well_formed(json::to_text(to_json(members)));
+}
+
+std::optional<AlertStatus> decode_alert_status(std::string_view text) {
+  auto object = json::parse(text);
+  if (!object) return std::nullopt;
+  AlertStatus status;
+  status.definition_hash = text_of(*object, "definition_hash");
+  status.definition_error = text_of(*object, "definition_error");
+  status.settled = flag_at(*object, "settled");
+  for (const json::Value& channel : items_at(*object, "channels"))
+    status.channels[text_of(channel, "name")] = {
+        text_of(channel, "problem"), number_at(channel, "failed_ms"), flag_at(channel, "sending")};
+  if (object->find("disk_seconds_left") != nullptr)
+    status.disk_seconds_left = number_at(*object, "disk_seconds_left");
+  if (json::Value* sent = object->find("sent")) status.sent = std::move(*sent);
+  return status;
+}
+
+}  // namespace mainstay::doctor

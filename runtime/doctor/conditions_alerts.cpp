@@ -1,0 +1,103 @@
+// Conditions that the nodes' notifiers report: the disk forecast, and faults of the alerts.
+#include <array>
+#include <map>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/doctor/alert_status.hpp"
+#include "runtime/doctor/findings.hpp"
+#include "runtime/doctor/wording.hpp"
+
+namespace mainstay::doctor {
+
+namespace {
+
+constexpr std::chrono::hours disk_full_soon_within{4};
+
+std::map<NodeId, AlertStatus> alert_statuses(const Evidence& evidence) {
+  std::map<NodeId, AlertStatus> statuses;
+  for (const NodeSeen& node : evidence.nodes)
+    if (auto status = decode_alert_status(node.alerts); status && node.view)
+      statuses.emplace(node.id, *std::move(status));
+  return statuses;
+}
+
+template <bool Soon>
+void disk_forecast(const Evidence& evidence, Found& found) {
+  for (const auto& [node, status] : alert_statuses(evidence)) {
+    const ClusterView& view = *find_node(evidence, node)->view;
+    if (!status.disk_seconds_left || view.disk_low) continue;
+    const std::chrono::seconds left{static_cast<std::int64_t>(*status.disk_seconds_left)};
+    if ((left <= disk_full_soon_within) != Soon) continue;
+    found.add(
+        node_name(node),
+        fmt::format("{} free, which at the current rate falls below storage.free_min in {}",
+                    size_text(view.disk_free_bytes), clock_span_text(left)),
+        "enlarge the disk, or find out what is growing with: du -xh --max-depth=1 / | sort -h",
+        {{"node", node}, {"free_bytes", view.disk_free_bytes}, {"seconds", left.count()}});
+  }
+}
+
+void alerts_failing(const Evidence& evidence, Found& found) {
+  std::set<std::string> named;
+  for (const auto& [node, status] : alert_statuses(evidence))
+    for (const auto& [name, channel] : status.channels)
+      if (!channel.problem.empty() && named.insert(name).second)
+        found.add("alert channel " + name,
+                  fmt::format("a delivery from {} failed: {}", node_name(node), channel.problem),
+                  "check the receiver and the channel's settings in alerts.conf, then run "
+                  "`mainstay alerts test`",
+                  {{"channel", name}, {"node", node}, {"detail", channel.problem}});
+}
+
+void alerts_invalid(const Evidence& evidence, Found& found) {
+  for (const auto& [node, status] : alert_statuses(evidence))
+    if (!status.definition_error.empty())
+      found.add(node_name(node), status.definition_error,
+                "correct the file. The node loads it again automatically",
+                {{"node", node}, {"detail", status.definition_error}});
+}
+
+void alerts_differ(const Evidence& evidence, Found& found) {
+  const std::pair<const NodeId, AlertStatus>* first = nullptr;
+  const auto statuses = alert_statuses(evidence);
+  for (const auto& entry : statuses) {
+    if (!entry.second.definition_error.empty()) continue;
+    if (first == nullptr) first = &entry;
+    if (entry.second.definition_hash != first->second.definition_hash)
+      return found.add("cluster",
+                       fmt::format("{} and {} do not have the same alerts.conf",
+                                   node_name(first->first), node_name(entry.first)),
+                       "copy the same alerts.conf to services.directory on every node",
+                       {{"node", entry.first}, {"reference", first->first}});
+  }
+}
+
+constexpr std::string_view full_disk_risk =
+    "if a majority of the nodes are low on space, the cluster rejects writes";
+
+constexpr std::array alert_table{
+    Condition{"disk-full-soon", Severity::critical,
+              "at the current rate, a node's disk will be full within 4 hours", full_disk_risk,
+              disk_forecast<true>},
+    Condition{"disk-forecast", Severity::warning,
+              "at the current rate, a node's disk will be full within 7 days", full_disk_risk,
+              disk_forecast<false>},
+    Condition{"alerts-failing", Severity::warning, "an alert or a heartbeat could not be delivered",
+              "you may not hear of problems", alerts_failing},
+    Condition{"alerts-invalid", Severity::warning, "a node cannot load its alert definition",
+              "the node uses the last valid definition until it restarts, and then sends no alerts",
+              alerts_invalid},
+    Condition{"alerts-differ", Severity::warning, "the nodes have different alert definitions",
+              "if a node fails, alerts may go to other recipients or to nobody", alerts_differ},
+};
+
+}  // namespace
+
+std::span<const Condition> alert_conditions() {
+  return alert_table;
+}
+
+}  // namespace mainstay::doctor

@@ -1,0 +1,240 @@
+// Three notifiers with the default times, the real doctor, and a clock that the test advances.
+#include "runtime/alerts/notifier.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+
+#include <gmock/gmock.h>
+
+#include "tests/unit/doctor/three_nodes.hpp"
+
+namespace mainstay::alerts {
+namespace {
+
+using Texts = std::vector<std::string>;
+constexpr std::uint64_t gibibyte = 1ULL << 30;
+
+class Notifiers : public ::testing::Test, public sys::Clock {
+ public:
+  MonotonicTime monotonic() const override { return MonotonicTime{} + passed; }
+  WallTime wall() const override { return WallTime{} + passed; }
+
+ protected:
+  void SetUp() override {
+    definition.hash = "same";
+    definition.channels.resize(2);
+    definition.channels[0].name = "hook";
+    definition.channels[1].name = "beat";
+    definition.channels[1].kind = ChannelKind::heartbeat;
+    for (std::uint64_t id = 1; id <= 3; ++id) start(id);
+    ASSERT_EQ(run(140), Texts{});
+  }
+
+  void start(std::uint64_t id) {
+    NotifierParts parts;
+    parts.node = NodeId{id};
+    parts.clock = this;
+    parts.load = [this, id]() -> Result<DefinitionPtr> {
+      if (own_files.contains(id)) return own_files.at(id);
+      return std::make_shared<const Definition>(definition);
+    };
+    parts.survey = [this, id] { return survey(id); };
+    parts.diagnose = [this, id] {
+      doctor::Evidence evidence = doctor::evidence_of(survey(id), wall());
+      evidence.tokens = tokens;
+      return doctor::diagnose(survey(id), evidence);
+    };
+    parts.is_current = [this] { return nodes.size() > 1; };
+    parts.send = [this](const Channel& channel, const Message& message, const std::stop_token&) {
+      std::promise<Delivery> result;
+      result.set_value(receive(channel, message));
+      return result.get_future();
+    };
+    nodes[id] = std::make_unique<Notifier>(parts);
+  }
+
+  Delivery receive(const Channel& channel, const Message& message) {
+    if (channel.kind == ChannelKind::heartbeat) {
+      ++heartbeats;
+      return {true, ""};
+    }
+    if (blocked.contains(message.node.value)) return {false, "no route"};
+    std::string& text = received.emplace_back();
+    for (const Notice& notice : message.notices)
+      text += "+!-"[static_cast<int>(notice.status)] + notice.problem.code;
+    return {true, ""};
+  }
+
+  doctor::Survey survey(std::uint64_t id) const {
+    const cluster::NodeReport& own = *reports.at(NodeId{id}).latest;
+    return doctor::survey_of(own.view, own.checks, reports, monotonic());
+  }
+
+  void exchange_reports() {
+    reports.clear();
+    for (const auto& [id, notifier] : nodes) {
+      auto report = std::make_shared<cluster::NodeReport>(doctor::healthy_report(id));
+      cluster::ClusterView& view = report->view;
+      view.leader = NodeId{nodes.size() > 1 ? nodes.begin()->first : 0};
+      view.role = view.leader == view.self ? "leader" : "follower";
+      for (cluster::MemberView& member : view.members) {
+        member.connected = member.takes_part = nodes.contains(member.id.value);
+        member.match = member.applied = view.commit;
+      }
+      view.disk_total_bytes = 100 * gibibyte;
+      view.disk_free_bytes = id == 3 ? free_on_3 : view.disk_total_bytes;
+      view.disk_low = view.disk_free_bytes == 0;
+      report->alerts = notifier->status();
+      reports[view.self] = {true, true, view.release, report, monotonic(), report};
+    }
+  }
+
+  // Returns the messages of that time. "+" is firing, "!" a reminder, and "-" resolved.
+  Texts run(int seconds) {
+    received.clear();
+    for (; seconds > 0; seconds -= 2) {
+      passed += Millis{2'000};
+      free_on_3 -= 2 * growth_per_second;
+      exchange_reports();
+      for (const auto& [id, notifier] : nodes) {
+        if (!disks_stall) notifier->read();
+        notifier->notify();
+      }
+    }
+    return received;
+  }
+
+  void announce_token() {
+    tokens.push_back({"id", "scanner", wall() + std::chrono::days{3}});
+    ASSERT_EQ(run(90), Texts{"+token-expiring"});
+  }
+
+  Millis passed{1'700'000'000'000};
+  Definition definition;
+  std::map<std::uint64_t, Result<DefinitionPtr>> own_files;
+  std::map<std::uint64_t, std::unique_ptr<Notifier>> nodes;
+  cluster::NodeReports reports;
+  std::vector<doctor::TokenSeen> tokens;
+  std::set<std::uint64_t> blocked;
+  std::uint64_t free_on_3 = 50 * gibibyte, growth_per_second = 0;
+  bool disks_stall = false;
+  Texts received;
+  int heartbeats = 0;
+};
+
+TEST_F(Notifiers, ALostNodeGivesOneMessageAndItsReturnAnother) {
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    nodes.erase(id);
+    EXPECT_EQ(run(200), Texts{"+unreachable-node+one-failure-from-no-quorum"});
+    start(id);
+    EXPECT_EQ(run(200), Texts{"-unreachable-node-one-failure-from-no-quorum"});
+  }
+}
+
+TEST_F(Notifiers, ARollingRestartNeitherSendsNorForgets) {
+  announce_token();
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    nodes.erase(id);
+    EXPECT_EQ(run(58), Texts{});
+    start(id);
+  }
+  EXPECT_EQ(run(200), Texts{});
+  tokens.clear();
+  EXPECT_EQ(run(90), Texts{"-token-expiring"});
+}
+
+TEST_F(Notifiers, ANodeThatKeepsCrashingIsReportedOnce) {
+  std::size_t messages = 0;
+  for (int round = 0; round < 30; ++round) {
+    nodes.erase(1);
+    messages += run(12).size();
+    start(1);
+    messages += run(4).size();
+  }
+  EXPECT_EQ(messages, 1U);
+}
+
+TEST_F(Notifiers, ALoneNodeReportsTheQuorumWithinAMinuteAndReminds) {
+  nodes.clear();
+  definition.repeat = std::chrono::minutes{5};
+  start(3);
+  EXPECT_EQ(run(50), Texts{"+no-quorum+unreachable-node+unreachable-node"});
+  EXPECT_EQ(run(400), Texts{"!no-quorum"});
+}
+
+TEST_F(Notifiers, MissingEvidenceAndWorseFindingsResolveNothing) {
+  free_on_3 = gibibyte;
+  EXPECT_EQ(run(90), Texts{"+disk-filling"});
+  free_on_3 = 0;
+  EXPECT_EQ(run(200), Texts{"+disk-low"});
+  nodes.erase(3);
+  EXPECT_EQ(run(200), Texts{"+unreachable-node+one-failure-from-no-quorum"});
+  nodes.erase(2);
+  EXPECT_EQ(run(200), Texts{"+no-quorum+unreachable-node"});
+}
+
+TEST_F(Notifiers, StalledReadsAreReportedAndStopNoAlert) {
+  announce_token();
+  disks_stall = true;
+  EXPECT_EQ(run(200), Texts{"+not-seen"});
+  nodes.erase(1);
+  EXPECT_EQ(run(90), Texts{"+unreachable-node+one-failure-from-no-quorum"});
+}
+
+TEST_F(Notifiers, AnotherNodeSendsIfTheFirstCannot) {
+  blocked = {1};
+  announce_token();
+  EXPECT_EQ(run(200), Texts{});
+}
+
+TEST_F(Notifiers, AFailedDeliveryIsRetriedAndStopsTheHeartbeat) {
+  blocked = {1, 2, 3};
+  free_on_3 = 0;
+  run(100);
+  heartbeats = 0;
+  run(200);
+  EXPECT_EQ(heartbeats, 0);
+  blocked = {1, 2};
+  EXPECT_EQ(run(200), (Texts{"+disk-low+alerts-failing", "-alerts-failing"}));
+  EXPECT_GE(heartbeats, 6);
+}
+
+TEST_F(Notifiers, InvalidAndMissingDefinitionsAreReported) {
+  own_files.emplace(1, fail(Errc::invalid_argument, "a typo"));
+  EXPECT_EQ(run(90), Texts{"+alerts-invalid"});
+  own_files.at(1) = DefinitionPtr{};
+  EXPECT_EQ(run(90), Texts{"+alerts-differ-alerts-invalid"});
+  definition.ignore = {"alerts-differ"};
+  EXPECT_EQ(run(90), Texts{});
+}
+
+TEST_F(Notifiers, SteadyGrowthIsForecastButASingleDropIsNot) {
+  free_on_3 = 20 * gibibyte;
+  EXPECT_EQ(run(1'300), Texts{});
+  growth_per_second = free_on_3 / 7'200;
+  EXPECT_EQ(run(1'300), Texts{"+disk-full-soon"});
+  growth_per_second = 0;
+  EXPECT_EQ(run(400), Texts{"-disk-full-soon"});
+}
+
+TEST(DiskForecast, SlowGrowthNeedsALongTrendAndIsAWarning) {
+  DiskTrend trend;
+  for (std::uint64_t minute = 0; minute <= 4 * 1'440; ++minute) {
+    ASSERT_FALSE(trend.seconds_left());
+    trend.observe(MonotonicTime{} + std::chrono::minutes{minute}, (10 * 1'440 - minute) * 60);
+  }
+  doctor::AlertStatus status;
+  status.disk_seconds_left = trend.seconds_left();
+  doctor::Evidence evidence;
+  doctor::NodeSeen& node = evidence.nodes.emplace_back();
+  node.id = NodeId{1};
+  node.view.emplace();
+  node.alerts = encode(status);
+  const auto* forecast = &*std::ranges::find(
+      doctor::alert_conditions(), std::string_view{"disk-forecast"}, &doctor::Condition::name);
+  EXPECT_THAT(find_problems(evidence, {forecast}).at(0).evidence, ::testing::EndsWith("in 6 days"));
+}
+
+}  // namespace
+}  // namespace mainstay::alerts
