@@ -16,7 +16,7 @@ cp src/index.html src/icon.svg src/licenses.txt "$output"
 # The console has its own language switch, so the pages' links to each other's language are left out.
 copy_page() { sed '/^\[*English.* | \[*简体中文/d' "../../docs/$1.md" > "$output/manual-$2.txt"; }
 for page in disaster-recovery doctor integration/definition integration/reconciliation operations runbooks sites troubleshooting upgrade \
-  zones alerts; do
+  zones alerts backup; do
   copy_page "$page" "${page##*/}"
 done
 for page in alerts disaster-recovery operations sites upgrade; do

@@ -5,7 +5,7 @@ import { Markdown, sectionOf } from './markdown';
 
 /** The pages that build.sh copies. */
 const translated = ['alerts', 'disaster-recovery', 'operations', 'sites', 'upgrade'];
-const builtIn = [...translated, 'definition', 'doctor', 'reconciliation', 'runbooks', 'troubleshooting', 'zones'];
+const builtIn = [...translated, 'backup', 'definition', 'doctor', 'reconciliation', 'runbooks', 'troubleshooting', 'zones'];
 
 const useTexts = defineTexts(
   { title: 'Runbook', overview: 'Overview', language: '' },
