@@ -39,6 +39,7 @@ class SupervisionTest : public ServiceHostTest {
 
 TEST_F(SupervisionTest, ChildrenAreShownAndFencedAndEndWithTheirService) {
   run_service();
+  seen.self->context(nullptr);  // The context of its last message no longer exists.
   const caf::actor child = seen.self->spawn([] { return caf::behavior{[](int) {}}; });
   supervision_of(*seen.self).show_worker({4711});
   cluster::Cluster& lent = seen.self->cluster();
@@ -121,12 +122,15 @@ struct Hanging final : Service {
     Deaf(caf::actor_config& config, const bool* flag) : event_based_actor{config}, hangs{flag} {}
     using event_based_actor::enqueue;
     void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* from) override {
-      if (!*hangs) event_based_actor::enqueue(std::move(message), from);
+      if (!*hangs) return event_based_actor::enqueue(std::move(message), from);
+      unread.push_back(std::move(message));
     }
+    void on_exit() override { unread.clear(); }
     caf::behavior make_behavior() override {
       return {[](int) {}};
     }
     const bool* hangs;
+    std::vector<caf::mailbox_element_ptr> unread;  // As in a mailbox, they keep their senders.
   };
 
   Hanging() : Service{"tally", "tally", "1"} {}

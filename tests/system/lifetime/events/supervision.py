@@ -18,7 +18,7 @@ def service_hangs(world, _):
     definition.write_text(f'kind = "careless"\nlibrary = "{library}"\nanswers_within = "2s"\n', encoding="utf-8")
     world.wait(lambda: world.site.ask(record_path("hub-service-positions", "careless")), "the service starts")
     world.request("PUT", record_path("requests", "hang-once"), str(world.directory / f"hung-{uuid.uuid4()}"))
-    world.wait(lambda: world.site.ask(record_path("answers", "hang-once")), "the hung service is replaced")
+    world.wait(lambda: world.site.ask(record_path("answers", "hang-once")) is not None, "the hung service is replaced")
     definition.unlink()
 
 
