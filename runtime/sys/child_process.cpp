@@ -1,0 +1,230 @@
+#include "runtime/sys/child_process.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <utility>
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "runtime/sys/clock.hpp"
+#include "runtime/sys/file.hpp"
+
+namespace mainstay::sys {
+
+namespace {
+
+constexpr int child_descriptor = 3;
+constexpr std::size_t output_line_bytes_max = 2'000;
+// The programs of a sanitized build reserve terabytes for their shadow memory.
+#ifdef MAINSTAY_SANITIZED
+constexpr bool can_limit_memory = false;
+#else
+constexpr bool can_limit_memory = true;
+#endif
+
+// All that the child needs before exec. It shares this process's memory, and must not allocate.
+struct Launch {
+  char* const* arguments;
+  char* const* environment;
+  const char* directory;
+  ::rlimit memory;
+  int socket, output;
+  int descriptors_max;
+  ::pid_t parent;
+  volatile int error = 0;
+};
+
+[[noreturn, gnu::noinline]] void become_child(Launch& launch) {
+  for (int number = 1; number < NSIG; ++number) ::signal(number, SIG_DFL);
+  ::sigset_t none;
+  sigemptyset(&none);
+  ::setpgid(0, 0);
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  // The copies cannot collide with the numbers that they are about to get.
+  const int socket = ::fcntl(launch.socket, F_DUPFD, child_descriptor + 1);
+  const int output = ::fcntl(launch.output, F_DUPFD, child_descriptor + 1);
+  if (::getppid() == launch.parent && ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO) >= 0 &&
+      ::dup2(output, STDOUT_FILENO) >= 0 && ::dup2(output, STDERR_FILENO) >= 0 &&
+      ::dup2(socket, child_descriptor) >= 0 && ::chdir(launch.directory) == 0) {
+    if (::close_range(child_descriptor + 1, ~0U, 0) != 0)
+      for (int file = child_descriptor + 1; file < launch.descriptors_max; ++file) ::close(file);
+    if (can_limit_memory) ::setrlimit(RLIMIT_DATA, &launch.memory);
+    ::sigprocmask(SIG_SETMASK, &none, nullptr);
+    ::execvpe(launch.arguments[0], launch.arguments, launch.environment);
+  }
+  launch.error = errno;
+  ::_exit(127);
+}
+
+// posix_spawn() can set neither the limit nor the signal for the parent's death, and fork() would
+// stall a node while it copies the page tables.
+[[gnu::noinline]] ::pid_t launch_child(Launch& launch) {
+  ::sigset_t all, before;
+  sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &before);
+  const ::pid_t id = ::vfork();
+  if (id == 0) become_child(launch);
+  if (id < 0) launch.error = errno;
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return id;
+}
+
+std::vector<char*> c_strings(std::vector<std::string>& texts) {
+  std::vector<char*> pointers(texts.size() + 1);
+  std::ranges::transform(texts, pointers.begin(), [](std::string& text) { return text.data(); });
+  return pointers;
+}
+
+Failure closed_by_child() {
+  return fail(Errc::unavailable, "the process has closed its connection");
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ChildProcess>> ChildProcess::start(Options options) {
+  const char* path = std::getenv("PATH");
+  std::vector<std::string> variables{std::string{"PATH="} + (path ? path : "/usr/bin:/bin"),
+                                     "LANG=C.UTF-8", "PYTHONDONTWRITEBYTECODE=1"};
+  const std::vector<char*> arguments = c_strings(options.words), environment = c_strings(variables);
+  auto child = std::make_unique<ChildProcess>();
+  child->on_output_ = std::move(options.on_output);
+  std::array<int, 2> sockets{-1, -1}, pipe{-1, -1};
+  const bool has_files =
+      ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets.data()) == 0 &&
+      ::pipe2(pipe.data(), O_CLOEXEC) == 0 && ::fcntl(pipe[0], F_SETFL, O_NONBLOCK) == 0;
+  const int error = has_files ? 0 : errno;
+  child->socket_ = sockets[0];
+  child->output_ = pipe[0];
+  Launch launch{arguments.data(),
+                environment.data(),
+                options.directory.c_str(),
+                {options.memory_bytes, options.memory_bytes},
+                sockets[1],
+                pipe[1],
+                std::min(::getdtablesize(), 1 << 20),
+                ::getpid(),
+                error};
+  if (has_files) child->id_ = std::max(launch_child(launch), 0);
+  ::close(sockets[1]);
+  ::close(pipe[1]);
+  if (launch.error != 0) return Failure{system_error("run", options.words[0], launch.error)};
+  // If the host runs out of memory, the kernel should end the child rather than this process.
+  if (auto score = File::open(fmt::format("/proc/{}/oom_score_adj", child->id_), File::Mode::write))
+    static_cast<void>(score->write_at(0, "1000"));
+  return child;
+}
+
+std::string ChildProcess::fingerprint(const Options& options) {
+  std::string text;
+  for (const std::string& word : options.words) {
+    struct ::stat file {};
+    if (::stat((Path{options.directory} / word).c_str(), &file) == 0 && S_ISREG(file.st_mode))
+      text += fmt::format("{} {} {}.{};", file.st_ino, file.st_size, file.st_ctim.tv_sec,
+                          file.st_ctim.tv_nsec);
+  }
+  return text;
+}
+
+ChildProcess::~ChildProcess() {
+  stop();
+  ::close(socket_);
+  ::close(output_);
+}
+
+std::string ChildProcess::stop(Millis grace) {
+  if (id_ == 0) return "is not running";
+  // The child stays a zombie until its group is killed, so that its number cannot be reused.
+  ::siginfo_t end{};
+  const auto is_child = [this, &end] {
+    return ::waitid(P_PID, static_cast<::id_t>(id_), &end, WEXITED | WNOHANG | WNOWAIT) == 0;
+  };
+  const MonotonicTime deadline = monotonic_now() + grace;
+  while (is_child() && end.si_pid == 0 && monotonic_now() < deadline)
+    if (!read_output()) ::poll(nullptr, 0, 1);
+  int status = 0;
+  if (is_child()) {
+    ::kill(-id_, SIGKILL);
+    ::kill(id_, SIGKILL);
+    while (::waitpid(id_, &status, 0) < 0 && errno == EINTR) {
+    }
+  }
+  id_ = 0;
+  for (int pieces = 0; pieces < 16 && read_output();) ++pieces;
+  if (WIFEXITED(status)) return fmt::format("exited with code {}", WEXITSTATUS(status));
+  const char* name = ::sigabbrev_np(WTERMSIG(status));
+  return name ? fmt::format("was ended by SIG{}", name) : "was ended by a signal";
+}
+
+bool ChildProcess::read_output() {
+  std::array<char, 8'192> piece;
+  const ::ssize_t size = ::read(output_, piece.data(), piece.size());
+  if (size < 0) return false;
+  if (size == 0) ::close(std::exchange(output_, -1));
+  const std::string_view text{piece.data(), static_cast<std::size_t>(size)};
+  for (const char c : size == 0 ? "\n" : text) {
+    if (c != '\n') {
+      if (partial_output_.size() < output_line_bytes_max) partial_output_ += c;
+    } else if (!partial_output_.empty()) {
+      last_output_ = std::exchange(partial_output_, {});
+      on_output_(last_output_);
+    }
+  }
+  return size != 0;
+}
+
+Result<void> ChildProcess::wait(short events, MonotonicTime deadline) {
+  for (;;) {
+    const Millis left = std::max(std::chrono::ceil<Millis>(deadline - monotonic_now()), Millis{0});
+    std::array<::pollfd, 2> files{{{socket_, events, 0}, {output_, POLLIN, 0}}};
+    ::poll(files.data(), files.size(), static_cast<int>(left.count()));
+    if (files[1].revents != 0) read_output();
+    if (files[0].revents != 0) return {};
+    if (left == Millis{0}) return fail(Errc::deadline_exceeded, "the process did not respond");
+  }
+}
+
+Result<void> ChildProcess::send(std::string line, MonotonicTime deadline) {
+  line += '\n';
+  for (std::string_view rest = line; !rest.empty();) {
+    const ::ssize_t size = ::send(socket_, rest.data(), rest.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+    if (size >= 0)
+      rest.remove_prefix(static_cast<std::size_t>(size));
+    else if (errno == EAGAIN || errno == EINTR)
+      TRY(wait(POLLOUT, deadline));
+    else
+      return closed_by_child();
+  }
+  return {};
+}
+
+Result<std::string> ChildProcess::receive(std::size_t bytes_max, MonotonicTime deadline) {
+  std::array<char, 32'768> piece;
+  std::size_t end = received_.find('\n');
+  while (end == std::string::npos) {
+    const std::size_t known = received_.size();
+    if (known > bytes_max) return fail(Errc::too_large, "the process sent too much");
+    TRY(wait(POLLIN, deadline));
+    const ::ssize_t size = ::recv(socket_, piece.data(), piece.size(), MSG_DONTWAIT);
+    if (size < 0 && (errno == EAGAIN || errno == EINTR)) continue;
+    if (size <= 0) return closed_by_child();
+    received_.append(piece.data(), static_cast<std::size_t>(size));
+    end = received_.find('\n', known);
+  }
+  std::string line = received_.substr(0, end);
+  received_.erase(0, end + 1);
+  return line;
+}
+
+}  // namespace mainstay::sys
