@@ -276,7 +276,9 @@ more_seeds() {
 }
 
 mutation_gate() {
-  build_in build/check --target mainstay-sim-mutants mainstay-hub-mutants mainstay-backup-mutants mainstay-region-mutants &&
+  build_in build/check --target mainstay-sim-mutants mainstay-hub-mutants mainstay-backup-mutants mainstay-region-mutants \
+    mainstay-actor-mutants &&
+    build/check/tests/unit/actor/mainstay-actor-mutants &&
     build/check/tests/sim/regions/mainstay-region-mutants &&
     build/check/tests/unit/integration/mainstay-hub-mutants &&
     build/check/tests/unit/backup/mainstay-backup-mutants &&

@@ -7,6 +7,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::cluster::dead_letters {
@@ -99,7 +100,7 @@ void scan(const record::StateReader& view, const std::string& service, const std
 }
 
 std::size_t count(const record::StateReader& view, const std::string& service) {
-  std::size_t found = 0;
+  std::size_t found = mail::count_dead(view, service);
   view.scan_records(collection, service + "/", "",
                     [&found](std::string_view, const record::Record& stored) {
                       found += stored.tombstone ? 0 : 1;

@@ -1,0 +1,10 @@
+# The node's side of durable actors.
+mainstay_library(actor_engine
+  SOURCES draft.cpp follow.cpp settings.cpp shard.cpp shard_scan.cpp turn.cpp worker.cpp
+  DEPENDS mainstay_base mainstay_cluster mainstay_record mainstay_sys
+  PRIVATE_DEPENDS mainstay_config mainstay_placement)
+
+# For the authors of actors. Their programs must survive upgrades, so they keep no shared library but those of the compiler.
+mainstay_library(actor SOURCES actor.cpp DEPENDS mainstay_base)
+target_link_options(mainstay_actor INTERFACE "LINKER:--as-needed,--whole-archive,-l:libboost_json.a,--no-whole-archive")
+mainstay_library(actor_sandbox SOURCES sandbox.cpp DEPENDS mainstay_actor PRIVATE_DEPENDS mainstay_actor_engine)

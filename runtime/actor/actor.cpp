@@ -1,0 +1,293 @@
+#include "runtime/actor/actor.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <cstdio>
+#include <cstdlib>
+#include <new>
+
+#include "runtime/base/exceptions.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/base/utf8.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+constexpr int node_descriptor = 3;
+
+struct TurnEnded : std::runtime_error {
+  TurnEnded(const char* how, const std::string& reason) : std::runtime_error{reason}, end{how} {}
+  const char* end;
+};
+
+// `convert` returns nothing for a value of the wrong form.
+template <class T, class Convert>
+T field_of(const Json& object, std::string_view field, std::optional<T> value, const char* expected,
+           const Convert& convert) {
+  if (const json::Value* found = object.find(field); found && !found->is(json::Type::null))
+    value = convert(*found);
+  if (value) return *std::move(value);
+  throw TurnEnded{"invalid", "the field '" + std::string{field} + "' must be " + expected};
+}
+
+std::optional<Decimal> decimal_in(const json::Value& value) {
+  if (!value.is(json::Type::number) && !value.is(json::Type::string)) return std::nullopt;
+  const auto parsed = Decimal::parse(value.text());
+  return parsed ? std::optional{*parsed} : std::nullopt;
+}
+
+Json object_of(const Position& position) {
+  Json object = Json::object();
+  for (const auto& [name, value] : position) object.set(name, value);
+  return object;
+}
+
+// The connection to the node. The program ends with it.
+class Connection {
+ public:
+  ~Connection() { std::free(line_); }
+  bool is_open() const { return in_ != nullptr && out_ != nullptr; }
+
+  void send(std::string_view line) {
+    std::fwrite(line.data(), 1, line.size(), out_);
+    if (std::fputc('\n', out_) == EOF || std::fflush(out_) != 0) std::exit(EXIT_SUCCESS);
+  }
+  void send_value(const json::Value& value) { send(well_formed(json::to_text(value))); }
+
+  Json receive() {
+    const auto size = ::getline(&line_, &capacity_, in_);
+    if (size <= 0) std::exit(EXIT_SUCCESS);
+    return Json::parse({line_, static_cast<std::size_t>(size)});
+  }
+
+ private:
+  std::FILE* const in_ = ::fdopen(node_descriptor, "r");
+  std::FILE* const out_ = ::fdopen(node_descriptor, "w");
+  char* line_ = nullptr;
+  std::size_t capacity_ = 0;
+};
+
+}  // namespace
+
+Json::Json(WallTime value) : json::Value{string(time_text(value))} {}
+
+Json::Json(double value) {
+  if (!std::isfinite(value)) throw std::domain_error{"JSON cannot hold an infinity or NaN"};
+  std::array<char, 32> digits{};
+  char* end = std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr;
+  *this = number(std::string(digits.data(), end));
+}
+
+Json::Json(std::initializer_list<std::pair<std::string, Json>> fields) : json::Value{object()} {
+  for (const auto& [name, value] : fields) set(name, value);
+}
+
+Json Json::parse(std::string_view source) {
+  auto value = json::parse(source);
+  if (!value) throw std::runtime_error{value.error().message};
+  return *std::move(value);
+}
+
+std::string Json::text(std::string_view field, std::optional<std::string> otherwise) const {
+  return field_of(*this, field, std::move(otherwise), "a string", [](const json::Value& value) {
+    return value.is(json::Type::string) ? std::optional{value.text()} : std::nullopt;
+  });
+}
+
+std::int64_t Json::integer(std::string_view field, std::optional<std::int64_t> otherwise) const {
+  const auto convert = [](const json::Value& value) -> std::optional<std::int64_t> {
+    const auto exact = decimal_in(value);
+    if (!exact) return std::nullopt;
+    const auto whole = exact->rescaled(0);
+    if (!whole || whole->units() != static_cast<std::int64_t>(whole->units())) return std::nullopt;
+    return static_cast<std::int64_t>(whole->units());
+  };
+  return field_of(*this, field, otherwise, "a whole number", convert);
+}
+
+Decimal Json::decimal(std::string_view field, std::optional<Decimal> otherwise) const {
+  return field_of(*this, field, otherwise, "a number", decimal_in);
+}
+
+bool Json::flag(std::string_view field, std::optional<bool> otherwise) const {
+  return field_of(*this, field, otherwise, "true or false", [](const json::Value& value) {
+    return value.is(json::Type::boolean) ? std::optional{value.as_boolean()} : std::nullopt;
+  });
+}
+
+WallTime Json::time(std::string_view field, std::optional<WallTime> otherwise) const {
+  return field_of(*this, field, otherwise, "an RFC 3339 time", [](const json::Value& value) {
+    return value.is(json::Type::string) ? time_of(value.text()) : std::nullopt;
+  });
+}
+
+Json Json::at(std::string_view field) const {
+  const json::Value* found = find(field);
+  return found == nullptr ? json::Value{} : *found;
+}
+
+void Json::set(std::string field, Json value) {
+  if (is_null()) *this = object();
+  json::Value::set(std::move(field), std::move(value));
+}
+
+Turn::Turn(const json::Value& request, const Json& own_settings, const Ask& ask)
+    : key{text_of(request, "key")},
+      id{text_of(request, "id")},
+      sender{text_of(request, "sender")},
+      now{Millis{number_at(request, "now")}},
+      sent_at{Millis{number_at(request, "sent")}},
+      initial{flag_at(request, "initial")},
+      settings(own_settings),
+      body(Json::parse(text_of(request, "body"))),
+      state(Json::parse(text_of(request, "state"))),
+      ask_{ask} {
+  if (state.is_null()) state = Json::object();
+}
+
+void Turn::refuse(std::string reason) const {
+  throw TurnEnded{"refused", reason};
+}
+
+void Turn::retry_later(std::string reason) const {
+  throw TurnEnded{"later", reason};
+}
+
+Json Turn::read(Json request) {
+  request.set("effects", Json::array(std::exchange(effects_, {})));
+  json::Value response = ask_(request);
+  if (json::Value* value = response.find("value")) return std::move(*value);
+  refuse(text_of(response, "error"));
+}
+
+Json Turn::get(const std::string& collection, const std::string& record) {
+  return Json::parse(read({{"read", "get"}, {"collection", collection}, {"key", record}}).text());
+}
+
+std::map<std::string, Json> Turn::list(const std::string& collection, const std::string& prefix,
+                                       const std::string& after, std::size_t limit) {
+  const Json found = read({{"read", "list"},
+                           {"collection", collection},
+                           {"prefix", prefix},
+                           {"after", after},
+                           {"limit", limit}});
+  std::map<std::string, Json> records;
+  for (const auto& [name, value] : found.members()) records[name] = Json::parse(value.text());
+  return records;
+}
+
+Decimal Turn::balance(const std::string& ledger, const Position& at) {
+  const Json found = read({{"read", "balance"}, {"collection", ledger}, {"at", object_of(at)}});
+  return Decimal::parse(found.text()).value();
+}
+
+void Turn::put(const std::string& collection, const std::string& record, const Json& value) {
+  add({{"do", "put"}, {"collection", collection}, {"key", record}, {"value", value.dump()}});
+}
+
+void Turn::patch(const std::string& collection, const std::string& record, const Json& changes) {
+  add({{"do", "patch"}, {"collection", collection}, {"key", record}, {"value", changes.dump()}});
+}
+
+void Turn::remove(const std::string& collection, const std::string& record) {
+  add({{"do", "remove"}, {"collection", collection}, {"key", record}});
+}
+
+void Turn::post(const std::string& ledger, const Decimal& quantity, const Position& from,
+                const Position& to, const Json& data) {
+  Json entry{{"quantity", quantity}, {"from", object_of(from)}, {"to", object_of(to)}};
+  if (!data.is_null()) entry.set("data", data);
+  add({{"do", "post"}, {"collection", ledger}, {"value", entry.dump()}});
+}
+
+void Turn::send(const std::string& kind, const std::string& receiver, const std::string& method,
+                const Json& message) {
+  add({{"do", "send"},
+       {"kind", kind},
+       {"key", receiver},
+       {"method", method},
+       {"value", message.dump()}});
+}
+
+void Turn::set_timer(const std::string& name, WallTime due, const Json& message) {
+  set_timer(name, std::chrono::ceil<Millis>(due - now), message);
+}
+
+void Turn::set_timer(const std::string& name, Millis delay, const Json& message) {
+  const Millis due = std::chrono::floor<Millis>(now.time_since_epoch()) + delay;
+  add({{"do", "set_timer"}, {"name", name}, {"due", due.count()}, {"value", message.dump()}});
+}
+
+void Turn::cancel_timer(const std::string& name) {
+  add({{"do", "cancel_timer"}, {"name", name}});
+}
+
+void Turn::count(const std::string& name, std::uint64_t more) {
+  add({{"do", "count"}, {"name", name}, {"by", more}});
+}
+
+void Turn::log(std::string_view text) const {
+  std::fprintf(stderr, "%s: %.*s\n", key.c_str(), static_cast<int>(text.size()), text.data());
+}
+
+json::Value Kind::run(const json::Value& request, const Json& settings,
+                      const Turn::Ask& ask) const {
+  bool is_out_of_memory = false;
+  const auto handle = [&]() -> Json {
+    try {
+      Turn turn{request, settings, ask};
+      const std::string before = turn.state.dump();
+      handlers_.at(text_of(request, "method"))(turn);
+      Json last{{"end", "done"}};
+      if (std::string after = turn.state.dump(); after != before)
+        last.set("state", std::move(after));
+      if (!turn.reply_.empty()) last.set("reply", std::move(turn.reply_));
+      if (!turn.effects_.empty()) last.set("effects", Json::array(std::move(turn.effects_)));
+      return last;
+    } catch (const TurnEnded& ended) {
+      return {{"end", ended.end}, {"reason", ended.what()}};
+    } catch (const std::bad_alloc&) {
+      is_out_of_memory = true;
+      return {};
+    }
+  };
+  json::Value last = catching(handle, [](const std::string& what) {
+    return Json{{"end", "failed"}, {"reason", what}};
+  });
+  if (is_out_of_memory) throw std::bad_alloc{};
+  return last;
+}
+
+int serve(const std::vector<Kind>& kinds) {
+  Connection node;
+  if (!node.is_open()) {
+    std::fputs("A Mainstay node must start this program. Name it in an actor's definition.\n",
+               stderr);
+    return 2;
+  }
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);
+  const Json start = node.receive();
+  const Json settings = Json::parse(start.text("settings"));
+  const auto kind = std::ranges::find(kinds, start.text("kind"), &Kind::name);
+  json::Array methods;
+  if (kind != kinds.end())
+    for (const auto& [method, handler] : kind->handlers()) methods.push_back(Json::string(method));
+  node.send_value(Json{{"protocol", 1}, {"methods", Json::array(std::move(methods))}});
+  if (kind == kinds.end()) return EXIT_FAILURE;
+  const Turn::Ask ask = [&node](const json::Value& request) -> json::Value {
+    node.send_value(request);
+    return node.receive();
+  };
+  try {
+    for (;;) node.send_value(kind->run(node.receive(), settings, ask));
+  } catch (const std::bad_alloc&) {
+    node.send(R"({"end":"out_of_memory"})");
+    return EXIT_FAILURE;
+  }
+}
+
+}  // namespace mainstay::actor

@@ -1,0 +1,51 @@
+// Turns the changes of followed collections into messages. One command stores a page of messages
+// together with the new position, so each change is routed once. A new rule first gets the existing
+// records. So do all rules if the position has left the feed or belongs to an earlier time as the
+// primary region. Pure.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runtime/actor/settings.hpp"
+#include "runtime/cluster/changes.hpp"
+
+namespace mainstay::actor {
+
+inline constexpr std::uint64_t never_millis = std::numeric_limits<std::uint64_t>::max();
+// The collection in which services keep their positions. It stays in its region.
+inline constexpr const char* follow_positions = "hub-service-positions";
+
+class Following {
+ public:
+  struct Step {
+    std::optional<record::Command> command;
+    // All changes before this time are routed. Later timers must wait.
+    std::uint64_t routed_before = never_millis;
+    std::vector<std::string> skipped;  // The records that name no valid actor.
+  };
+
+  Following(std::string kind, std::vector<FollowRule> rules);
+
+  // Without `routes`, this only finds out how far the shard that routes has come.
+  Result<Step> next(const record::StateReader& view, bool routes);
+
+ private:
+  struct Position;
+  class Page;
+
+  Position read_position(const record::StateReader& view) const;
+  void load(const record::StateReader& view, const FollowRule& rule, Position& position,
+            Page& page) const;
+  Step save(const record::StateReader& view, const Position& position, Page page) const;
+
+  const std::string kind_;
+  const std::vector<FollowRule> rules_;
+  std::vector<std::string> collections_;
+  cluster::FeedPosition seen_;  // No followed change lies between the stored position and this one.
+};
+
+}  // namespace mainstay::actor

@@ -1,0 +1,179 @@
+#include "runtime/actor/sandbox.hpp"
+
+#include <algorithm>
+#include <map>
+#include <type_traits>
+#include <utility>
+
+#include "runtime/actor/in_memory.hpp"
+#include "runtime/actor/shard.hpp"
+#include "runtime/record/balances.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+constexpr std::size_t rounds_max = 100'000;
+
+template <class T>
+T accepted(Result<T> result) {
+  if (!result) throw Sandbox::Refused{result.error()};
+  if constexpr (!std::is_void_v<T>) return *std::move(result);
+}
+
+}  // namespace
+
+struct Sandbox::Impl {
+  struct Running {
+    Running(Impl& sandbox, const Kind& kind, const Settings& settings)
+        : program{kind, settings.values},
+          shard{{.kind = kind.name(), .follow = settings.follow},
+                sandbox.records,
+                program,
+                sandbox.clock} {}
+    LocalProgram program;
+    Shard shard;
+  };
+
+  void commit(record::Command command) {
+    const record::Outcome outcome = accepted(records.apply(std::move(command), clock.millis));
+    if (outcome.refused) throw Refused{{*outcome.refused, outcome.detail}};
+  }
+
+  // Does all that can be done now, and returns when there will be more.
+  std::uint64_t settle() {
+    for (std::size_t round = 0; round < rounds_max; ++round) {
+      bool has_worked = false;
+      std::uint64_t next = never_millis;
+      for (auto& [name, running] : kinds) {
+        Shard& shard = running.shard;
+        shard.scan(records.state(), clock.millis);
+        for (; shard.has_work(); has_worked = true)
+          if (auto made = shard.next())
+            shard.finish(made->ticket, records.apply(std::move(made->command), clock.millis));
+        next = std::min(next, shard.next_timer_millis());
+        if (const auto retry = shard.next_retry())
+          next = std::min(next, sys::millis_of(WallTime{retry->time_since_epoch()}));
+      }
+      if (!has_worked) return std::max(next, clock.millis + 1);
+    }
+    throw std::runtime_error{"the actors never stop sending messages"};
+  }
+
+  std::string request(wire::ActorCall call) {
+    const auto running = kinds.find(call.kind);
+    if (running == kinds.end())
+      throw Refused{{Errc::not_found, "the kind '" + call.kind + "' was not started"}};
+    accepted(mail::check_key(call.key));
+    accepted(mail::check_json(call.body, "body", mail::body_bytes_max));
+    if (call.operation.empty()) call.operation = "sandbox-" + std::to_string(++operations);
+    call.within_ms = limits::request_ms_max;
+    const auto reply = std::make_shared<std::optional<wire::ActorReply>>();
+    running->second.shard.call(call, [reply](wire::ActorReply one) { *reply = std::move(one); });
+    const std::uint64_t deadline = clock.millis + call.within_ms;
+    for (std::uint64_t next = settle(); !*reply && next < deadline; next = settle())
+      clock.millis = next;
+    const auto last =
+        reply->value_or(wire::ActorReply{Errc::not_ready, running->second.shard.stuck()});
+    if (last.error) throw Refused{{*last.error, last.text}};
+    return last.text;
+  }
+
+  std::vector<mail::Row> letters(const std::string& kind) const {
+    std::vector<mail::Row> rows;
+    mail::scan(records.state(), kind, queue_prefix(mail::Lane::dead),
+               [&](std::string_view, std::string_view name) {
+                 if (auto row = mail::find(records.state(), kind, std::string{name}))
+                   rows.push_back(*std::move(row));
+                 return true;
+               });
+    return rows;
+  }
+
+  SteppedClock clock;
+  MemoryRecords records;
+  std::map<std::string, Running> kinds;
+  std::uint64_t operations = 0;
+};
+
+Sandbox::Sandbox() : impl_{std::make_unique<Impl>()} {
+  declare(follow_positions);
+}
+
+Sandbox::~Sandbox() = default;
+
+void Sandbox::start(const Kind& kind, Json settings) {
+  accepted(mail::check_kind(kind.name()));
+  settings.set("program", Json::array({Json::string("sandbox")}));
+  const Settings parsed = accepted(parse_settings(settings));
+  impl_->kinds.erase(kind.name());
+  impl_->kinds.try_emplace(kind.name(), *impl_, kind, parsed);
+  run();
+}
+
+Json Sandbox::call(const std::string& kind, const std::string& key, const std::string& method,
+                   const Json& body, const std::string& id) {
+  return Json::parse(impl_->request({kind, key, method, id, body.dump()}));
+}
+
+void Sandbox::send(const std::string& kind, const std::string& key, const std::string& method,
+                   const Json& body, const std::string& id) {
+  impl_->request({kind, key, method, id, body.dump(), true});
+}
+
+void Sandbox::run(Millis time) {
+  const std::uint64_t end = sys::millis_of(now() + time);
+  for (std::uint64_t next = impl_->settle(); impl_->clock.millis < end; next = impl_->settle())
+    impl_->clock.millis = std::min(next, end);
+}
+
+WallTime Sandbox::now() const {
+  return impl_->clock.wall();
+}
+
+void Sandbox::declare(const std::string& collection, const Json& declaration) {
+  impl_->commit(record::declare_rows(collection, declaration.dump()));
+}
+
+void Sandbox::put(const std::string& collection, const std::string& key, const Json& value) {
+  impl_->commit(record::single(record::put_action(collection, key, value)));
+}
+
+void Sandbox::remove(const std::string& collection, const std::string& key) {
+  impl_->commit(record::single(record::remove_action(collection, key)));
+}
+
+void Sandbox::post(const std::string& ledger, const std::string& id, const Json& entry) {
+  impl_->commit(record::single(record::post_action(ledger, id, entry)));
+}
+
+Json Sandbox::get(const std::string& collection, const std::string& key) const {
+  return record::find_value(view(), collection, key).value_or(json::Value{});
+}
+
+Decimal Sandbox::balance(const std::string& ledger, const Position& at) const {
+  return record::balance_of(view(), ledger, {at.begin(), at.end()});
+}
+
+const record::StateReader& Sandbox::view() const {
+  return impl_->records.state();
+}
+
+std::vector<Json> Sandbox::dead_letters(const std::string& kind) const {
+  std::vector<Json> letters;
+  for (const mail::Row& row : impl_->letters(kind)) letters.emplace_back(letter_value(kind, row));
+  return letters;
+}
+
+void Sandbox::retry_dead_letters(const std::string& kind) {
+  for (const mail::Row& row : impl_->letters(kind)) impl_->commit(mail::retry(view(), kind, row));
+}
+
+std::string Sandbox::problem() const {
+  for (const auto& [name, running] : impl_->kinds)
+    if (std::string reason = running.shard.stuck(); !reason.empty()) return reason;
+  return {};
+}
+
+}  // namespace mainstay::actor

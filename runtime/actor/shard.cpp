@@ -1,0 +1,405 @@
+#include "runtime/actor/shard.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/base/assert.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/cluster/dead_letters.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+constexpr std::size_t calls_max = 4'096;
+constexpr std::size_t call_bytes_max = 32 * limits::mib;
+constexpr Millis send_lag_max{60'000};
+constexpr std::uint32_t attempts_max = 3;
+// A key that has lost this many races in a row no longer shares a command with other keys.
+constexpr std::uint32_t shared_conflicts_max = 3;
+// While two commands are in flight, turns gather for the next one, unless many keys are waiting.
+constexpr std::size_t batches_usual = 2, batches_max = 16, keys_for_batch = 16;
+constexpr Millis batch_time_max{10};
+constexpr Millis attempt_pause{20};
+constexpr Millis backoff_min{100}, backoff_max{5'000};
+constexpr std::size_t warnings_max = 100;
+
+std::string hash_of(const wire::ActorCall& call) {
+  const std::uint64_t seed = xxh3_128(call.method, call.is_async ? 1 : 0)[0];
+  return fmt::format("{:x}", xxh3_128(call.body, seed)[0]);
+}
+
+wire::ActorReply reply_of(const mail::Row& receipt) {
+  if (receipt.error) return {receipt.error->code, receipt.error->message, receipt.has_failed};
+  return {{}, receipt.body};
+}
+
+}  // namespace
+
+Shard::Shard(ShardOptions options, Records& records, Program& program, const sys::Clock& clock)
+    : options_{std::move(options)},
+      collection_{mail::collection_of(options_.kind)},
+      records_{records},
+      program_{program},
+      clock_{clock},
+      following_{options_.kind, options_.follow} {}
+
+Shard::Box Shard::mailbox(std::string_view key) {
+  const auto [box, is_new] = mailboxes_.try_emplace(std::string{key});
+  if (is_new) ready_.push_back(box);
+  return box;
+}
+
+Result<void> Shard::admit(const wire::ActorCall& call) const {
+  if (!chores_[declaring].problem.empty()) return fail(Errc::not_ready, chores_[declaring].problem);
+  if (calls_ >= calls_max || call_bytes_ >= call_bytes_max ||
+      (call.is_async && lag_ > send_lag_max))
+    return fail(Errc::busy,
+                "too many messages are waiting for '" + options_.kind + "'. Retry later");
+  const auto box = mailboxes_.find(call.key);
+  if (call.is_async || box == mailboxes_.end() || box->second.obstacle.empty()) return {};
+  return fail(Errc::not_ready, box->second.obstacle);
+}
+
+void Shard::call(wire::ActorCall call, Respond respond) {
+  if (const auto admitted = admit(call); !admitted)
+    return respond({admitted.error().code, admitted.error().message});
+  ++calls_;
+  call_bytes_ += call.body.size();
+  // Storing a message does not wait for the actor. No actor's key contains a line break.
+  Item& item = mailbox(call.is_async ? call.key + '\n' : call.key)->second.items.emplace_back();
+  item.name = mail::call_name(call.key, call.operation);
+  item.millis = now_millis();
+  item.deadline = clock_.monotonic() + Millis{call.within_ms};
+  item.respond = std::move(respond);
+  item.call = std::move(call);
+}
+
+std::optional<MonotonicTime> Shard::next_retry() const {
+  if (sleeping_.empty()) return std::nullopt;
+  return sleeping_.begin()->first;
+}
+
+bool Shard::has_work() const {
+  if (std::ranges::any_of(chores_, [](const Chore& one) { return one.command.has_value(); }))
+    return true;
+  if (!is_set_up_ || !program_.is_ready()) return false;
+  if (batches_.size() >= (ready_.size() < keys_for_batch ? batches_usual : batches_max))
+    return false;
+  return !ready_.empty() || (!sleeping_.empty() && sleeping_.begin()->first <= clock_.monotonic());
+}
+
+std::optional<Shard::Submission> Shard::next() {
+  for (std::uint64_t kind = 0; kind < chores_.size(); ++kind)
+    if (auto command = std::exchange(chores_[kind].command, {})) {
+      chores_[kind].is_in_flight = true;
+      return Submission{kind, *std::move(command)};
+    }
+  if (!has_work()) return std::nullopt;
+  const MonotonicTime now = clock_.monotonic();
+  while (!sleeping_.empty() && sleeping_.begin()->first <= now)
+    ready_.push_back(sleeping_.extract(sleeping_.begin()).mapped());
+  Batch batch;
+  batch.closes_at = now + batch_time_max;
+  Draft draft{records_};
+  while (!ready_.empty() && !batch.is_closed) {
+    const Box box = ready_.front();
+    ready_.pop_front();
+    fill(batch, draft, box);
+    if (box->second.submitted != 0)
+      batch.boxes.push_back(box);
+    else if (box->second.pause == Millis{0} && !box->second.items.empty())
+      ready_.push_front(box);  // It did not fit, and begins the next batch.
+    else
+      schedule(box);
+  }
+  Submission submission{++tickets_, draft.command()};
+  batches_[submission.ticket] = std::move(batch);
+  if (!submission.command.actions.empty()) return submission;
+  // The batch has only repeated what is stored already.
+  record::Outcome outcome;
+  outcome.revision = draft.revision();
+  finish(submission.ticket, outcome);
+  return std::nullopt;
+}
+
+void Shard::fill(Batch& batch, Draft& draft, Box box) {
+  Mailbox& own = box->second;
+  const bool is_contended = own.conflicts >= shared_conflicts_max;
+  batch.is_closed = is_contended && batch.turns != 0;
+  while (!batch.is_closed && own.pause == Millis{0} && own.submitted < own.items.size()) {
+    Item& item = own.items[own.submitted];
+    // A failing call keeps its count of attempts, so that the client's retry finds the result.
+    if (item.call && item.failures == 0 && clock_.monotonic() > item.deadline) {
+      forget(item);
+      own.items.erase(own.items.begin() + static_cast<std::ptrdiff_t>(own.submitted));
+      continue;
+    }
+    batch.is_closed = item.runs_alone || item.failures != 0;
+    if (batch.is_closed && batch.turns != 0) return;
+    item.has_run = false;
+    Draft turn{records_, &draft};
+    const Result<bool> ran = item.call ? run_call(item, turn) : run_stored(item, turn);
+    if (!ran) {
+      obstruct(own, ran.error());
+    } else if (!*ran) {
+      own.pause = attempt_pause;
+    } else if (batch.turns == 0 || draft.can_absorb(turn)) {
+      draft.absorb(std::move(turn));
+      own.obstacle.clear();
+      ++own.submitted;
+      ++batch.turns;
+    } else {
+      batch.is_closed = true;
+    }
+    if (batch.turns >= options_.batch_turns_max || !program_.is_ready() ||
+        clock_.monotonic() >= batch.closes_at)
+      batch.is_closed = true;
+  }
+  if (is_contended) batch.is_closed = true;
+}
+
+Result<bool> Shard::run_call(Item& item, Draft& draft) {
+  const wire::ActorCall& call = item.call.value();
+  mail::Row message{.name = item.name,
+                    .method = call.method,
+                    .body = call.body,
+                    .sent_millis = item.millis,
+                    .hash = hash_of(call)};
+  TRY_ASSIGN(const Bytes stored, draft.get(collection_, item.name));
+  if (!stored.empty()) {
+    const mail::Row known = mail::row_of(item.name, stored.view());
+    item.reply = call.is_async ? wire::ActorReply{} : reply_of(known);
+    item.reply.is_replayed = true;
+    if (known.hash != message.hash)
+      item.reply = {Errc::operation_reused,
+                    "the idempotency key was already used for another request to this actor"};
+    return true;
+  }
+  auto valid = check_known(options_.kind, program_, call.method);
+  if (call.is_async && item.rejection) valid = Failure{*item.rejection};
+  if (!valid) {
+    item.reply = {item.is_in_doubt ? Errc::outcome_unknown : valid.error().code,
+                  valid.error().message};
+    return true;
+  }
+  if (call.is_async) {
+    item.reply = {};
+    message.queue = mail::message_queue(call.key, sequence_.next());
+  } else {
+    TRY_ASSIGN(const bool has_ended, attempt(item, message, draft));
+    if (!has_ended) return false;
+    message = mail::receipt_of(message, std::move(item.reply.text), now_millis());
+    item.reply = reply_of(message);
+  }
+  draft.put(collection_, item.name, to_text(message));
+  return true;
+}
+
+Result<bool> Shard::run_stored(Item& item, Draft& draft) {
+  TRY_ASSIGN(const Bytes stored, draft.get(collection_, item.name));
+  if (stored.empty()) return true;
+  mail::Row message = mail::row_of(item.name, stored.view());
+  const bool is_waiting = message.is(mail::Lane::message) || message.is(mail::Lane::timer);
+  const bool is_replaced = mail::millis_of(message.queue) != item.millis;
+  if (!is_waiting || (is_replaced && !MUTANT(actor_replaced_timer_fires))) return true;
+  // The row goes first, because a timer may set itself again.
+  TRY(draft.remove(collection_, item.name));
+  TRY_ASSIGN(const bool has_ended, attempt(item, message, draft));
+  if (!has_ended) return false;
+  if (message.error)
+    TRY(bury(item, std::move(message), draft));
+  else if (!message.hash.empty())
+    draft.put(collection_, item.name,
+              to_text(mail::receipt_of(message, std::move(item.reply.text), now_millis())));
+  return true;
+}
+
+// Leaves the reply in the item, or the error in the message.
+Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft) {
+  using End = TurnResult::End;
+  TurnResult result =
+      item.rejection ? TurnResult{End::refused, *item.rejection}
+                     : run_turn({options_.kind, program_, sequence_, now_millis()}, message, draft);
+  if (result.end == End::interrupted) return false;
+  if (result.end == End::postponed)
+    return fail(Errc::not_ready, describe(message) + " cannot run now: " + result.error.message);
+  if (result.end == End::failed) {
+    ++report_.failures;
+    result.error.message = describe(message) + " failed: " + result.error.message;
+    warn(result.error.message);
+    if (++item.failures < attempts_max) return false;
+    message.has_failed = true;
+  }
+  item.has_run = true;
+  item.warning.clear();
+  item.reply.text = std::move(result.reply);
+  item.counts = std::move(result.counts);
+  if (result.end == End::done) return true;
+  draft.discard_writes();
+  message.error = std::move(result.error);
+  return true;
+}
+
+Result<void> Shard::bury(Item& item, mail::Row message, Draft& draft) {
+  const std::string error = message.error.value_or(Error{}).message;
+  if (dead_letters_ >= cluster::dead_letters::letters_max) {
+    item.rejection.reset();
+    return fail(Errc::not_ready,
+                fmt::format("the kind has reached the limit of {} dead letters. Run `mainstay "
+                            "service retry` or `mainstay service discard`. The next error is: {}",
+                            cluster::dead_letters::letters_max, error));
+  }
+  ++dead_letters_;
+  item.warning = fmt::format("{} is now a dead letter: {}. Run `mainstay service dead-letters {}`",
+                             describe(message), error, options_.kind);
+  message.attempts += std::max(item.failures, 1U);
+  if (message.is(mail::Lane::timer)) {  // The timer's name becomes free again.
+    TRY(draft.remove(collection_, item.name));
+    const mail::Address timer = mail::address_of(item.name);
+    message.name = mail::message_name(timer.key, fmt::format("{}@{}", timer.id, now_millis()));
+  }
+  const mail::Row letter = mail::dead_letter_of(std::move(message), now_millis());
+  draft.put(collection_, letter.name, to_text(letter));
+  return {};
+}
+
+std::string Shard::describe(const mail::Row& message) const {
+  const mail::Address address = mail::address_of(message.name);
+  return fmt::format("the message '{}' (ID {}) to {}/{}", message.method, address.id, options_.kind,
+                     address.key);
+}
+
+bool Shard::finish(std::uint64_t ticket, const Result<record::Outcome>& outcome) {
+  std::optional<Error> error;
+  if (!outcome) error = outcome.error();
+  if (outcome && outcome->refused) error = Error{*outcome->refused, well_formed(outcome->detail)};
+  if (ticket < chore_kinds) {
+    finish_chore(ticket, error);
+    return !error;
+  }
+  const auto batch = batches_.extract(ticket);
+  ASSERT(!batch.empty());
+  for (const Box& box : batch.mapped().boxes) {
+    if (error)
+      repeat(box->second, *error, outcome.has_value(), batch.mapped().turns == 1);
+    else
+      complete(box->second, outcome->revision);
+    schedule(box);
+  }
+  return false;
+}
+
+void Shard::complete(Mailbox& box, record::Revision revision) {
+  box.conflicts = 0;
+  box.backoff = Millis{0};
+  for (; box.submitted != 0; --box.submitted) {
+    Item& item = box.items.front();
+    if (item.has_run) {
+      ++report_.turns;
+      for (const auto& [name, count] : item.counts) report_.counts[name] += count;
+      if (!item.warning.empty()) warn(std::move(item.warning));
+      if (item.name.starts_with('t'))
+        report_.timer_lateness =
+            std::max(report_.timer_lateness, Millis{now_millis()} - Millis{item.millis});
+    }
+    item.reply.revision = revision;
+    if (item.call) item.respond(std::move(item.reply));
+    forget(item);
+    box.items.pop_front();
+  }
+}
+
+// Turns are simply run again, even if their command may still commit. Its conditions and those of
+// the new command exclude each other.
+void Shard::repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_alone) {
+  const std::size_t count = std::exchange(box.submitted, 0);
+  report_.repeats += count;
+  box.obstacle.clear();
+  if (error.code == Errc::precondition_failed) {
+    ++box.conflicts;
+    return;
+  }
+  const bool is_temporary = error.code == Errc::busy || error.code == Errc::storage_full ||
+                            error.code == Errc::wrong_region || error.code == Errc::not_ready;
+  const bool is_rejection = !is_temporary && (is_refusal || error.code == Errc::too_large ||
+                                              error.code == Errc::invalid_argument);
+  for (std::size_t at = 0; at < count; ++at) {
+    box.items[at].runs_alone |= is_rejection || error.code == Errc::wrong_region;
+    box.items[at].is_in_doubt |= !is_rejection && !is_refusal && error.code != Errc::storage_full;
+  }
+  Item& first = box.items.front();
+  if (is_rejection && !was_alone) return;
+  if (is_rejection && !first.rejection) {
+    first.rejection = error;
+    first.runs_alone = false;
+  } else if (is_rejection || error.code == Errc::storage_full ||
+             (error.code == Errc::wrong_region && was_alone)) {
+    obstruct(box, error);
+  } else {
+    box.pause = attempt_pause;
+  }
+}
+
+// A caller is told about the obstacle, and can retry. Stored mail waits and holds up its key.
+void Shard::obstruct(Mailbox& box, const Error& error) {
+  const auto item = box.items.begin() + static_cast<std::ptrdiff_t>(box.submitted);
+  if (item->call) {
+    item->respond({item->is_in_doubt ? Errc::outcome_unknown : error.code, error.message});
+    forget(*item);
+    box.items.erase(item);
+    return;
+  }
+  if (box.backoff == Millis{0}) warn(error.message);
+  box.obstacle = error.message;
+  box.pause = box.backoff = std::clamp<Millis>(2 * box.backoff, backoff_min, backoff_max);
+}
+
+void Shard::forget(const Item& item) {
+  if (item.call) {
+    --calls_;
+    call_bytes_ -= item.call->body.size();
+  } else {
+    loaded_.erase(item.name);
+  }
+}
+
+void Shard::schedule(Box box) {
+  Mailbox& own = box->second;
+  // The backlog of a blocked key must not fill the window. A later scan finds it again.
+  while (!own.obstacle.empty() && own.items.size() > 1) {
+    const Item& last = own.items.back();
+    if (last.call)
+      last.respond({last.is_in_doubt ? Errc::outcome_unknown : Errc::not_ready, own.obstacle});
+    forget(last);
+    own.items.pop_back();
+  }
+  if (own.items.empty())
+    mailboxes_.erase(box);
+  else if (own.pause == Millis{0})
+    ready_.push_back(box);
+  else
+    sleeping_.emplace(clock_.monotonic() + std::exchange(own.pause, Millis{0}), box);
+}
+
+std::string Shard::stuck() const {
+  for (const Chore& chore : chores_)
+    if (!chore.problem.empty()) return chore.problem;
+  for (const auto& [key, box] : mailboxes_)
+    if (!box.obstacle.empty()) return box.obstacle;
+  return {};
+}
+
+void Shard::warn(std::string text) {
+  if (report_.warnings.size() < warnings_max) report_.warnings.push_back(std::move(text));
+}
+
+Shard::Report Shard::take_report() {
+  return std::exchange(report_, {});
+}
+
+}  // namespace mainstay::actor

@@ -1,0 +1,165 @@
+// The logic of one runner: which turn runs next, which turns share a command, and what follows from
+// its outcome. It holds only work that can run now, so an idle actor costs no memory, and it can be
+// destroyed at any moment. It does no I/O of its own. Use it from one thread.
+//
+// shard.cpp runs turns, and shard_scan.cpp finds stored work.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "runtime/actor/follow.hpp"
+#include "runtime/actor/turn.hpp"
+#include "runtime/sys/clock.hpp"
+#include "runtime/wire/actor_frames.hpp"
+
+namespace mainstay::actor {
+
+struct ShardOptions {
+  std::string kind;
+  std::uint32_t shard = 0;
+  std::uint32_t shards = 1;
+  std::vector<FollowRule> follow = {};
+  std::size_t batch_turns_max = 64;
+};
+
+class Shard {
+ public:
+  using Respond = std::function<void(wire::ActorReply)>;
+  struct Submission {
+    std::uint64_t ticket = 0;
+    record::Command command;  // It has no operation ID yet.
+  };
+  // What has happened since the last report.
+  struct Report {
+    std::uint64_t turns = 0, failures = 0, repeats = 0, skipped = 0;
+    Millis timer_lateness{0};
+    Counts counts;
+    std::vector<std::string> warnings;
+  };
+
+  // The references must outlive the shard. The clock's wall time is the cluster time.
+  Shard(ShardOptions options, Records& records, Program& program, const sys::Clock& clock);
+
+  // `respond` is called at most once. A call that expires before its turn gets no response.
+  void call(wire::ActorCall call, Respond respond);
+  // Finds stored messages, timers and chores. The view must have all that was committed before
+  // `current_millis`, and no later timer fires.
+  void scan(const record::StateReader& view, std::uint64_t current_millis);
+  // Whether next() would do anything.
+  bool has_work() const;
+  // Runs one batch of turns. The caller submits the command and passes its outcome to finish().
+  std::optional<Submission> next();
+  // Returns true if a scan is likely to find more work, as after one page of followed changes.
+  bool finish(std::uint64_t ticket, const Result<record::Outcome>& outcome);
+
+  // The earliest timer that the last scan has left, or never_millis.
+  std::uint64_t next_timer_millis() const { return next_timer_millis_; }
+  // When the next key ends its backoff.
+  std::optional<MonotonicTime> next_retry() const;
+  // The age of the oldest stored message that could run.
+  Millis lag() const { return lag_; }
+  // Why some work cannot proceed, or "".
+  std::string stuck() const;
+  Report take_report();
+
+ private:
+  // A call, or the name of a stored message or timer, which is read when its turn comes.
+  struct Item {
+    std::string name;
+    std::uint64_t millis = 0;  // When it arrived or was due.
+    std::optional<wire::ActorCall> call = {};
+    Respond respond = {};
+    MonotonicTime deadline = {};
+    std::uint32_t failures = 0;
+    bool runs_alone = false;              // A batch that contained it was rejected.
+    bool is_in_doubt = false;             // An earlier command with it may still commit.
+    std::optional<Error> rejection = {};  // Why the cluster has rejected its turn.
+    // The results of its last turn, which count after the commit.
+    wire::ActorReply reply = {};
+    Counts counts = {};
+    std::string warning = {};
+    bool has_run = false;
+  };
+  // A mailbox is in exactly one of ready_, sleeping_ and batches_.
+  struct Mailbox {
+    std::deque<Item> items;
+    std::size_t submitted = 0;  // This many items at the front are in a batch.
+    std::uint32_t conflicts = 0;
+    Millis pause{0};    // It sleeps this long before its next turn.
+    Millis backoff{0};  // The last such pause for an obstacle.
+    std::string obstacle;
+  };
+  using Mailboxes = std::map<std::string, Mailbox, std::less<>>;
+  using Box = Mailboxes::iterator;
+  struct Batch {
+    std::vector<Box> boxes;
+    std::size_t turns = 0;
+    bool is_closed = false;
+    MonotonicTime closes_at;
+  };
+
+  std::uint64_t now_millis() const { return sys::millis_of(clock_.wall()); }
+  Box mailbox(std::string_view key);
+  Result<void> admit(const wire::ActorCall& call) const;
+  void fill(Batch& batch, Draft& draft, Box box);
+  // These return false if the turn is to be attempted again soon. An error is an obstacle.
+  Result<bool> run_call(Item& item, Draft& draft);
+  Result<bool> run_stored(Item& item, Draft& draft);
+  Result<bool> attempt(Item& item, mail::Row& message, Draft& draft);
+  Result<void> bury(Item& item, mail::Row message, Draft& draft);
+  std::string describe(const mail::Row& message) const;
+  void complete(Mailbox& box, record::Revision revision);
+  void repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_alone);
+  void obstruct(Mailbox& box, const Error& error);
+  void forget(const Item& item);
+  void schedule(Box box);
+  void warn(std::string text);
+
+  bool set_up(const record::StateReader& view);
+  void scan_slot(const record::StateReader& view, std::uint32_t slot, std::uint64_t timers_before);
+  void add_timer(std::string_view key, std::string_view name, std::uint64_t due);
+  std::optional<record::Command> sweep(const record::StateReader& view) const;
+  void finish_chore(std::uint64_t ticket, const std::optional<Error>& error);
+
+  const ShardOptions options_;
+  const std::string collection_;  // The kind's mail.
+  Records& records_;
+  Program& program_;
+  const sys::Clock& clock_;
+  Following following_;
+  Sequence sequence_;
+
+  Mailboxes mailboxes_;
+  std::deque<Box> ready_;
+  std::multimap<MonotonicTime, Box> sleeping_;
+  std::map<std::uint64_t, Batch> batches_;  // In flight, by ticket.
+  std::unordered_set<std::string> loaded_;  // The names of the stored items in all mailboxes.
+  std::size_t calls_ = 0, call_bytes_ = 0;
+
+  // Commands other than turns. One of each kind is in flight at most, and its kind is its ticket.
+  enum ChoreKind : std::uint8_t { declaring, routing, sweeping, chore_kinds };
+  struct Chore {
+    std::optional<record::Command> command;  // Until it is submitted.
+    bool is_in_flight = false;
+    std::string problem;
+  };
+  std::vector<Chore> chores_ = std::vector<Chore>(chore_kinds);
+  std::uint64_t tickets_ = chore_kinds;
+  std::vector<std::string> skipped_;  // By the command that routes.
+
+  bool is_set_up_ = false;
+  std::uint32_t scans_ = 0;
+  std::size_t dead_letters_ = 0;
+  std::uint64_t next_timer_millis_ = never_millis;
+  Millis lag_{0};
+  Report report_;
+};
+
+}  // namespace mainstay::actor

@@ -1,0 +1,179 @@
+// The part of Shard that finds stored work.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/actor/shard.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/record/retention.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/record/time_state.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+// These bound the stored items in memory. Timers have a share that messages cannot take.
+constexpr std::size_t window_messages_max = 3'072, window_items_max = 4'096;
+constexpr std::size_t key_items_max = 512;
+constexpr std::size_t slot_rows_max = 20'000;
+constexpr std::size_t sweep_rows_max = 250;
+
+}  // namespace
+
+void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) {
+  sequence_.witness(view.counters().stamp);
+  is_set_up_ = set_up(view);
+  if (!is_set_up_) return;
+  dead_letters_ = mail::count_dead(view, options_.kind);
+
+  Chore& route = chores_[routing];
+  const bool routes = options_.shard == 0 && !route.is_in_flight;
+  auto step = following_.next(view, routes);
+  if (!step) {
+    route.problem = "cannot follow the change feed: " + step.error().message;
+  } else if (!route.is_in_flight) {
+    route.command = std::move(step->command);
+    skipped_ = std::move(step->skipped);
+    if (!route.command) route.problem.clear();
+  }
+  if (options_.shard == 0 && !chores_[sweeping].is_in_flight)
+    chores_[sweeping].command = sweep(view);
+
+  std::uint64_t timers_before = std::min(current_millis, now_millis()) + 1;
+  if (!MUTANT(actor_timer_overtakes_change))
+    timers_before = std::min(timers_before, step ? step->routed_before : 0);
+  next_timer_millis_ = never_millis;
+  lag_ = Millis{0};
+  // Each scan begins with another slot, so that all get their turn when the window is full.
+  const std::uint32_t own = mail::slots / options_.shards;
+  scans_ = (scans_ + 1) % own;
+  for (std::uint32_t at = 0; at < own; ++at)
+    scan_slot(view, (scans_ + at) % own * options_.shards + options_.shard, timers_before);
+}
+
+// Only missing collections are declared, because a declaration replaces the user's schema.
+bool Shard::set_up(const record::StateReader& view) {
+  Chore& chore = chores_[declaring];
+  for (const auto& [name, declaration] : {std::pair{&collection_, mail::declaration},
+                                          std::pair<const std::string*, const char*>{
+                                              &options_.kind, R"({"conflict":"home_region"})"}}) {
+    if (view.find_collection(*name)) continue;
+    record::Condition is_absent;
+    is_absent.must_be_absent = true;
+    if (!chore.is_in_flight)
+      chore.command =
+          record::single(record::declare_rows(*name, declaration).actions[0], is_absent);
+    return false;
+  }
+  const auto declared = records_.declaration(options_.kind);
+  if (!declared) return false;
+  chore.problem.clear();
+  if (!(*declared)->ledger && (*declared)->conflict == record::ConflictRule::home_region)
+    return true;
+  chore.problem = fmt::format(
+      "the collection '{}' cannot hold the state of actors. It must be a collection of documents "
+      "with the conflict rule home_region. Change its declaration, or rename the actor kind",
+      options_.kind);
+  return false;
+}
+
+void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
+                      std::uint64_t timers_before) {
+  std::map<std::string, std::uint64_t, std::less<>> left_out;  // Each key's first such message.
+  const auto is_blocked = [this](std::string_view key) {
+    const auto box = mailboxes_.find(key);
+    return box != mailboxes_.end() && !box->second.obstacle.empty();
+  };
+  const auto has_room = [this](std::string_view key) {
+    const auto box = mailboxes_.find(key);
+    if (box == mailboxes_.end()) return true;
+    const Mailbox& own = box->second;
+    return own.obstacle.empty() && (own.items.size() < key_items_max || own.items.back().call);
+  };
+  std::size_t rows = 0;
+  bool has_measured = false;
+  const auto on_message = [&](std::string_view queue, std::string_view name) {
+    const std::string_view key = mail::address_of(name).key;
+    const std::uint64_t millis = mail::millis_of(queue);
+    if (!has_measured && !is_blocked(key)) {
+      has_measured = true;
+      if (const auto stored = view.find_record(collection_, name))
+        lag_ = std::max(lag_, Millis{now_millis()} - Millis{stored->stamp.millis});
+    }
+    if (++rows > slot_rows_max || loaded_.size() >= window_messages_max) {
+      timers_before = std::min(timers_before, millis);
+      return false;
+    }
+    if (left_out.contains(key) || loaded_.contains(std::string{name})) return true;
+    if (has_room(key))
+      mailbox(key)->second.items.push_back({*loaded_.emplace(name).first, millis});
+    else
+      left_out.emplace(key, millis);
+    return true;
+  };
+  mail::scan(view, options_.kind, queue_prefix(mail::Lane::message, slot), on_message);
+
+  rows = 0;
+  const auto on_timer = [&](std::string_view queue, std::string_view name) {
+    const std::string_view key = mail::address_of(name).key;
+    const std::uint64_t due = mail::millis_of(queue);
+    if (due >= timers_before || ++rows > slot_rows_max || loaded_.size() >= window_items_max) {
+      next_timer_millis_ = std::min(next_timer_millis_, due);
+      return false;
+    }
+    const auto older = left_out.find(key);
+    if (!is_blocked(key) && (older == left_out.end() || older->second > due) &&
+        loaded_.emplace(name).second)
+      add_timer(key, name, due);
+    return true;
+  };
+  mail::scan(view, options_.kind, queue_prefix(mail::Lane::timer, slot), on_timer);
+}
+
+// A timer runs after all input from before its due time, and before later input.
+void Shard::add_timer(std::string_view key, std::string_view name, std::uint64_t due) {
+  Mailbox& box = mailbox(key)->second;
+  std::size_t at = box.items.size();
+  while (at > box.submitted &&
+         (box.items[at - 1].millis > due || MUTANT(actor_timer_overtakes_mail)))
+    --at;
+  box.items.insert(box.items.begin() + static_cast<std::ptrdiff_t>(at), {std::string{name}, due});
+}
+
+// A receipt lasts as long as the store keeps the idempotency keys of its time. A jump of the clocks
+// or a long stop therefore erases none early.
+std::optional<record::Command> Shard::sweep(const record::StateReader& view) const {
+  const record::Revision floor = view.counters().floor;
+  if (floor == 0) return std::nullopt;
+  const std::uint64_t window = record::retention_window_ms(view);
+  const std::uint64_t now = sys::millis_of(record::expiry_time(view, clock_.wall()));
+  record::Command command;
+  mail::scan(view, options_.kind, queue_prefix(mail::Lane::receipt),
+             [&](std::string_view queue, std::string_view name) {
+               if (mail::millis_of(queue) + window > now) return false;
+               const auto stored = view.find_record(collection_, name);
+               if (!stored || stored->revision > floor) return false;
+               record::append(command,
+                              record::guarded_remove(view, collection_, std::string{name}));
+               return command.actions.size() < sweep_rows_max;
+             });
+  if (command.actions.empty()) return std::nullopt;
+  return command;
+}
+
+void Shard::finish_chore(std::uint64_t ticket, const std::optional<Error>& error) {
+  Chore& chore = chores_[ticket];
+  chore.is_in_flight = false;
+  chore.problem.clear();
+  if (error && ticket != sweeping && error->code != Errc::precondition_failed &&
+      error->code != Errc::outcome_unknown && error->code != Errc::busy)
+    chore.problem = "the cluster rejected a write: " + error->message;
+  if (error || ticket != routing) return;
+  report_.skipped += skipped_.size();
+  for (const std::string& name : std::exchange(skipped_, {}))
+    warn("the record " + name + " was not delivered, because it has no valid key of an actor");
+}
+
+}  // namespace mainstay::actor

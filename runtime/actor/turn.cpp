@@ -1,0 +1,295 @@
+#include "runtime/actor/turn.hpp"
+
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+constexpr std::size_t state_bytes_max = 256 * limits::kib;
+constexpr std::size_t effects_max = 200;
+constexpr std::size_t timer_bytes_max = 128;
+constexpr std::size_t error_bytes_max = 1'000;
+constexpr std::uint64_t due_millis_max = 7'258'118'400'000;  // The year 2200.
+
+json::Value document_of(const Bytes& value) {
+  return json::Value::string(value.empty() ? "null" : std::string{value.view()});
+}
+
+TurnResult ended(TurnResult::End end, Errc code, std::string_view message) {
+  return {end, {code, well_formed(beginning_of(message, error_bytes_max))}};
+}
+
+TurnResult stopped_by(const Error& error) {
+  using End = TurnResult::End;
+  return ended(error.code == Errc::not_ready ? End::postponed : End::refused, error.code,
+               error.message);
+}
+
+class Execution {
+ public:
+  Execution(const TurnContext& context, const mail::Row& message, Draft& draft)
+      : context_{context},
+        message_{message},
+        draft_{draft},
+        key_{mail::address_of(message.name).key} {}
+
+  TurnResult run() {
+    using End = TurnResult::End;
+    const auto state = draft_.get(context_.kind, key_);
+    if (!state) return stopped_by(state.error());
+    if (!MUTANT(actor_order_forgets_stamp)) context_.sequence.witness(draft_.stamp());
+    const auto last = context_.program.run(
+        request(*state), [this](const json::Value& asked) { return respond(asked); });
+    if (error_) return stopped_by(*error_);
+    if (!last)
+      return ended(last.error().code == Errc::unavailable ? End::interrupted : End::failed,
+                   Errc::conflict, last.error().message);
+    const std::string end = text_of(*last, "end"), reason = text_of(*last, "reason");
+    if (end == "refused") return ended(End::refused, Errc::conflict, reason);
+    if (end == "invalid") return ended(End::refused, Errc::invalid_argument, reason);
+    if (end == "later") return ended(End::postponed, Errc::not_ready, reason);
+    if (end != "done") return ended(End::failed, Errc::conflict, reason);
+    if (const auto finished = finish(*last); !finished) return stopped_by(finished.error());
+    return std::move(result_);
+  }
+
+ private:
+  using Value = json::Value;
+
+  Value request(const Bytes& state) const {
+    Value turn = Value::object();
+    turn.members().reserve(9);
+    turn.set("key", Value::string(key_));
+    turn.set("method", Value::string(message_.method));
+    turn.set("id", Value::string(std::string{mail::address_of(message_.name).id}));
+    turn.set("sender", Value::string(message_.sender));
+    turn.set("now", Value::number(context_.now_millis));
+    turn.set("sent", Value::number(message_.sent_millis));
+    turn.set("initial", Value::boolean(message_.is_initial));
+    turn.set("body", Value::string(message_.body));
+    turn.set("state", document_of(state));
+    return turn;
+  }
+
+  // The first error ends the turn, even if the handler catches it.
+  Value respond(const Value& asked) {
+    if (!error_) {
+      auto value = read(asked);
+      if (value) return Value::object({{"value", *std::move(value)}});
+      error_ = value.error();
+    }
+    return Value::object({{"error", Value::string(well_formed(error_->message))}});
+  }
+
+  Result<Value> read(const Value& asked) {
+    TRY(apply_effects(asked));
+    TRY_ASSIGN(const std::string collection, collection_in(asked));
+    const std::string what = text_of(asked, "read");
+    if (what == "list") return list(collection, asked);
+    if (what == "balance") return balance(collection, asked);
+    if (what != "get") return unknown(what);
+    const std::string key = text_of(asked, "key");
+    TRY(record::check_record_key(key));
+    TRY_ASSIGN(const Bytes value, draft_.get(collection, key));
+    return document_of(value);
+  }
+
+  Result<Value> list(const std::string& collection, const Value& asked) {
+    const std::string prefix = text_of(asked, "prefix"), after = text_of(asked, "after");
+    if (!prefix.empty()) TRY(record::check_record_key(prefix));
+    if (!after.empty()) TRY(record::check_record_key(after));
+    const std::uint64_t limit = number_at(asked, "limit");
+    if (limit == 0 || limit > 200)
+      return fail(Errc::invalid_argument, "the limit of a list must be from 1 to 200");
+    TRY_ASSIGN(const auto found, draft_.list(collection, prefix, after, limit));
+    json::Object records;
+    for (const auto& [key, value] : found) records.emplace_back(key, document_of(value));
+    return Value::object(std::move(records));
+  }
+
+  Result<Value> balance(const std::string& ledger, const Value& asked) {
+    record::Dimensions at;
+    if (const Value* given = json::find(asked, "at", json::Type::object))
+      for (const auto& [name, value] : given->members()) {
+        if (!value.is(json::Type::string))
+          return fail(Errc::invalid_argument, "the dimension '" + name + "' must be a string");
+        at.emplace_back(name, value.text());
+      }
+    TRY_ASSIGN(const Decimal quantity, draft_.balance(ledger, std::move(at)));
+    return Value::string(quantity.to_string());
+  }
+
+  Result<void> finish(const Value& last) {
+    TRY(apply_effects(last));
+    if (last.find("reply") != nullptr) {
+      result_.reply = text_of(last, "reply");
+      TRY(mail::check_json(result_.reply, "reply", mail::body_bytes_max));
+    }
+    if (last.find("state") == nullptr) return {};
+    std::string state = text_of(last, "state");
+    if (state == "null") return draft_.remove(context_.kind, key_);
+    TRY(mail::check_json(state, "state", state_bytes_max));
+    draft_.put(context_.kind, key_, std::move(state));
+    return draft_.check_size();
+  }
+
+  Result<void> apply_effects(const Value& message) {
+    for (const Value& effect : items_at(message, "effects")) {
+      TRY(draft_.check_size());
+      if (++effects_ > effects_max)
+        return fail(Errc::too_large, "a turn can have at most 200 effects");
+      TRY(apply(text_of(effect, "do"), effect));
+    }
+    return draft_.check_size();
+  }
+
+  Result<void> apply(const std::string& verb, const Value& effect) {
+    if (verb == "put" || verb == "patch" || verb == "remove") return write(verb, effect);
+    if (verb == "post") return post(effect);
+    if (verb == "send") return send(effect);
+    if (verb == "set_timer" || verb == "cancel_timer") return timer(verb == "set_timer", effect);
+    if (verb != "count") return unknown(verb);
+    const std::string name = text_of(effect, "name");
+    if (!mail::check_method(name))
+      return fail(Errc::invalid_argument, "a counter's name consists of letters, digits and '_'");
+    result_.counts[name] += number_at(effect, "by");
+    return {};
+  }
+
+  Result<void> write(const std::string& verb, const Value& effect) {
+    TRY_ASSIGN(const std::string collection, collection_in(effect));
+    const std::string key = text_of(effect, "key");
+    TRY(record::check_record_key(key));
+    TRY_ASSIGN(const auto* declared, draft_.records().declaration(collection));
+    if (declared->ledger)
+      return fail(Errc::invalid_argument, "'" + collection + "' is a ledger. Use post");
+    if (verb == "remove") return draft_.remove(collection, key);
+    std::string text = text_of(effect, "value");
+    TRY(mail::check_json(text, "value", limits::record_value_bytes_max));
+    if (verb == "patch") {
+      TRY_ASSIGN(const Bytes stored, draft_.get(collection, key));
+      if (stored.empty())
+        return fail(Errc::not_found, "'" + collection + "' has no record '" + key + "' to patch");
+      TRY_ASSIGN(Value value, json::parse(stored.view()));
+      TRY_ASSIGN(const Value patch, json::parse(text));
+      json::merge(value, patch);
+      text = json::to_text(value);
+    }
+    draft_.put(collection, key, std::move(text));
+    return {};
+  }
+
+  Result<void> post(const Value& effect) {
+    TRY_ASSIGN(const std::string ledger, collection_in(effect));
+    TRY_ASSIGN(const std::string id, unused_name(ledger, [](std::string one) { return one; }));
+    return draft_.post(ledger, id, text_of(effect, "value"));
+  }
+
+  Result<void> send(const Value& effect) {
+    const std::string kind = text_of(effect, "kind"), key = text_of(effect, "key");
+    TRY(mail::check_kind(kind));
+    TRY(mail::check_key(key));
+    TRY_ASSIGN(mail::Row row, outgoing(text_of(effect, "method"), effect));
+    const std::string collection = mail::collection_of(kind);
+    if (!draft_.records().declaration(collection))
+      return fail(Errc::not_ready, "cannot send to '" + kind + "'. Deploy that kind of actor");
+    TRY_ASSIGN(row.name, unused_name(collection, [&key](const std::string& id) {
+                 return mail::message_name(key, id);
+               }));
+    row.queue = mail::message_queue(key, context_.sequence.next());
+    row.sender = context_.kind + "/" + key_;
+    row.sent_millis = context_.now_millis;
+    draft_.put(collection, row.name, to_text(row));
+    return {};
+  }
+
+  Result<void> timer(bool is_set, const Value& effect) {
+    const std::string name = text_of(effect, "name");
+    if (name.size() > timer_bytes_max || !record::check_record_key(name))
+      return fail(Errc::invalid_argument, "a timer's name must be a text of 1 to 128 bytes");
+    const std::string collection = mail::collection_of(context_.kind);
+    if (!is_set) return draft_.remove(collection, mail::timer_name(key_, name));
+    TRY_ASSIGN(mail::Row row, outgoing(name.substr(0, name.find('/')), effect));
+    TRY(check_known(context_.kind, context_.program, row.method));
+    row.sent_millis = number_at(effect, "due");
+    if (row.sent_millis == 0 || row.sent_millis >= due_millis_max)
+      return fail(Errc::invalid_argument, "a timer must be due between the years 1970 and 2200");
+    row.queue = mail::timer_queue(key_, row.sent_millis);
+    draft_.put(collection, mail::timer_name(key_, name), to_text(row));
+    return {};
+  }
+
+  static Result<mail::Row> outgoing(std::string method, const Value& effect) {
+    mail::Row row{.name = {}, .method = std::move(method), .body = text_of(effect, "value")};
+    TRY(mail::check_method(row.method));
+    TRY(mail::check_json(row.body, "body", mail::body_bytes_max));
+    return row;
+  }
+
+  // An ID can be taken if a client reuses its idempotency key after the retention window, or if a
+  // timer is set to the same time again. The state machine would ignore such a ledger entry.
+  template <class NameOf>
+  Result<std::string> unused_name(const std::string& collection, const NameOf& name_of) {
+    const std::string cause = derived_id(context_.kind, message_);
+    std::string name = name_of(fmt::format("{}-{}", cause, effects_));
+    TRY_ASSIGN(const bool is_taken, draft_.peek(collection, name));
+    if (!is_taken) return name;
+    const mail::Order order = context_.sequence.next();
+    return name_of(fmt::format("{}-{}-{}-{}", cause, order.millis, order.major, order.minor));
+  }
+
+  Result<std::string> collection_in(const Value& request) {
+    std::string name = text_of(request, "collection");
+    TRY(record::check_collection_name(name));
+    if (name.starts_with('_') || name.starts_with("hub-"))
+      return fail(Errc::invalid_argument,
+                  "actors cannot use the reserved collection '" + name + "'");
+    TRY(draft_.records().declaration(name));
+    return name;
+  }
+
+  static Failure unknown(const std::string& verb) {
+    return fail(Errc::unsupported, "this release does not support '" + verb + "' in a turn");
+  }
+
+  const TurnContext& context_;
+  const mail::Row& message_;
+  Draft& draft_;
+  const std::string key_;
+  std::size_t effects_ = 0;
+  std::optional<Error> error_;
+  TurnResult result_;
+};
+
+}  // namespace
+
+TurnResult run_turn(const TurnContext& context, const mail::Row& message, Draft& draft) {
+  if (const auto known = check_known(context.kind, context.program, message.method); !known)
+    return stopped_by(known.error());
+  return Execution{context, message, draft}.run();
+}
+
+Result<void> check_known(const std::string& kind, const Program& program,
+                         const std::string& method) {
+  if (program.methods().contains(method)) return {};
+  return fail(Errc::not_found, fmt::format("the actor kind '{}' has no method '{}'. It has: {}",
+                                           kind, method, fmt::join(program.methods(), ", ")));
+}
+
+std::string derived_id(const std::string& kind, const mail::Row& message) {
+  const bool is_timer = message.name.starts_with('t');
+  return hex_of(xxh3_128(kind + "/" + message.name, is_timer ? message.sent_millis : 0));
+}
+
+}  // namespace mainstay::actor

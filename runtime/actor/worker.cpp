@@ -1,0 +1,160 @@
+#include "runtime/actor/worker.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/sys/clock.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+constexpr std::uint64_t worker_protocol = 1;
+constexpr std::size_t line_bytes_max = 4 * limits::mib;
+constexpr Millis start_within{30'000};
+constexpr Millis exit_within{500};
+// Up to this much of the node's own time for a turn's reads does not count against the turn.
+constexpr Millis reads_within{2'000};
+constexpr std::uint32_t early_ends_max = 5;
+constexpr Millis early_end_within{2'000};
+constexpr std::size_t output_lines_per_second_max = 200;
+
+// Errors: those of ChildProcess::receive(), and invalid_argument.
+Result<json::Value> receive_from(sys::ChildProcess& process, MonotonicTime deadline) {
+  TRY_ASSIGN(const std::string line, process.receive(line_bytes_max, deadline));
+  return json::parse(line);
+}
+
+}  // namespace
+
+Worker::Worker(std::string kind, Settings settings, std::string directory, Log log)
+    : kind_{std::move(kind)},
+      settings_{std::move(settings)},
+      log_{std::move(log)},
+      options_{settings_.program, std::move(directory), settings_.memory_bytes,
+               [this](std::string_view line) { log_output(line); }} {}
+
+void Worker::log_output(std::string_view line) {
+  if (const MonotonicTime now = sys::monotonic_now(); now - output_since_ >= Millis{1'000}) {
+    output_since_ = now;
+    output_lines_ = 0;
+  }
+  if (++output_lines_ <= output_lines_per_second_max)
+    log_(LogLevel::info, "worker: " + well_formed(line));
+  if (output_lines_ == output_lines_per_second_max)
+    log_(LogLevel::warn, "the worker prints too much, so its output is dropped for a second");
+}
+
+Result<void> Worker::tend() {
+  if (running_) {
+    const auto unasked = running_->receive(line_bytes_max, {});
+    if (unasked || unasked.error().code != Errc::deadline_exceeded)
+      log_(LogLevel::warn, end_running(unasked ? Errc::invalid_argument : unasked.error().code));
+  }
+  if (early_ends_ >= early_ends_max)
+    return fail(Errc::unavailable, last_end_ + " after each start");
+  const auto started = advance_start();
+  if (started) return {};
+  starting_.reset();
+  const std::string reason = well_formed(started.error().message);
+  if (!running_) return fail(Errc::unavailable, "the worker cannot start: " + reason);
+  last_end_ = "the changed program cannot start, so the previous one keeps running: " + reason;
+  log_(LogLevel::error, last_end_);
+  return {};
+}
+
+Result<void> Worker::advance_start() {
+  if (!starting_) {
+    std::string files = sys::ChildProcess::fingerprint(options_);
+    if (running_ && files == fingerprint_) return {};
+    fingerprint_ = std::move(files);
+    started_at_ = sys::monotonic_now();
+    TRY_ASSIGN(starting_, sys::ChildProcess::start(options_));
+    const auto start =
+        json::Value::object({{"kind", json::Value::string(kind_)},
+                             {"settings", json::Value::string(json::to_text(settings_.values))}});
+    // If this fails, the missing response tells why.
+    static_cast<void>(starting_->send(json::to_text(start), started_at_ + exit_within));
+  }
+  const auto hello = receive_from(*starting_, {});
+  if (!hello && hello.error().code == Errc::deadline_exceeded) {
+    if (sys::monotonic_now() - started_at_ < start_within) return {};
+    return fail(Errc::unavailable, "the program did not call serve() within 30 s");
+  }
+  if (!hello) {
+    const std::string end = starting_->stop(exit_within);
+    const std::string& output = starting_->last_output();
+    return fail(Errc::unavailable, "the program " + end + (output.empty() ? "" : ": " + output));
+  }
+  TRY_ASSIGN(methods_, methods_in(*hello));
+  log_(LogLevel::info,
+       fmt::format("{} worker process {}",
+                   running_ ? "switched to the changed program in" : "started", starting_->id()));
+  if (running_) last_end_.clear();
+  running_ = std::move(starting_);
+  return {};
+}
+
+Result<std::set<std::string>> Worker::methods_in(const json::Value& hello) const {
+  if (number_at(hello, "protocol") != worker_protocol)
+    return fail(Errc::wrong_version, "the program needs a newer release of Mainstay");
+  std::set<std::string> methods;
+  for (const json::Value& method : items_at(hello, "methods")) {
+    TRY(mail::check_method(method.is(json::Type::string) ? method.text() : ""));
+    methods.insert(method.text());
+  }
+  if (methods.empty())
+    return fail(Errc::not_found, "the program has no methods for the kind '" + kind_ +
+                                     "'. The definition's file name must be the name of the kind");
+  for (const FollowRule& rule : settings_.follow)
+    for (const std::string& method : {rule.method, rule.deleted})
+      if (!method.empty() && !methods.contains(method))
+        return fail(Errc::not_found, "settings.follow names the missing method '" + method + "'");
+  return methods;
+}
+
+std::string Worker::end_running(Errc cause) {
+  std::string end = running_->stop(cause == Errc::unavailable ? exit_within : Millis{0});
+  if (cause == Errc::deadline_exceeded)
+    end = fmt::format("exceeded settings.turn_within ({} ms)", settings_.turn_within.count());
+  if (cause == Errc::storage_full)
+    end = fmt::format("exceeded settings.memory ({} MiB)", settings_.memory_bytes / limits::mib);
+  if (cause == Errc::too_large) end = "sent more than 4 MiB at once";
+  if (cause == Errc::invalid_argument) end = "sent an invalid message";
+  running_.reset();
+  ++restarts_;
+  early_ends_ = sys::monotonic_now() - started_at_ < early_end_within ? early_ends_ + 1 : 0;
+  last_end_ = "the worker " + end;
+  return last_end_;
+}
+
+Result<json::Value> Worker::run(const json::Value& turn, const Reader& read) {
+  MonotonicTime deadline = sys::monotonic_now() + settings_.turn_within;
+  const MonotonicTime latest = deadline + reads_within;
+  if (const auto sent = running_->send(json::to_text(turn), deadline); !sent) {
+    log_(LogLevel::warn, end_running(sent.error().code));
+    return fail(Errc::unavailable, last_end_);
+  }
+  early_ends_ = 0;
+  const auto ended_by = [this](Errc cause) { return fail(Errc::internal, end_running(cause)); };
+  for (;;) {
+    auto message = receive_from(*running_, deadline);
+    if (!message) return ended_by(message.error().code);
+    const std::string end = text_of(*message, "end");
+    if (end == "out_of_memory") return ended_by(Errc::storage_full);
+    if (!end.empty()) return message;
+    if (message->find("read") == nullptr) return ended_by(Errc::invalid_argument);
+    const MonotonicTime asked_at = sys::monotonic_now();
+    if (asked_at > deadline) return ended_by(Errc::deadline_exceeded);
+    std::string response = json::to_text(read(*message));
+    deadline = std::min(latest, deadline + (sys::monotonic_now() - asked_at));
+    if (const auto sent = running_->send(std::move(response), deadline); !sent)
+      return ended_by(sent.error().code);
+  }
+}
+
+}  // namespace mainstay::actor

@@ -1,0 +1,255 @@
+#include "runtime/cluster/mail.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/record/index_key.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::cluster::mail {
+
+namespace {
+
+constexpr std::size_t method_bytes_max = 64;
+
+std::uint64_t leading_number(std::string_view text) {
+  std::uint64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+record::Command replacement(std::string_view kind, const Row& old, const std::optional<Row>& row) {
+  record::Condition unchanged;
+  unchanged.version_is = old.version;
+  if (!row) return record::single(record::remove_action(collection_of(kind), old.name), unchanged);
+  return record::single(
+      {record::ActionKind::put, collection_of(kind), old.name, Bytes{to_text(*row)}}, unchanged);
+}
+
+}  // namespace
+
+std::string collection_of(std::string_view kind) {
+  return std::string{"hub-mail-"}.append(kind);
+}
+
+std::uint32_t slot_of(std::string_view key) {
+  return static_cast<std::uint32_t>(xxh3_128(key)[1] % slots);
+}
+
+Result<void> check_kind(std::string_view kind) {
+  if (!kind.starts_with('_') && !kind.starts_with("hub-") && record::check_collection_name(kind) &&
+      collection_of(kind).size() <= limits::collection_name_bytes_max)
+    return {};
+  return fail(Errc::invalid_argument,
+              "the name of an actor kind must have 1 to 55 characters from a-z, 0-9, '_' and '-'. "
+              "It must start with a letter or digit, and not with 'hub-'");
+}
+
+Result<void> check_key(std::string_view key) {
+  if (key.size() <= key_bytes_max) return record::check_record_key(key);
+  return fail(Errc::invalid_argument,
+              fmt::format("the actor's key is {} bytes long, but the limit is {} bytes", key.size(),
+                          key_bytes_max));
+}
+
+Result<void> check_method(std::string_view method) {
+  const auto is_allowed = [](char c) { return is_alphanumeric(c) || c == '_' || c == '-'; };
+  if (!method.empty() && method.size() <= method_bytes_max &&
+      std::all_of(method.begin(), method.end(), is_allowed))
+    return {};
+  return fail(Errc::invalid_argument,
+              "the name of a method must have 1 to 64 characters from A-Z, a-z, 0-9, '_' and '-'");
+}
+
+Result<void> check_json(std::string_view text, std::string_view what, std::size_t bytes_max) {
+  if (text.size() > bytes_max)
+    return fail(Errc::too_large, fmt::format("the {} is {} bytes long, but the limit is {} bytes",
+                                             what, text.size(), bytes_max));
+  if (const auto value = json::parse(text); !value)
+    return fail(Errc::invalid_argument, fmt::format("the {} is {}", what, value.error().message));
+  return {};
+}
+
+// The idempotency key comes first. Most begin with the time, so that new receipts share pages.
+std::string call_name(std::string_view key, std::string_view operation) {
+  return fmt::format("c/{}/{}/{}", operation.size(), operation, key);
+}
+
+std::string message_name(std::string_view key, std::string_view id) {
+  return fmt::format("m/{}/{}/{}", id.size(), id, key);
+}
+
+std::string timer_name(std::string_view key, std::string_view timer) {
+  return fmt::format("t/{}/{}/{}", key.size(), key, timer);
+}
+
+Address address_of(std::string_view name) {
+  const std::size_t slash = name.find('/', 2);
+  if (slash == std::string_view::npos) return {};
+  const std::size_t size = leading_number(name.substr(2));
+  const std::string_view rest = name.substr(slash + 1);
+  if (size >= rest.size()) return {};
+  const std::string_view first = rest.substr(0, size), second = rest.substr(size + 1);
+  return name.starts_with('t') ? Address{first, second} : Address{second, first};
+}
+
+std::string message_queue(std::string_view key, const Order& order) {
+  return fmt::format("m/{:02}/{:013}-{:016x}{:012x}", slot_of(key), order.millis, order.major,
+                     order.minor);
+}
+
+std::string timer_queue(std::string_view key, std::uint64_t due_millis) {
+  return fmt::format("t/{:02}/{:013}", slot_of(key), due_millis);
+}
+
+std::string queue_prefix(Lane lane, std::optional<std::uint32_t> slot) {
+  const auto letter = static_cast<char>(lane);
+  return slot ? fmt::format("{}/{:02}/", letter, *slot) : std::string{letter, '/'};
+}
+
+std::uint64_t millis_of(std::string_view queue) {
+  return leading_number(queue.substr(queue.rfind('/') + 1));
+}
+
+Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis) {
+  return {.name = message.name,
+          .queue = fmt::format("r/{:013}", now_millis),
+          .body = std::move(reply),
+          .hash = message.hash,
+          .error = message.error,
+          .has_failed = message.has_failed};
+}
+
+Row dead_letter_of(Row message, std::uint64_t now_millis) {
+  message.queue = fmt::format("d/{:013}-{:010}", now_millis, crc32c(message.name));
+  return message;
+}
+
+// A body is stored as text, because it can be nested too deeply to become a field.
+std::string to_text(const Row& row) {
+  json::Value value = json::Value::object();
+  record::set_if_any(value, "queue", row.queue);
+  record::set_if_any(value, "method", row.method);
+  if (row.body != "null") record::set_if_any(value, "body", row.body);
+  record::set_if_any(value, "sender", row.sender);
+  record::set_if_any(value, "hash", row.hash);
+  if (row.sent_millis != 0) value.set("sent", json::Value::number(row.sent_millis));
+  if (row.is_initial) value.set("initial", json::Value::boolean(true));
+  if (row.has_failed) value.set("failed", json::Value::boolean(true));
+  if (row.attempts != 0) value.set("attempts", json::Value::number(row.attempts));
+  if (row.error) {
+    record::set_if_any(value, "code", std::string{to_string(row.error->code)});
+    record::set_if_any(value, "error", row.error->message);
+  }
+  return json::to_text(value);
+}
+
+Row row_of(std::string name, std::string_view text) {
+  const json::Value value = json::parse(text).value_or(json::Value{});
+  Row row{.name = std::move(name),
+          .queue = text_of(value, "queue"),
+          .method = text_of(value, "method"),
+          .body = text_of(value, "body"),
+          .sender = text_of(value, "sender"),
+          .sent_millis = number_at(value, "sent"),
+          .is_initial = flag_at(value, "initial"),
+          .hash = text_of(value, "hash"),
+          .has_failed = flag_at(value, "failed"),
+          .attempts = number_at(value, "attempts")};
+  if (row.body.empty()) row.body = "null";
+  if (const std::string code = text_of(value, "code"); !code.empty())
+    row.error = Error{errc_of(code).value_or(Errc::conflict), text_of(value, "error")};
+  return row;
+}
+
+std::optional<Row> find(const record::StateReader& view, std::string_view kind, std::string name) {
+  const auto stored = view.find_record(collection_of(kind), name);
+  if (!stored || stored->tombstone) return std::nullopt;
+  Row row = row_of(std::move(name), stored->value.view());
+  row.version = stored->version;
+  return row;
+}
+
+void scan(const record::StateReader& view, std::string_view kind, const std::string& prefix,
+          const std::function<bool(std::string_view, std::string_view)>& visit) {
+  const auto collection = view.find_collection(collection_of(kind));
+  if (!collection) return;
+  const auto index = std::ranges::find(collection->indexes, "queue", &record::IndexState::name);
+  if (index == collection->indexes.end() || !index->ready) return;
+  const std::string from = record::index_key(json::Value::string(prefix)).value_or("");
+  view.scan_index(collection->id, index->id, from, "",
+                  [&](std::string_view value, std::string_view name) {
+                    return value.starts_with(from) && visit(value.substr(1), name);
+                  });
+}
+
+std::size_t count_dead(const record::StateReader& view, std::string_view kind) {
+  std::size_t count = 0;
+  scan(view, kind, queue_prefix(Lane::dead), [&count](std::string_view, std::string_view) {
+    ++count;
+    return true;
+  });
+  return count;
+}
+
+std::string letter_id(const Row& letter) {
+  return letter.queue.substr(2);
+}
+
+std::optional<Row> find_letter(const record::StateReader& view, std::string_view kind,
+                               const std::string& id) {
+  std::optional<Row> found;
+  const std::string wanted = queue_prefix(Lane::dead) + id;
+  scan(view, kind, wanted, [&](std::string_view queue, std::string_view name) {
+    if (queue == wanted) found = find(view, kind, std::string{name});
+    return false;
+  });
+  return found;
+}
+
+json::Value letter_value(const std::string& kind, const Row& letter) {
+  using json::Value;
+  const auto time = [](std::uint64_t millis) {
+    return Value::string(time_text(WallTime{Millis{millis}}));
+  };
+  return Value::object({{"id", Value::string(letter_id(letter))},
+                        {"service", Value::string(kind)},
+                        {"state", Value::string("parked")},
+                        {"collection", Value::string(kind)},
+                        {"key", Value::string(std::string{address_of(letter.name).key})},
+                        {"method", Value::string(letter.method)},
+                        {"sender", Value::string(letter.sender)},
+                        {"version", Value::number(0)},
+                        {"removed", Value::boolean(false)},
+                        {"revision", Value::number(0)},
+                        {"position", Value::number(0)},
+                        {"changed_at", time(letter.sent_millis)},
+                        {"failed_at", time(millis_of(letter.queue))},
+                        {"attempts", Value::number(letter.attempts)},
+                        {"error", Value::string(letter.error.value_or(Error{}).message)},
+                        {"body", Value::string(letter.body)}});
+}
+
+record::Command retry(const record::StateReader& view, std::string_view kind, Row letter) {
+  const HlcStamp stamp = view.counters().stamp;
+  letter.queue = message_queue(address_of(letter.name).key, {stamp.millis, stamp.counter, 0});
+  letter.error.reset();
+  letter.has_failed = false;
+  return replacement(kind, letter, letter);
+}
+
+// A client may still retry its request, so its message leaves a receipt.
+record::Command discard(const record::StateReader& view, std::string_view kind, const Row& letter) {
+  if (letter.hash.empty()) return replacement(kind, letter, std::nullopt);
+  return replacement(kind, letter, receipt_of(letter, "", view.counters().stamp.millis));
+}
+
+}  // namespace mainstay::cluster::mail

@@ -1,0 +1,96 @@
+// The messages, timers, receipts and dead letters of durable actors. Each kind keeps them in the
+// collection hub-mail-KIND, which has an index on /queue. docs/formats/actors.md has the grammar.
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "runtime/base/json.hpp"
+#include "runtime/base/result.hpp"
+#include "runtime/record/state.hpp"
+
+namespace mainstay::cluster::mail {
+
+inline constexpr const char* declaration =
+    R"({"description":"Messages, timers and receipts of actors",)"
+    R"("indexes":[{"name":"queue","pointer":"/queue"}]})";
+// Stored rows depend on this number. Each possible number of shards divides it.
+inline constexpr std::uint32_t slots = 60;
+inline constexpr std::size_t key_bytes_max = 200;
+inline constexpr std::size_t body_bytes_max = 64 * 1024;
+
+enum class Lane : char { message = 'm', timer = 't', receipt = 'r', dead = 'd' };
+
+struct Row {
+  std::string name;  // The key of the row's record.
+  std::string queue = {};
+  std::string method = {};
+  std::string body = {};  // JSON text. A receipt keeps the reply here.
+  std::string sender = {};
+  std::uint64_t sent_millis = 0;  // For a timer, this is when it is due.
+  bool is_initial = false;
+  std::string hash = {};  // Identifies a client's request. Other mail has none.
+  std::optional<Error> error = {};
+  bool has_failed = false;
+  std::uint64_t attempts = 0;
+  record::Version version = 0;  // Only find() sets it.
+
+  bool is(Lane lane) const { return queue.starts_with(static_cast<char>(lane)); }
+};
+
+std::string collection_of(std::string_view kind);
+std::uint32_t slot_of(std::string_view key);
+// Errors of all four: invalid_argument, too_large.
+Result<void> check_kind(std::string_view kind);
+Result<void> check_key(std::string_view key);
+Result<void> check_method(std::string_view method);
+Result<void> check_json(std::string_view text, std::string_view what, std::size_t bytes_max);
+
+std::string call_name(std::string_view key, std::string_view operation);
+std::string message_name(std::string_view key, std::string_view id);
+std::string timer_name(std::string_view key, std::string_view timer);
+// The two arguments from which a name was made. Both are empty if it is malformed.
+struct Address {
+  std::string_view key;
+  std::string_view id;
+};
+Address address_of(std::string_view name);
+
+// Messages are delivered in this order.
+struct Order {
+  std::uint64_t millis = 0, major = 0, minor = 0;
+};
+std::string message_queue(std::string_view key, const Order& order);
+std::string timer_queue(std::string_view key, std::uint64_t due_millis);
+std::string queue_prefix(Lane lane, std::optional<std::uint32_t> slot = {});
+std::uint64_t millis_of(std::string_view queue);
+
+Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis);
+// REQUIRES: the message has its error.
+Row dead_letter_of(Row message, std::uint64_t now_millis);
+
+std::string to_text(const Row& row);
+Row row_of(std::string name, std::string_view text);
+std::optional<Row> find(const record::StateReader& view, std::string_view kind, std::string name);
+// Visits the rows whose queue begins with `prefix` in order, until `visit` returns false. It reads
+// only the index, which has no tombstones.
+void scan(const record::StateReader& view, std::string_view kind, const std::string& prefix,
+          const std::function<bool(std::string_view queue, std::string_view name)>& visit);
+
+// --- dead letters, for operators ---
+
+std::size_t count_dead(const record::StateReader& view, std::string_view kind);
+std::string letter_id(const Row& letter);
+std::optional<Row> find_letter(const record::StateReader& view, std::string_view kind,
+                               const std::string& id);
+// The letter as the API shows it, with the fields of a service's dead letter.
+json::Value letter_value(const std::string& kind, const Row& letter);
+// These commands are rejected if the letter has changed since it was read.
+record::Command retry(const record::StateReader& view, std::string_view kind, Row letter);
+record::Command discard(const record::StateReader& view, std::string_view kind, const Row& letter);
+
+}  // namespace mainstay::cluster::mail

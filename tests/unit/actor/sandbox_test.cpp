@@ -1,0 +1,209 @@
+#include "runtime/actor/sandbox.hpp"
+
+#include <gmock/gmock.h>
+
+#include "runtime/cluster/mail.hpp"
+
+namespace mainstay::actor {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::HasSubstr;
+
+class ActorSandboxTest : public testing::Test {
+ protected:
+  ActorSandboxTest() {
+    sandbox.declare("things");
+    sandbox.declare("stock",
+                    Json::parse(R"({"kind":"ledger","ledger":{"dimensions":["at"],"scale":1}})"));
+    kind.on("count", [](Turn& turn) {
+      turn.state = {{"count", turn.state.integer("count", 0) + 1},
+                    {"initial", turn.initial},
+                    {"sender", turn.sender},
+                    {"has_body", !turn.body.is_null()}};
+    });
+  }
+
+  void start(Kind::Handler handler, const char* settings = "{}") {
+    kind.on("do", std::move(handler));
+    sandbox.start(kind, Json::parse(settings));
+  }
+  // Returns the reply or the error.
+  std::string call(const Json& body = {}, const std::string& id = {}) {
+    try {
+      return sandbox.call("probe", "A", "do", body, id).dump();
+    } catch (const Sandbox::Refused& refused) {
+      return to_string(Error{refused.code, refused.what()});
+    }
+  }
+  std::int64_t count(const std::string& key) {
+    return sandbox.get("probe", key).integer("count", 0);
+  }
+
+  Sandbox sandbox;
+  Kind kind{"probe"};
+  const Position here{{"at", "A"}}, there{{"at", "B"}};
+};
+
+TEST_F(ActorSandboxTest, ATurnReadsItsOwnWrites) {
+  for (const char* key : {"a", "b", "c", "d"}) sandbox.put("things", key, {{"old", 1}});
+  start([this](Turn& turn) {
+    turn.remove("things", "a");
+    turn.remove("things", "missing");
+    turn.put("things", "bb", {{"x", 1}});
+    turn.patch("things", "bb", {{"y", 0.5}});
+    turn.post("stock", {15, 1}, here, there);
+    Json seen{{"balance", turn.balance("stock", there)}};
+    for (const auto& [key, value] : turn.list("things", "", "", 3)) seen.set(key, value);
+    turn.reply(seen);
+  });
+  EXPECT_EQ(call(), R"({"balance":1.5,"b":{"old":1},"bb":{"x":1,"y":0.5},"c":{"old":1}})");
+  EXPECT_TRUE(sandbox.get("things", "a").is_null());
+  EXPECT_TRUE(sandbox.get("probe", "A").is_null());
+}
+
+TEST_F(ActorSandboxTest, ABadTurnIsNamedAndChangesNothing) {
+  const std::vector<std::pair<const char*, Kind::Handler>> cases{
+      {"conflict: no", [](Turn& turn) { turn.refuse("no"); }},
+      {"to probe/A failed: bug", [](Turn&) { throw std::logic_error{"bug"}; }},
+      {"the field 'n' must be a whole number", [](Turn& turn) { turn.body.integer("n"); }},
+      {"reserved", [](Turn& turn) { turn.put("hub-services", "probe", 1); }},
+      {"reserved", [](Turn& turn) { turn.get("_tokens", "a"); }},
+      {"'absent' does not exist", [](Turn& turn) { turn.put("absent", "a", 1); }},
+      {"is a ledger", [](Turn& turn) { turn.put("stock", "a", 1); }},
+      {"to patch", [](Turn& turn) { turn.patch("things", "a", 1); }},
+      {"the key is empty", [](Turn& turn) { turn.send("probe", "", "do"); }},
+      {"cannot send to 'other'", [](Turn& turn) { turn.send("other", "a", "do"); }},
+      {"no method 'ring'", [](Turn& turn) { turn.set_timer("ring/1", 1s); }},
+      {"2200", [](Turn& turn) { turn.set_timer("do", 24h * 365 * 900); }},
+      {"too_large: the reply", [](Turn& turn) { turn.reply(std::string(70'000, 'x')); }},
+      {"too_large: the state", [](Turn& turn) { turn.state = std::string(300'000, 'x'); }},
+      {"200 effects",
+       [](Turn& turn) {
+         for (int at = 0; at < 200; ++at) turn.count("n");
+       }},
+      {"200 records", [](Turn& turn) {
+         for (int at = 0; at < 201; ++at) turn.get("things", std::to_string(at));
+       }}};
+  for (const auto& one : cases) {
+    start([&one](Turn& turn) {
+      turn.put("things", "written", true);
+      one.second(turn);
+    });
+    EXPECT_THAT(call({{"n", 1.5}}), HasSubstr(one.first));
+    EXPECT_TRUE(sandbox.get("things", "written").is_null());
+  }
+}
+
+TEST_F(ActorSandboxTest, TheDeepestBodyPassesThroughMailAndState) {
+  const Json deep =
+      Json::parse(std::string(json::depth_max, '[') + std::string(json::depth_max, ']'));
+  const std::string key(200, '/');
+  start([](Turn& turn) { turn.state = turn.body; });
+  sandbox.send("probe", key, "do", deep, std::string(128, '/'));
+  EXPECT_EQ(sandbox.get("probe", key).dump(), deep.dump());
+}
+
+TEST_F(ActorSandboxTest, AReceiptLastsForTheRetentionWindowAndItsKeyThenPostsAgain) {
+  start([this](Turn& turn) { turn.post("stock", {1, 0}, here, there); });
+  call(1, "same");
+  EXPECT_THAT(call(2, "same"), HasSubstr("operation_reused"));
+  sandbox.run(100h);  // Without a write, the store has not seen this time pass.
+  call(1, "same");
+  EXPECT_EQ(sandbox.balance("stock", there), Decimal(1, 0));
+  sandbox.put("things", "a", 1);
+  sandbox.run();
+  call(1, "same");
+  EXPECT_EQ(sandbox.balance("stock", there), Decimal(2, 0));
+}
+
+TEST_F(ActorSandboxTest, ATimerSetsItselfAgainAndCanBeRetriedAsADeadLetter) {
+  start(
+      [](Turn& turn) {
+        turn.state.set("count", turn.state.integer("count", 0) + 1);
+        turn.set_timer("do/again", 1min);
+        if (turn.state.integer("count") == turn.settings.integer("bad", 0))
+          throw std::logic_error{"bug"};
+      },
+      R"({"values":{"bad":4}})");
+  call();
+  sandbox.run(1h);
+  EXPECT_EQ(count("A"), 3);
+  ASSERT_EQ(sandbox.dead_letters("probe").size(), 1U);
+  EXPECT_EQ(sandbox.dead_letters("probe")[0].integer("attempts"), 3);
+  sandbox.start(kind);
+  sandbox.retry_dead_letters("probe");
+  sandbox.run(1min);
+  EXPECT_EQ(count("A"), 5);
+}
+
+TEST_F(ActorSandboxTest, AnObstacleHoldsUpOnlyItsKey) {
+  start([](Turn& turn) { turn.put("later", "a", 1); });
+  sandbox.send("probe", "A", "do");
+  for (const char* key : {"A", "B"}) sandbox.send("probe", key, "count");
+  sandbox.run(1min);
+  EXPECT_THAT(sandbox.problem(), HasSubstr("'later' does not exist"));
+  EXPECT_EQ(std::pair(count("A"), count("B")), std::pair(0L, 1L));
+  sandbox.declare("later");
+  sandbox.run(1min);
+  EXPECT_EQ(count("A"), 1);
+  EXPECT_EQ(sandbox.problem(), "");
+}
+
+TEST_F(ActorSandboxTest, FailingKeysWaitAtTheLimitOfDeadLetters) {
+  start([](Turn& turn) {
+    for (int at = 0; at < 200; ++at) turn.send("probe", "B", "missing");
+  });
+  for (int at = 0; at < 6; ++at) call();
+  EXPECT_EQ(cluster::mail::count_dead(sandbox.view(), "probe"), 1'000U);
+  EXPECT_THAT(sandbox.problem(), HasSubstr("limit of 1000 dead letters"));
+}
+
+TEST_F(ActorSandboxTest, FollowingDeliversExistingRecordsOnceAndThenChanges) {
+  const char* follow =
+      R"({"follow":[{"collection":"things","key":"/to","method":"count","deleted":"do"}]})";
+  for (int at = 0; at < 700; ++at) sandbox.put("things", std::to_string(at), {{"to", 7}});
+  sandbox.put("things", "without a key", 1);
+  for (int starts = 0; starts < 2; ++starts)
+    start([](Turn& turn) { turn.state = nullptr; }, follow);
+  EXPECT_EQ(count("7"), 700);
+  EXPECT_TRUE(sandbox.get("probe", "7").flag("initial"));
+  for (int at = 0; at < 20; ++at)
+    sandbox.put("things", "a", {{"to", 7}, {"text", std::string(60'000, 'x')}});
+  sandbox.put("things", "large", {{"to", 7}, {"text", std::string(70'000, 'x')}});
+  sandbox.run();
+  EXPECT_EQ(sandbox.get("probe", "7").dump(),
+            R"({"count":721,"initial":false,"sender":"things/large","has_body":false})");
+  sandbox.remove("things", "1");
+  sandbox.run();
+  EXPECT_EQ(count("7"), 0);
+}
+
+TEST_F(ActorSandboxTest, TheUsersDeclarationIsKeptOrRefused) {
+  sandbox.declare("probe");
+  start([](Turn& turn) { turn.state = turn.body; });
+  EXPECT_THAT(call(1), HasSubstr("home_region"));
+  sandbox.declare("probe", {{"conflict", "home_region"}, {"schema", {{"type", "string"}}}});
+  sandbox.run();
+  EXPECT_THAT(call(1), HasSubstr("invalid_argument"));
+  EXPECT_EQ(call("text"), "null");
+}
+
+TEST_F(ActorSandboxTest, WrongSettingsAreRefused) {
+  for (const char* settings :
+       {R"({"memory":"1KiB"})", R"({"turn_within":2})", R"({"folow":[]})", R"({"values":1})",
+        R"({"follow":[{"collection":"_tokens","method":"do"}]})",
+        R"({"follow":[{"collection":"a","method":"do"},{"collection":"a","method":"do"}]})",
+        R"({"follow":[{"collection":"things","method":"do","key":"to"}]})"})
+    EXPECT_THROW(start({}, settings), Sandbox::Refused) << settings;
+}
+
+// Stored mail depends on these.
+TEST(ActorMail, SlotsAndNamesNeverChange) {
+  EXPECT_EQ(cluster::mail::timer_queue("A-1", 5), "t/04/0000000000005");
+  EXPECT_EQ(cluster::mail::timer_name("A/1", "ring/2"), "t/3/A/1/ring/2");
+  EXPECT_EQ(cluster::mail::call_name("A/1", "op"), "c/2/op/A/1");
+}
+
+}  // namespace
+}  // namespace mainstay::actor
