@@ -241,8 +241,9 @@ void ServiceHost::place(const record::StateReader& view, const cluster::Standing
       continue;
     }
     row.since = time_text(parts_.clock->wall());
-    log_info(parts_.name, "{} '{}' is assigned to node {} (epoch {})", tables.one, row.name,
-             row.node, row.epoch);
+    if (row.node != 0)
+      log_info(parts_.name, "{} '{}' is assigned to node {} (epoch {})", tables.one, row.name,
+               row.node, row.epoch);
     writes.push_back(record::guarded_put(view, tables.placed, row.name, to_value(tables, row)));
   }
 }

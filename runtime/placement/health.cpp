@@ -5,6 +5,7 @@
 
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/region_role.hpp"
+#include "runtime/placement/shards.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::placement {
@@ -75,6 +76,11 @@ std::map<std::string, Health> health_of(const record::StateReader& view, const T
     }
     for (const auto& [name, mistake] : node->mistakes) all[name].mistakes[node->node] = mistake;
     return true;
+  });
+  // The row of a removed shard stays only for its epoch.
+  std::erase_if(all, [](const auto& one) {
+    return one.second.hosts.empty() && one.second.mistakes.empty() && one.second.placed.node == 0 &&
+           definition_name(one.first) != one.first;
   });
   const RegionRole role = region_role(view);
   for (auto& [name, health] : all)

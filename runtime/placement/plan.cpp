@@ -169,8 +169,17 @@ std::vector<Placement> plan(const PlanInput& input) {
     load.add(result.emplace_back(row));
   };
   // A dead node's tenure ends only when another begins: it costs nothing to leave it there.
-  for (Placement& row : moving)
-    if (const Node* best = choose(input, row, load)) assign(row, *best);
+  // But a removed shard must lose its node, because routers count the shards that have one.
+  for (Placement& row : moving) {
+    const auto has_definition = [&input, &row](const Node& node) {
+      return offer_of(input, node, definition_name(row.name)) != nullptr;
+    };
+    if (const Node* best = choose(input, row, load))
+      assign(row, *best);
+    else if (row.node != 0 && definition_name(row.name) != row.name &&
+             std::ranges::any_of(input.nodes, has_definition))
+      assign(row, Node{});
+  }
   for (Placement& row : staying)
     if (const Node* best = spread_to(input, row, load)) {
       load.add(row, -1);
