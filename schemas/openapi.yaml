@@ -20,6 +20,7 @@ tags:
   - {name: records, description: Read and write JSON documents.}
   - {name: ledgers, description: Post immutable ledger entries and read balances.}
   - {name: transactions, description: Send several writes in one request.}
+  - {name: actors, description: Call and inspect durable actors.}
   - {name: changes, description: Read committed changes in order.}
   - {name: operations, description: Look up the outcome of a write.}
   - {name: cluster, description: Manage nodes and cluster membership.}
@@ -556,6 +557,99 @@ paths:
         "413": {$ref: "#/components/responses/TooLarge"}
         "422": {$ref: "#/components/responses/OperationReused"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/actors/{kind}/{key}/{method}:
+    parameters:
+      - $ref: "#/components/parameters/actor_kind"
+      - $ref: "#/components/parameters/actor_key"
+      - {name: method, in: path, required: true, schema: {type: string}, example: add, description: The name of the method.}
+    post:
+      operationId: callActor
+      summary: Call an actor, or store a message for it
+      description: >-
+        Runs one turn, and returns the reply after the commit. A retry with the same idempotency key returns the same result. The key
+        applies to this actor only, and /v1/operations does not cover it. If the handler refuses the call or fails three times, the error
+        is `conflict`.
+      tags: [actors]
+      x-role: writer
+      parameters:
+        - {name: Prefer, in: header, schema: {type: string}, description: "With `respond-async`, the node only stores the message."}
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      requestBody:
+        content:
+          application/json:
+            schema: {description: Any JSON value of at most 64 KiB. The default is null.}
+            examples:
+              add two: {value: {amount: 2}}
+      responses:
+        "200":
+          description: The turn was committed.
+          headers:
+            Mainstay-Operation: {$ref: "#/components/headers/Mainstay-Operation"}
+            Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
+            Mainstay-Replayed: {$ref: "#/components/headers/Mainstay-Replayed"}
+          content: {application/json: {schema: {description: "The handler's reply, or null."}}}
+        "202":
+          description: The message was stored.
+          headers:
+            Mainstay-Operation: {$ref: "#/components/headers/Mainstay-Operation"}
+            Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
+            Mainstay-Replayed: {$ref: "#/components/headers/Mainstay-Replayed"}
+            Location: {schema: {type: string}, description: The path at which the result will be.}
+          content: {application/json: {schema: {type: object, required: [id], properties: {id: {type: string}}}}}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/actors/{kind}/{key}:
+    parameters:
+      - $ref: "#/components/parameters/actor_kind"
+      - $ref: "#/components/parameters/actor_key"
+    get:
+      operationId: getActor
+      summary: Read an actor's state, timers, messages and dead letters
+      tags: [actors]
+      x-role: reader
+      parameters:
+        - $ref: "#/components/parameters/level"
+        - $ref: "#/components/parameters/Mainstay-Session"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200":
+          description: The actor. One that was never called has no state.
+          headers:
+            Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
+            Mainstay-Revision: {$ref: "#/components/headers/Mainstay-Revision"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Actor"}}}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/actors/{kind}/{key}/calls/{id}:
+    parameters:
+      - $ref: "#/components/parameters/actor_kind"
+      - $ref: "#/components/parameters/actor_key"
+      - {name: id, in: path, required: true, schema: {type: string}, example: call-1, description: The idempotency key of the call.}
+    get:
+      operationId: getActorCall
+      summary: Read the result of a call or message
+      tags: [actors]
+      x-role: reader
+      parameters:
+        - $ref: "#/components/parameters/level"
+        - $ref: "#/components/parameters/Mainstay-Session"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200":
+          description: The call is stored.
+          headers:
+            Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
+            Mainstay-Revision: {$ref: "#/components/headers/Mainstay-Revision"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ActorCall"}}}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/batch:
@@ -3113,6 +3207,14 @@ components:
         role operator can also declare collections and change the cluster. The role admin can also manage tokens. The role region can only
         read /v1/region/changes. A token can be limited to specific collections. If auth.enabled is false, no token is required.
   parameters:
+    actor_kind: {name: kind, in: path, required: true, schema: {type: string}, example: counter, description: The kind of the actor.}
+    actor_key:
+      name: key
+      in: path
+      required: true
+      schema: {type: string}
+      example: A
+      description: The key of the actor, with at most 200 bytes. You can also put `-` here and send the key as the query parameter `key`.
     collection:
       name: collection
       in: path
@@ -3405,6 +3507,7 @@ components:
         operation: {type: string, description: The idempotency key of the write.}
         pointer: {type: string, description: A JSON pointer to the rejected part of the request body.}
         holder: {type: string, description: "With the error `wrong_region` for a write, the region that holds the home, if known."}
+        failed: {type: boolean, description: "True if an actor's handler threw, crashed or exceeded a limit in all attempts."}
         reason: {type: string, description: "For an action on a region or a conflict, a stable code for the cause of the rejection."}
         floor: {$ref: "#/components/schemas/Revision"}
         snapshot:
@@ -3610,6 +3713,62 @@ components:
             properties:
               node: {type: integer}
               mistake: {type: string}
+    Actor:
+      type: object
+      additionalProperties: false
+      required: [kind, key, shard, node, state, version, timers, messages, dead_letters, truncated]
+      properties:
+        kind: {type: string}
+        key: {type: string}
+        shard: {type: string, description: The name of the service that runs this actor.}
+        node: {type: integer, description: "The node of that service, or 0."}
+        state: {description: "The actor's state, or null."}
+        version: {type: integer, description: "The version of the state's record, or 0."}
+        timers: {type: array, items: {$ref: "#/components/schemas/ActorMessage"}}
+        messages: {type: array, items: {$ref: "#/components/schemas/ActorMessage"}}
+        dead_letters: {type: array, items: {$ref: "#/components/schemas/ServiceLetter"}}
+        truncated: {type: boolean, description: True if a list may be incomplete. Each has at most 100 items.}
+    ActorMessage:
+      type: object
+      additionalProperties: false
+      required: [id, method, sender, time, body]
+      properties:
+        id: {type: string, description: The ID of the message or the name of the timer.}
+        method: {type: string}
+        sender: {type: string}
+        time: {$ref: "#/components/schemas/Time"}
+        body: {type: string, description: The body as JSON text.}
+    ActorCall:
+      type: object
+      additionalProperties: false
+      required: [id, state]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [waiting, done, refused, failed, parked], description: A parked message is a dead letter.}
+        reply: {description: The reply of a call that is done.}
+        error: {type: object, required: [type, detail], properties: {type: {type: string}, detail: {type: string}}}
+    ServiceLetter:
+      type: object
+      additionalProperties: false
+      required: [id, service, state, collection, key, version, removed, revision, position, changed_at, failed_at, attempts, error]
+      properties:
+        id: {type: string}
+        service: {type: string}
+        state: {type: string, enum: [parked, retrying]}
+        node: {type: integer, description: "The node on which the service failed, if the placement is `each`."}
+        collection: {type: string}
+        key: {type: string}
+        version: {type: integer}
+        removed: {type: boolean, description: True if the change deleted the record.}
+        body: {type: string, description: "The value that the change wrote, as JSON text."}
+        revision: {type: integer}
+        position: {type: integer, description: The index of the change in its transaction.}
+        changed_at: {$ref: "#/components/schemas/Time"}
+        failed_at: {$ref: "#/components/schemas/Time"}
+        attempts: {type: integer}
+        error: {type: string}
+        method: {type: string, description: "For a durable actor, the message's method. The version, revision and position are then 0."}
+        sender: {type: string, description: "For a durable actor, the message's sender."}
     ServiceLetterPage:
       type: object
       additionalProperties: false
@@ -3617,26 +3776,7 @@ components:
       properties:
         letters:
           type: array
-          items:
-            type: object
-            additionalProperties: false
-            required: [id, service, state, collection, key, version, removed, revision, position, changed_at, failed_at, attempts, error]
-            properties:
-              id: {type: string}
-              service: {type: string}
-              state: {type: string, enum: [parked, retrying]}
-              node: {type: integer, description: "The node on which the service failed, if the placement is `each`."}
-              collection: {type: string}
-              key: {type: string}
-              version: {type: integer}
-              removed: {type: boolean, description: True if the change deleted the record.}
-              body: {type: string, description: "The value that the change wrote, as JSON text."}
-              revision: {type: integer}
-              position: {type: integer, description: The index of the change in its transaction.}
-              changed_at: {$ref: "#/components/schemas/Time"}
-              failed_at: {$ref: "#/components/schemas/Time"}
-              attempts: {type: integer}
-              error: {type: string}
+          items: {$ref: "#/components/schemas/ServiceLetter"}
         next: {$ref: "#/components/schemas/Next"}
     ServicePage:
       type: object

@@ -6,6 +6,7 @@
 #   0.6.0  Hello.sharesStatus; StatusReport and AdminKind.endDrain, sent only to peers that set it
 #          Hello.zone and .priority; Message.reach, .priority and .labelled; ClockReport.sentMicros
 #          and .echoMicros; Isolate, sent only to peers that have a zone
+#   0.7.0  Hello.routesActors; ActorCall and ActorReply, sent only to peers that set it
 @0xd1f0a6f35b2c8e03;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -41,6 +42,8 @@ struct Frame {
     clockReport @21 :ClockReport;
     statusReport @22 :StatusReport;
     isolate @23 :Isolate;
+    actorCall @24 :ActorCall;
+    actorReply @25 :ActorReply;
   }
 }
 
@@ -60,6 +63,8 @@ struct Hello {
   # The options node.zone and node.priority.
   zone @9 :Text;
   priority @10 :UInt8 = 50;
+  # The sender understands ActorCall and ActorReply.
+  routesActors @11 :Bool;
 }
 
 struct FormationOffer {
@@ -189,6 +194,28 @@ struct ClockReport {
   sentMicros @1 :UInt64;
   # The receiver's last sentMicros plus the time for which the sender held it, or 0.
   echoMicros @2 :UInt64;
+}
+
+struct ActorCall {
+  id @0 :UInt64;
+  kind @1 :Text;
+  shard @2 :UInt32;
+  key @3 :Text;
+  method @4 :Text;
+  operation @5 :Text;
+  body @6 :Text;
+  async @7 :Bool;
+  withinMs @8 :UInt32;
+}
+
+struct ActorReply {
+  id @0 :UInt64;
+  # The name of an error, or empty. The text is its message, or else the reply as JSON.
+  error @1 :Text;
+  text @2 :Text;
+  failed @3 :Bool;
+  replayed @4 :Bool;
+  revision @5 :UInt64;
 }
 
 struct Isolate {

@@ -19,6 +19,7 @@
 #include "actors/node/steward.hpp"
 #include "actors/peer_link/peer_link.hpp"
 #include "actors/replica/replica.hpp"
+#include "actors/router/router.hpp"
 #include "actors/service_host/service_host.hpp"
 #include "actors/storage/applier.hpp"
 #include "actors/storage/copier.hpp"
@@ -123,6 +124,18 @@ struct Node::Impl {
   const Slot event_log = add_job("event_log");
   const Slot alert_checks = add_job("alert_checks");
   const Slot alert_sender = add_job("alert_sender");
+  const Slot router = add({
+      .name = "router",
+      .optional = true,
+      .frames = frames_of<wire::ActorCall, wire::ActorReply>(),
+      .start =
+          [this](const Start& start) {
+            return start.spawn<router::Router>(
+                id(), parts.random->next(),
+                router::Glance{std::bind_front(&api::Backend::glance, backend.get())},
+                router::Router::SendFrame{links});
+          },
+  });
   const Slot steward = add({
       .name = "steward",
       .own_thread =

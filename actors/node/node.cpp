@@ -76,6 +76,14 @@ api::Backend& Node::backend() {
   return *impl_->backend;
 }
 
+api::CallActor Node::actor_caller() const {
+  return [to = impl_->router](wire::ActorCall call, MonotonicTime deadline, bool is_patient,
+                              std::function<void(wire::ActorReply)> done) {
+    if (!to.get()) return done({Errc::not_ready, "the node is still starting. Retry shortly"});
+    to.tell(router::RouteCall{std::move(call), deadline, is_patient, std::move(done)});
+  };
+}
+
 void Node::show_api_certificate(std::int64_t expires_unix) {
   impl_->state->api_certificate_expires = expires_unix;
   impl_->parts.metrics->api_certificate_expires.set(static_cast<double>(expires_unix));

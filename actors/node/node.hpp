@@ -13,6 +13,7 @@
 #include "actors/gateway/node_backend.hpp"
 #include "actors/metrics/job.hpp"
 #include "actors/service_host/hosted.hpp"
+#include "runtime/api/api.hpp"
 #include "runtime/api/backend.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/config/config.hpp"
@@ -68,6 +69,7 @@ class Node {
   std::uint16_t peer_port() const;
 
   api::Backend& backend();
+  api::CallActor actor_caller() const;
   // Its wall time is the cluster time.
   const sys::Clock& clock() const;
 

@@ -21,6 +21,7 @@ void Links::send_hello(Link& link) {
   hello.membership = membership_;
   hello.cluster_version_max = record::newest_version();
   hello.shares_status = true;
+  hello.routes_actors = true;
   hello.zone = options_.zone;
   hello.priority = options_.priority;
   send_body(link, first_group, Incarnation{}, std::move(hello));

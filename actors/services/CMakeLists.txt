@@ -5,4 +5,4 @@ mainstay_library(actors_services
   DEPENDS mainstay_actors_kit mainstay_backup mainstay_base mainstay_cluster mainstay_integration mainstay_record mainstay_store
           mainstay_http mainstay_region mainstay_wire
           mainstay_sys
-  PRIVATE_DEPENDS mainstay_config mainstay_placement)
+  PRIVATE_DEPENDS mainstay_actors_runner mainstay_config mainstay_placement)

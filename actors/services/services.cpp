@@ -1,5 +1,6 @@
 #include "actors/services/services.hpp"
 
+#include "actors/runner/runner_api.hpp"
 #include "actors/services/backup/backup.hpp"
 #include "actors/services/backup/drill.hpp"
 #include "actors/services/low_stock.hpp"
@@ -9,6 +10,7 @@
 namespace mainstay::services {
 
 void add_built_in_kinds(service::Kinds& kinds) {
+  runner::add_kind(kinds);
   kinds.add<Backup>(cluster::backups::kind);
   kinds.add<Drill>(cluster::backups::drill_kind);
   kinds.add<LowStock>("low-stock");

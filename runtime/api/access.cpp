@@ -33,6 +33,9 @@ constexpr Access table[] = {
     {Method::post, "/v1/collections/{collection}/entries", Role::writer, true},
     {Method::get, "/v1/collections/{collection}/entries", Role::reader, true},
     {Method::get, "/v1/collections/{collection}/balances", Role::reader, true},
+    {Method::post, "/v1/actors/{kind}/{key}/{method}", Role::writer, true},
+    {Method::get, "/v1/actors/{kind}/{key}", Role::reader, true},
+    {Method::get, "/v1/actors/{kind}/{key}/calls/{id}", Role::reader, true},
     // Those that name collections in their bodies or queries look at the grants themselves.
     {Method::post, "/v1/transactions", Role::writer},
     {Method::post, "/v1/batch", Role::writer},

@@ -264,6 +264,7 @@ void add_routes(http::Router& router, Backend& backend, const sys::Clock& clock,
   add_balance_routes(routes);
   add_transaction_routes(routes);
   add_batch_routes(routes);
+  add_actor_routes(routes);
   add_change_routes(routes);
   add_operation_routes(routes);
   add_token_routes(routes);

@@ -12,6 +12,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/http/router.hpp"
 #include "runtime/sys/clock.hpp"
+#include "runtime/wire/actor_frames.hpp"
 
 namespace mainstay::events {
 class EventLog;
@@ -25,6 +26,10 @@ struct Definitions;
 }
 
 namespace mainstay::api {
+
+// Gives a call to the node's router, as router::RouteCall describes. It is thread-safe.
+using CallActor = std::function<void(wire::ActorCall, MonotonicTime deadline, bool is_patient,
+                                     std::function<void(wire::ActorReply)> done)>;
 
 struct ApiOptions {
   // The adapter definitions of this node, if it has any. Called on HTTP threads.
@@ -40,6 +45,7 @@ struct ApiOptions {
   WallTime started = {};  // When the node began to record them.
   // Sends a test alert, and passes the result to its argument on any thread. It may be empty.
   std::function<void(const std::function<void(Result<json::Value>)>&)> test_alerts = {};
+  CallActor call_actor = {};
 };
 
 // Adds every route. `backend` and `clock` must outlive the router. Handlers run on HTTP threads,
@@ -47,8 +53,8 @@ struct ApiOptions {
 void add_routes(http::Router& router, Backend& backend, const sys::Clock& clock,
                 const ApiOptions& options = {});
 
-// Whether the request is for one record. Its handler then does little, and waits for nothing but a
-// page of the disk: the rest it posts (http::BorrowedLoop).
+// Whether the request is for one record or actor. Its handler then does little, and waits for
+// nothing but a page of the disk: the rest it posts (http::BorrowedLoop).
 bool is_brief(const http::Request& head);
 
 // The OpenAPI document, JSON.

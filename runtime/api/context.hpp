@@ -72,6 +72,7 @@ void add_entry_routes(Routes& routes);
 void add_balance_routes(Routes& routes);
 void add_transaction_routes(Routes& routes);
 void add_batch_routes(Routes& routes);
+void add_actor_routes(Routes& routes);
 void add_change_routes(Routes& routes);
 void add_operation_routes(Routes& routes);
 void add_token_routes(Routes& routes);

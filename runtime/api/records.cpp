@@ -215,6 +215,7 @@ void list_records(const CallPtr& call) {
 bool is_brief(const http::Request& head) {
   constexpr std::string_view collections = "/v1/collections/", records = "/records/";
   std::string_view path = head.path();
+  if (path.starts_with("/v1/actors/")) return head.method == Method::post;
   if (!path.starts_with(collections)) return false;
   path.remove_prefix(collections.size());
   path.remove_prefix(std::min(path.find('/'), path.size()));

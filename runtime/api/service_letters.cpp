@@ -5,6 +5,7 @@
 #include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/cluster/dead_letters.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -12,6 +13,7 @@ namespace mainstay::api {
 namespace {
 
 namespace dead_letters = cluster::dead_letters;
+namespace mail = cluster::mail;
 
 struct ServiceLettersRequest {
   std::string service;
@@ -49,6 +51,15 @@ Result<http::Response> service_letters_page(const record::StateReader& view,
     json::append_text(page.begin_item(), service_letter_value(view, std::move(letter)));
     return true;
   });
+  mail::scan(view, asked.service, queue_prefix(mail::Lane::dead),
+             [&](std::string_view queue, std::string_view name) {
+               if (queue.substr(2) <= asked.list.after) return true;
+               const auto letter = mail::find(view, asked.service, std::string{name});
+               if (!letter || !page.take_row()) return false;
+               last = letter_id(*letter);
+               json::append_text(page.begin_item(), mail::letter_value(asked.service, *letter));
+               return true;
+             });
   return std::move(page).finish(json_string(last));
 }
 
@@ -72,6 +83,9 @@ void change_service_letter(const CallPtr& call, bool is_retry) {
     if (letter) {
       write.command =
           is_retry ? dead_letters::retry(*letter) : dead_letters::removal(view, *letter);
+    } else if (const auto row = mail::find_letter(view, service, id)) {
+      write.command =
+          is_retry ? mail::retry(view, service, *row) : mail::discard(view, service, *row);
     } else if (view.find_operation(operation)) {
       // The first attempt of this request has removed the letter. The command is not run again.
       write.command = record::single(record::remove_action(dead_letters::collection, service));

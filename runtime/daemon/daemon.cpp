@@ -302,6 +302,7 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
   Monitor monitor{node.backend(), metrics, node.clock()};
   api::ApiOptions routes = api_options(config, metrics, monitor, adapters);
   alerts::Notifier notifier{notifier_parts(config, node.backend(), node.clock(), routes)};
+  routes.call_actor = node.actor_caller();
   routes.test_alerts = [&notifier](const auto& done) { notifier.test(done); };
   http::Router router;
   api::add_routes(router, node.backend(), node.clock(), routes);

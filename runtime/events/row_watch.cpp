@@ -9,6 +9,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/dead_letters.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/record/rows.hpp"
@@ -114,7 +115,7 @@ void RowWatch::watch_workers(const record::StateReader& view, const placement::T
   });
   const bool have_changed = have_letters_changed(view, letters_collection(tables));
   for (auto& [name, worker] : workers) {
-    if (!have_changed) {
+    if (!have_changed && !view.find_collection(cluster::mail::collection_of(name))) {
       watch_letters(tables, name, worker, worker.letters);
     } else if (holds_adapters(tables)) {
       const auto open = letter_counter_.count(view, name);

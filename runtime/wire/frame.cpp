@@ -65,6 +65,13 @@ std::size_t body_words(const GoAway&) {
 std::size_t body_words(const ClockReport&) {
   return words_of<schema::ClockReport>;
 }
+std::size_t body_words(const ActorCall& call) {
+  return words_of<schema::ActorCall> + text_words(call.kind) + text_words(call.key) +
+         text_words(call.method) + text_words(call.operation) + text_words(call.body);
+}
+std::size_t body_words(const ActorReply& reply) {
+  return words_of<schema::ActorReply> + 4 + text_words(reply.text);
+}
 std::size_t body_words(const Isolate&) {
   return words_of<schema::Isolate>;
 }
@@ -84,6 +91,7 @@ void write(schema::Frame::Body::Builder body, const Hello& hello) {
   out.setApiAddress(text_of(hello.api_address));
   write_membership(out.initMembership(), hello.membership);
   out.setClusterVersionMax(hello.cluster_version_max);
+  out.setRoutesActors(hello.routes_actors);
   out.setSharesStatus(hello.shares_status);
   if (!hello.zone.empty()) out.setZone(text_of(hello.zone));
   out.setPriority(hello.priority);
@@ -198,6 +206,29 @@ void write(schema::Frame::Body::Builder body, const ClockReport& report) {
   out.setEchoMicros(report.echo_micros);
 }
 
+void write(schema::Frame::Body::Builder body, const ActorCall& call) {
+  auto out = body.initActorCall();
+  out.setId(call.id);
+  out.setKind(text_of(call.kind));
+  out.setShard(call.shard);
+  out.setKey(text_of(call.key));
+  out.setMethod(text_of(call.method));
+  out.setOperation(text_of(call.operation));
+  out.setBody(text_of(call.body));
+  out.setAsync(call.is_async);
+  out.setWithinMs(call.within_ms);
+}
+
+void write(schema::Frame::Body::Builder body, const ActorReply& reply) {
+  auto out = body.initActorReply();
+  out.setId(reply.id);
+  if (reply.error) out.setError(refusal_name(*reply.error));
+  out.setText(text_of(reply.text));
+  out.setFailed(reply.has_failed);
+  out.setReplayed(reply.is_replayed);
+  out.setRevision(reply.revision);
+}
+
 void write(schema::Frame::Body::Builder body, const Isolate& isolate) {
   body.initIsolate().setSeconds(isolate.seconds);
 }
@@ -220,6 +251,7 @@ Result<Body> read(schema::Hello::Reader in) {
              read_text(in.getApiAddress(), limits::address_bytes_max, "api address"));
   TRY_ASSIGN(hello.membership, read_membership(in.getMembership()));
   hello.cluster_version_max = in.getClusterVersionMax();
+  hello.routes_actors = in.getRoutesActors();
   hello.shares_status = in.getSharesStatus();
   TRY_ASSIGN(hello.zone, read_text(in.getZone(), limits::zone_name_bytes_max, "zone"));
   hello.priority = in.getPriority();
@@ -345,6 +377,26 @@ Result<Body> read(schema::AdminReply::Reader in) {
   return reply;
 }
 
+Result<Body> read(schema::ActorCall::Reader in) {
+  return ActorCall{string_of(in.getKind()),
+                   string_of(in.getKey()),
+                   string_of(in.getMethod()),
+                   string_of(in.getOperation()),
+                   string_of(in.getBody()),
+                   in.getAsync(),
+                   in.getWithinMs(),
+                   in.getShard(),
+                   in.getId()};
+}
+
+Result<Body> read(schema::ActorReply::Reader in) {
+  ActorReply reply{
+      {}, string_of(in.getText()), in.getFailed(), in.getReplayed(), in.getRevision(), in.getId()};
+  if (in.getError().size() != 0)
+    reply.error = errc_of(string_of(in.getError())).value_or(Errc::outcome_unknown);
+  return reply;
+}
+
 Result<Body> read_body(schema::Frame::Body::Reader body, const Bytes& frame) {
   switch (body.which()) {
     case schema::Frame::Body::HELLO:
@@ -375,6 +427,10 @@ Result<Body> read_body(schema::Frame::Body::Reader body, const Bytes& frame) {
       const auto report = body.getClockReport();
       return ClockReport{report.getWallMillis(), report.getSentMicros(), report.getEchoMicros()};
     }
+    case schema::Frame::Body::ACTOR_CALL:
+      return read(body.getActorCall());
+    case schema::Frame::Body::ACTOR_REPLY:
+      return read(body.getActorReply());
     case schema::Frame::Body::ISOLATE:
       return Body{Isolate{body.getIsolate().getSeconds()}};
     case schema::Frame::Body::STATUS_REPORT:
@@ -411,6 +467,8 @@ Result<Frame> read_frame(schema::Frame::Reader in, const Bytes& bytes) {
 
 bool is_understood(const Body& body, const Hello& peer) {
   if (std::holds_alternative<Isolate>(body)) return !peer.zone.empty();
+  if (std::holds_alternative<ActorCall>(body) || std::holds_alternative<ActorReply>(body))
+    return peer.routes_actors;
   if (peer.shares_status) return true;
   if (const auto* request = std::get_if<AdminRequest>(&body))
     return request->kind != AdminRequest::Kind::end_drain;

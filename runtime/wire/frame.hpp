@@ -14,6 +14,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/consensus/message.hpp"
 #include "runtime/record/versions/version.hpp"
+#include "runtime/wire/actor_frames.hpp"
 
 namespace mainstay::wire {
 
@@ -37,6 +38,7 @@ struct Hello {
   bool shares_status = false;
   std::string zone = {};  // Empty if the node has no zone label.
   std::uint8_t priority = limits::node_priority_default;
+  bool routes_actors = false;  // The node understands ActorCall and ActorReply.
 };
 
 // Forming a cluster from empty nodes (runtime/consensus/formation.hpp): the coordinator's offer.
@@ -134,9 +136,10 @@ struct StatusReport {
   Bytes json;
 };
 
-using Body = std::variant<Hello, FormationOffer, JoinRequest, ConsensusMessages, ProposeRequest,
-                          ProposeReply, SnapshotRequest, SnapshotChunk, StateHashReport,
-                          AdminRequest, AdminReply, GoAway, ClockReport, StatusReport, Isolate>;
+using Body =
+    std::variant<Hello, FormationOffer, JoinRequest, ConsensusMessages, ProposeRequest,
+                 ProposeReply, SnapshotRequest, SnapshotChunk, StateHashReport, AdminRequest,
+                 AdminReply, GoAway, ClockReport, StatusReport, Isolate, ActorCall, ActorReply>;
 
 // False if the node that sent `peer` cannot decode this body, and would end the link.
 bool is_understood(const Body& body, const Hello& peer);

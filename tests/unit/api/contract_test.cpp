@@ -9,6 +9,7 @@
 #include "runtime/api/render.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/cluster/dead_letters.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/record/schema/schema.hpp"
 #include "tests/unit/api/fake_backend.hpp"
@@ -157,7 +158,14 @@ class ContractTest : public testing::Test {
     using ApiFixture::Fields;
     using ApiFixture::text_of;
 
-    Node() : ApiFixture{with_definitions()} {
+    static ApiOptions with_echoing_actors(ApiOptions given) {
+      given.call_actor = [](const wire::ActorCall& call, MonotonicTime, bool, const auto& done) {
+        done(wire::ActorReply{{}, call.body});
+      };
+      return given;
+    }
+
+    Node() : ApiFixture{with_echoing_actors(with_definitions())} {
       backend.declare("orders", R"({"indexes":[{"name":"by-item","pointer":"/item"}]})");
       backend.declare("stock",
                       R"({"kind":"ledger","ledger":{"dimensions":["item","lot","location","unit"],)"
@@ -196,6 +204,7 @@ class ContractTest : public testing::Test {
       }
       if (operation.path.starts_with("/v1/region") || operation.path.starts_with("/v1/conflicts"))
         add_region(operation);
+      if (operation.path.starts_with("/v1/actors/")) add_actor_mail();
       if (operation.path.starts_with("/v1/upgrade/")) open_upgrade(backend);
       if (operation.path.starts_with("/v1/services/{service}/letters")) add_service_letter();
       if (operation.path == "/v1/backups/{service}/forget")
@@ -220,6 +229,16 @@ class ContractTest : public testing::Test {
       return target;
     }
     std::string conflict;
+
+    void add_actor_mail() {
+      namespace mail = cluster::mail;
+      backend.declare("hub-mail-counter", mail::declaration);
+      for (const mail::Row& row :
+           {mail::Row{mail::call_name("A", "call-1"), mail::message_queue("A", {}), "add"},
+            mail::Row{mail::timer_name("A", "forget"), mail::timer_queue("A", 1), "forget"},
+            mail::dead_letter_of({.name = mail::call_name("A", "bad"), .error = Error{}}, 1)})
+        put_row(backend, "hub-mail-counter", row.name, json::parse(to_text(row)).value());
+    }
 
     void add_service_letter() {
       cluster::dead_letters::Letter letter;

@@ -1,0 +1,124 @@
+#include "actors/router/call_table.hpp"
+
+#include "runtime/base/limits.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/placement/shards.hpp"
+
+namespace mainstay::router {
+
+namespace {
+
+constexpr std::size_t waiting_bytes_max = 32 * limits::mib;
+constexpr std::size_t link_bytes_max = 4 * limits::mib;
+// This bounds the replies, whose size is not known before.
+constexpr std::size_t shard_calls_max = 64;
+constexpr Millis owners_age_max{20};
+constexpr Millis resend_after{1'000};
+
+std::size_t weight_of(const wire::ActorCall& call) {
+  return call.body.size() + 2 * limits::kib;
+}
+
+wire::ActorReply no_runner() {
+  return {Errc::not_leader, "the actor's shard did not respond"};
+}
+
+}  // namespace
+
+CallTable::CallTable(NodeId self, std::uint64_t first_id, Glance glance, Send send)
+    : self_{self}, glance_{std::move(glance)}, send_{std::move(send)}, next_id_{first_id} {}
+
+// The row of a shard that was removed stays, without a node. If the count is wrong for a moment,
+// another shard runs the call, which is just as correct.
+const std::vector<CallTable::Owner>& CallTable::owners_of(const std::string& kind,
+                                                          MonotonicTime now) {
+  if (now - owners_read_at_ >= owners_age_max) {
+    owners_.clear();
+    owners_read_at_ = now;
+  }
+  std::vector<Owner>& owners = owners_[kind];
+  if (!owners.empty()) return owners;
+  owners.resize(1);
+  for (std::uint32_t shard = 0; shard < placement::shards_max; ++shard) {
+    const auto found = glance_(placement::services.placed, placement::shard_name(kind, shard))
+                           .value_or(record::Lookup{});
+    if (!found.record) break;
+    const auto row = placement::placement_of(
+        placement::services, json::parse(found.record->value.view()).value_or(json::Value{}));
+    if (!row || row->node == 0) continue;
+    owners.resize(shard + 1);
+    if (!row->paused) owners[shard] = {NodeId{row->node}, row->epoch};
+  }
+  return owners;
+}
+
+void CallTable::add(RouteCall request, MonotonicTime now) {
+  if (bytes_ >= waiting_bytes_max)
+    return request.done({Errc::busy, "too many calls of actors are waiting. Retry later"});
+  bytes_ += weight_of(request.call);
+  request.call.id = ++next_id_;
+  advance(calls_.emplace(next_id_, Waiting{std::move(request)}).first, now);
+}
+
+void CallTable::tick(MonotonicTime now) {
+  for (auto call = calls_.begin(); call != calls_.end();) advance(call++, now);
+}
+
+void CallTable::advance(Calls::iterator call, MonotonicTime now) {
+  Waiting& waiting = call->second;
+  wire::ActorCall& frame = waiting.request.call;
+  if (now >= waiting.request.deadline) return finish(call, no_runner());
+  const std::vector<Owner>& owners = owners_of(frame.kind, now);
+  const auto shard = static_cast<std::uint32_t>(cluster::mail::slot_of(frame.key) % owners.size());
+  const Owner owner = owners[shard];
+  // The pauses grow, so that copies do not pile up at a slow runner.
+  if (waiting.sent_to == owner && now - waiting.sent_at < resend_after * waiting.unanswered) return;
+  recall(waiting);
+  frame.shard = shard;
+  frame.within_ms =
+      static_cast<std::uint32_t>(std::chrono::ceil<Millis>(waiting.request.deadline - now).count());
+  const bool is_remote = owner.node && owner.node != self_;
+  if (is_remote && (bytes_sent_[owner.node] >= link_bytes_max ||
+                    calls_sent_[{frame.kind, shard}] >= shard_calls_max))
+    return;
+  if (!owner.node || !send_(owner.node, frame)) {
+    if (!waiting.request.is_patient && waiting.unanswered == 0) finish(call, no_runner());
+    return;
+  }
+  waiting.sent_to = owner;
+  waiting.sent_at = now;
+  ++waiting.unanswered;
+  if (!is_remote) return;
+  bytes_sent_[owner.node] += weight_of(frame);
+  ++calls_sent_[{frame.kind, shard}];
+}
+
+void CallTable::recall(Waiting& waiting) {
+  const auto owner = std::exchange(waiting.sent_to, std::nullopt);
+  if (!owner || owner->node == self_) return;
+  const wire::ActorCall& frame = waiting.request.call;
+  bytes_sent_[owner->node] -= weight_of(frame);
+  --calls_sent_[{frame.kind, frame.shard}];
+}
+
+void CallTable::on_reply(wire::ActorReply reply) {
+  const auto call = calls_.find(reply.id);
+  if (call == calls_.end() || call->second.unanswered == 0) return;
+  Waiting& waiting = call->second;
+  --waiting.unanswered;
+  if (reply.error == Errc::not_leader && (waiting.request.is_patient || waiting.unanswered != 0))
+    return recall(waiting);
+  finish(call, std::move(reply));
+}
+
+void CallTable::finish(Calls::iterator call, wire::ActorReply reply) {
+  Waiting waiting = std::move(calls_.extract(call).mapped());
+  recall(waiting);
+  bytes_ -= weight_of(waiting.request.call);
+  // An error that is not stored says nothing about the other copies.
+  if (reply.error && reply.revision == 0 && waiting.unanswered != 0)
+    reply.error = Errc::outcome_unknown;
+  waiting.request.done(std::move(reply));
+}
+
+}  // namespace mainstay::router

@@ -1,0 +1,51 @@
+// The router: a shell around CallTable that also gives arriving calls to this node's runners. It
+// runs on the network thread and restarts alone.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+#include "actors/kit/network_actor.hpp"
+#include "actors/peer_link/peer_link_api.hpp"
+#include "actors/router/call_table.hpp"
+
+namespace mainstay::router {
+
+struct RouterTick {};
+
+class Router final : public kit::NetworkActor {
+ public:
+  using SendFrame = std::function<void(peer_link::SendFrame)>;
+
+  Router(caf::actor_config& config, NodeId node, std::uint64_t random, Glance glance,
+         SendFrame send_frame);
+
+  caf::behavior make_behavior() override;
+  const char* name() const override { return "router"; }
+  void on_exit() override;
+
+ private:
+  void on_route_call(RouteCall& request);
+  void on_runner_started(const RunnerStarted& started);
+  void on_calls_answered(CallsAnswered& answered);
+  void on_frame(wire::Frame& frame);
+  void on_peer_up(const peer_link::PeerUp& up);
+  void on_router_tick();
+  void keep_ticking();
+  bool forward(NodeId node, const wire::ActorCall& call);
+  bool deliver(NodeId origin, const wire::ActorCall& call);
+
+  const NodeId node_;
+  const SendFrame send_frame_;
+  CallTable calls_;
+  std::map<std::string, caf::actor> runners_;  // By the shard's name.
+  std::set<NodeId> peers_;                     // Those that are linked and understand calls.
+  bool is_ticking_ = false;
+};
+
+}  // namespace mainstay::router
+
+MAINSTAY_OWN_MESSAGE(mainstay::router::RouterTick)

@@ -1,0 +1,53 @@
+// Messages of the router, which carries calls of durable actors to the node that runs their shard.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <caf/actor.hpp>
+#include <caf/atom.hpp>
+
+#include "actors/kit/type_ids.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/time.hpp"
+#include "runtime/wire/actor_frames.hpp"
+
+namespace mainstay::router {
+
+// Runners find the router under this name in the registry of the actor system.
+inline constexpr caf::atom_value registry_name = caf::atom("router");
+
+// From the API. `done` is called once. The error not_leader means that no runner has seen the call.
+// A patient call gets it only at its deadline, and any other as soon as the runner is missing.
+struct RouteCall {
+  wire::ActorCall call;
+  MonotonicTime deadline;
+  bool is_patient = false;
+  std::function<void(wire::ActorReply)> done;
+};
+
+// From a runner. It lasts until the runner ends.
+struct RunnerStarted {
+  std::string shard;
+  caf::actor runner;
+};
+
+// To a runner. `origin` is the node whose router waits for the reply.
+struct RunCall {
+  NodeId origin;
+  wire::ActorCall call;
+};
+
+// From a runner, with the origin of each call.
+struct CallsAnswered {
+  std::vector<std::pair<NodeId, wire::ActorReply>> replies;
+};
+
+}  // namespace mainstay::router
+
+MAINSTAY_OWN_MESSAGE(mainstay::router::CallsAnswered)
+MAINSTAY_OWN_MESSAGE(mainstay::router::RouteCall)
+MAINSTAY_OWN_MESSAGE(mainstay::router::RunCall)
+MAINSTAY_OWN_MESSAGE(mainstay::router::RunnerStarted)

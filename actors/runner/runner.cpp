@@ -1,0 +1,262 @@
+// A shell around actor::Shard and actor::Worker. It returns to its mailbox after each batch.
+#include <algorithm>
+#include <future>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+#include <caf/actor_registry.hpp>
+#include <caf/send.hpp>
+
+#include "actors/kit/deadline.hpp"
+#include "actors/router/router_api.hpp"
+#include "actors/runner/runner_api.hpp"
+#include "actors/service_host/supervision.hpp"
+#include "runtime/actor/shard.hpp"
+#include "runtime/actor/worker.hpp"
+#include "runtime/placement/shards.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::runner {
+
+struct RunBatch {};
+struct RevisionApplied {
+  bool has_failed = false;
+};
+// Unlike service::Submitted, this does not report a rejected turn as a lost write of the service.
+struct BatchFinished {
+  std::uint64_t ticket = 0;
+  Result<record::Outcome> outcome;
+};
+
+}  // namespace mainstay::runner
+
+MAINSTAY_OWN_MESSAGE(mainstay::runner::BatchFinished)
+MAINSTAY_OWN_MESSAGE(mainstay::runner::RevisionApplied)
+MAINSTAY_OWN_MESSAGE(mainstay::runner::RunBatch)
+
+namespace mainstay::runner {
+
+namespace {
+
+constexpr Millis commit_within{5'000};
+constexpr Millis catch_up_within{2'000};
+// Each scan ends the applier's transaction, so scans keep this distance.
+constexpr Millis scan_pause{20};
+constexpr Millis idle_scan_every{1'000};
+constexpr Millis tend_every{250}, tend_start_every{5};
+constexpr std::size_t custom_counters_max = 100;
+
+class Runner final : actor::Records, sys::Clock {
+ public:
+  static Result<void> check(const json::Value& settings) {
+    TRY(actor::parse_settings(settings));
+    return {};
+  }
+
+  explicit Runner(service::Self& self)
+      : self_{self},
+        cluster_{self.cluster()},
+        host_{service_host::supervision_of(self)},
+        kind_{placement::definition_name(self.service())},
+        settings_{service::must(actor::parse_settings(self.settings()))},
+        worker_{kind_, settings_, host_.definition().directory,
+                std::bind_front(&service::Self::log, &self)},
+        shard_{{kind_, host_.definition().shard, host_.definition().shards, settings_.follow},
+               *this,
+               worker_,
+               *this} {
+    service::must(cluster::mail::check_kind(kind_));
+    if (2 * settings_.turn_within > host_.definition().answers_within)
+      throw std::runtime_error{"answers_within must be at least twice settings.turn_within"};
+  }
+
+  caf::behavior make_behavior() {
+    tend();
+    scan();
+    return {
+        [this](router::RunCall& request) { on_run_call(request); },
+        [this](const RunBatch&) { on_run_batch(); },
+        [this](const BatchFinished& finished) { on_batch_finished(finished); },
+        [this](const RevisionApplied& applied) { on_revision_applied(applied); },
+        [this](const service::Reached& reached) { on_reached(reached); },
+        [this](const service::Timer& timer) { on_timer(timer.name); },
+    };
+  }
+
+ private:
+  MonotonicTime monotonic() const override { return kit::now_of(self_); }
+  WallTime wall() const override { return self_.wall(); }
+  Result<record::Lookup> look_up(const std::string& collection, const std::string& key) override {
+    return cluster_.look_up(collection, key);
+  }
+  Result<std::shared_ptr<const record::StateReader>> view() override { return self_.view(); }
+  Result<void> catch_up() override {
+    const auto promise = std::make_shared<std::promise<Result<void>>>();
+    auto reached = promise->get_future();
+    cluster_.read_barrier({}, monotonic() + catch_up_within, [promise](Result<void> result) {
+      promise->set_value(std::move(result));
+    });
+    if (reached.wait_for(catch_up_within) == std::future_status::ready) return reached.get();
+    return fail(Errc::not_ready, "the leader did not respond in time");
+  }
+
+  template <class Message>
+  static void tell(const caf::actor_addr& address, Message message) {
+    if (const auto to = caf::actor_cast<caf::actor>(address))
+      caf::anon_send(to, std::move(message));
+  }
+
+  void on_run_call(router::RunCall& request) {
+    const std::uint64_t id = request.call.id;
+    shard_.call(std::move(request.call),
+                [this, id, origin = request.origin](wire::ActorReply reply) {
+                  reply.id = id;
+                  answered_.replies.emplace_back(origin, std::move(reply));
+                });
+    proceed();
+  }
+
+  void on_run_batch() {
+    is_batch_requested_ = false;
+    if (auto submission = shard_.next()) submit(*std::move(submission));
+    if (!worker_.is_ready()) tend();
+    proceed();
+  }
+
+  void submit(actor::Shard::Submission submission) {
+    submission.command.operation = cluster_.make_operation_id();
+    if (const auto valid = record::validate(submission.command); !valid)
+      return on_batch_finished({submission.ticket, Failure{valid.error()}});
+    cluster_.submit(
+        std::move(submission.command), monotonic() + commit_within,
+        [to = self_.address(), ticket = submission.ticket](Result<record::Outcome> outcome) {
+          tell(to, BatchFinished{ticket, std::move(outcome)});
+        });
+  }
+
+  void on_batch_finished(const BatchFinished& finished) {
+    if (shard_.finish(finished.ticket, finished.outcome)) scan_soon();
+    proceed();
+  }
+
+  void on_revision_applied(const RevisionApplied& applied) {
+    is_watching_ = false;
+    if (!applied.has_failed) scan_soon();
+  }
+
+  // The ticket is the time at which the wait began.
+  void on_reached(const service::Reached& reached) {
+    is_reaching_ = false;
+    if (reached.reached) current_millis_ = reached.ticket;
+    scan_soon();
+  }
+
+  void on_timer(const std::string& name) {
+    if (name == "tend") tend();
+    if (name == "scan") scan();
+    if (name == "retry") retry_at_.reset();
+    // Before a timer fires, this replica must have all input from before it.
+    if (name == "due" && !std::exchange(is_reaching_, true))
+      self_.reach(sys::millis_of(wall()), catch_up_within);
+    proceed();
+  }
+
+  // The request for a batch goes to the end of the mailbox, so that the calls in it can join.
+  void proceed() {
+    if (!answered_.replies.empty()) tell(router_, std::exchange(answered_, {}));
+    if (shard_.has_work() && !std::exchange(is_batch_requested_, true))
+      self_.send(&self_, RunBatch{});
+    if (const auto retry = shard_.next_retry(); retry && retry != retry_at_) {
+      retry_at_ = retry;
+      self_.set_timer("retry",
+                      std::max(std::chrono::ceil<Millis>(*retry - monotonic()), scan_pause));
+    }
+  }
+
+  void scan_soon() {
+    if (std::exchange(is_scan_requested_, true)) return;
+    self_.set_timer("scan", std::chrono::ceil<Millis>(scanned_at_ + scan_pause - monotonic()));
+  }
+
+  void scan() {
+    self_.set_timer("scan", idle_scan_every);
+    scanned_at_ = monotonic();
+    is_scan_requested_ = false;
+    const auto state = self_.view();
+    if (!state) return;
+    shard_.scan(**state, current_millis_);
+    // A later timer is seen again by the next scan, which also follows changes of the cluster time.
+    if (const std::uint64_t due = shard_.next_timer_millis();
+        due <= sys::millis_of(wall() + idle_scan_every))
+      self_.set_timer("due", WallTime{Millis{due + 1}});
+    if (!std::exchange(is_watching_, true))
+      cluster_.wait_revision((*state)->counters().revision, monotonic() + 10 * idle_scan_every,
+                             [to = self_.address()](const Result<record::Revision>& revision) {
+                               tell(to, RevisionApplied{!revision});
+                             });
+  }
+
+  void tend() {
+    report();
+    if (const auto tended = worker_.tend(); !tended)
+      throw std::runtime_error{tended.error().message};
+    self_.set_timer("tend", worker_.is_starting() ? tend_start_every : tend_every);
+    host_.show_worker({worker_.pid(), worker_.restarts(), worker_.last_end()});
+    const auto current = self_.system().registry().get<caf::actor>(router::registry_name);
+    if (!worker_.is_ready() || !current || current == router_) return;
+    router_ = current.address();
+    tell(router_, router::RunnerStarted{self_.service(), caf::actor_cast<caf::actor>(&self_)});
+  }
+
+  void report() {
+    const actor::Shard::Report news = shard_.take_report();
+    for (const std::string& warning : news.warnings) self_.log(LogLevel::warn, warning);
+    host_.show_progress(shard_.lag(), shard_.stuck());
+    const auto count = [this](const std::string& name, const char* help, std::uint64_t more) {
+      self_.count(name + "_total", help, static_cast<double>(more));
+    };
+    count("turns", "Committed turns of actors.", news.turns);
+    count("failures", "Attempts that threw, crashed or exceeded a limit.", news.failures);
+    count("repeats", "Turns that ran again because their command did not commit.", news.repeats);
+    count("skipped_records", "Followed records without a valid key of an actor.", news.skipped);
+    count("worker_restarts", "Worker processes that ended or were killed.",
+          worker_.restarts() - std::exchange(restarts_reported_, worker_.restarts()));
+    for (const auto& [name, more] : news.counts) {
+      if (counters_.size() < custom_counters_max) counters_.insert(name);
+      if (counters_.contains(name)) count("custom_" + name, "A counter of the program.", more);
+    }
+    using Seconds = std::chrono::duration<double>;
+    self_.show("mail_age_seconds", "The age of the oldest message that could run.",
+               Seconds{shard_.lag()}.count());
+    if (news.timer_lateness != Millis{0})
+      self_.show("timer_lateness_seconds", "The longest delay among the timers that fired last.",
+                 Seconds{news.timer_lateness}.count());
+  }
+
+  service::Self& self_;
+  cluster::Cluster& cluster_;  // It adds the conditions on the epoch and the region's term.
+  service_host::Supervision& host_;
+  const std::string kind_;
+  const actor::Settings settings_;
+  actor::Worker worker_;
+  actor::Shard shard_;
+
+  caf::actor_addr router_;
+  router::CallsAnswered answered_;
+  std::uint64_t current_millis_ = 0;  // The replica has everything that was committed before.
+  MonotonicTime scanned_at_;
+  std::optional<MonotonicTime> retry_at_;
+  bool is_batch_requested_ = false, is_scan_requested_ = false;
+  bool is_watching_ = false, is_reaching_ = false;
+  std::uint64_t restarts_reported_ = 0;
+  std::set<std::string> counters_;
+};
+
+}  // namespace
+
+void add_kind(service::Kinds& kinds) {
+  kinds.add<Runner>(placement::actor_kind);
+}
+
+}  // namespace mainstay::runner

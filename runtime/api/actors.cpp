@@ -1,0 +1,287 @@
+// Durable actors: call one, send it a message, and look at it.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/api/context.hpp"
+#include "runtime/api/reading.hpp"
+#include "runtime/api/render.hpp"
+#include "runtime/api/request_parts.hpp"
+#include "runtime/api/writing.hpp"
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/percent.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/http/problem.hpp"
+#include "runtime/placement/region_role.hpp"
+#include "runtime/placement/shards.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::api {
+
+namespace {
+
+namespace mail = cluster::mail;
+
+constexpr std::size_t actor_rows_shown_max = 100;
+
+struct ActorRequest {
+  std::string kind, key;
+  ReadNeed need = {};
+  std::string operation = {};
+};
+
+// As for records, a client can put "-" in the path and send the key in the query.
+Result<ActorRequest> actor_of(const http::Request& request) {
+  ActorRequest actor{request.captures.at(0), request.captures.at(1)};
+  if (const std::string* key = request.parameter("key")) {
+    if (actor.key != "-")
+      return fail(Errc::invalid_argument,
+                  "the parameter 'key' requires '-' as the key in the path");
+    actor.key = *key;
+  }
+  TRY(mail::check_kind(actor.kind));
+  TRY(mail::check_key(actor.key));
+  return actor;
+}
+
+Result<void> check_call_id(const std::string& id) {
+  if (!id.empty() && id.size() <= limits::operation_id_bytes_max &&
+      std::ranges::all_of(id, [](char c) { return c >= ' ' && c <= '~'; }))
+    return {};
+  return fail(Errc::invalid_argument,
+              "the idempotency key must have 1 to 128 printable ASCII characters");
+}
+
+Failure unknown_actor_kind(const std::string& kind) {
+  return fail(
+      Errc::not_found,
+      fmt::format("there is no actor kind '{0}'. Put its definition into actors/{0}.toml in "
+                  "the nodes' services.directory, and check `mainstay service list`",
+                  kind));
+}
+
+// What the nodes have published about the shard of one actor.
+struct ActorShard {
+  std::uint32_t shards = 0;  // It is 0 if no node has the kind.
+  placement::Placement placed;
+  std::string mistake, detail;
+};
+
+ActorShard actor_shard(const record::StateReader& view, const std::string& kind,
+                       const std::string& key) {
+  const placement::Tables& tables = placement::services;
+  ActorShard found;
+  // The row of a lost node may have an earlier number of shards.
+  const auto first = record::find_value(view, tables.placed, kind);
+  record::scan_rows(view, tables.nodes, "", [&](std::string_view, const json::Value& row) {
+    const placement::Node node = placement::node_of(tables, row).value_or(placement::Node{});
+    if (node.mistakes.contains(kind)) found.mistake = node.mistakes.at(kind);
+    for (const placement::Candidate& one : node.candidates) {
+      if (one.kind != placement::actor_kind || placement::definition_name(one.name) != kind)
+        continue;
+      if (found.shards == 0 || (first && node.node == json::number_at(*first, "node")))
+        found.shards = placement::shard_count(node, kind);
+      if (!one.detail.empty()) found.detail = one.detail;
+    }
+    return true;
+  });
+  found.placed.name = placement::shard_name(kind, mail::slot_of(key) % std::max(found.shards, 1U));
+  if (const auto row = record::find_value(view, tables.placed, found.placed.name))
+    found.placed = placement::placement_of(tables, *row).value_or(found.placed);
+  return found;
+}
+
+// Explains why no runner has taken a call. It succeeds if waiting may help.
+Result<void> check_actor_runs(const Call& call, const wire::ActorCall& frame, bool has_waited) {
+  TRY_ASSIGN(const auto view, call.backend().view());
+  if (const auto role = placement::region_role(*view); role.is_standby)
+    return fail(Errc::wrong_region, "actors run only in the primary region '" + role.primary + "'");
+  const ActorShard shard = actor_shard(*view, frame.kind, frame.key);
+  if (shard.shards == 0 && shard.mistake.empty()) return unknown_actor_kind(frame.kind);
+  const std::string subject = "the actor kind '" + frame.kind + "' ";
+  if (shard.shards == 0)
+    return fail(Errc::not_ready, subject + "has an invalid definition: " + shard.mistake);
+  if (shard.placed.paused)
+    return fail(Errc::not_ready,
+                subject + "is paused. Run `mainstay " +
+                    (shard.placed.paused_by == "restore" ? "restore resume`"
+                                                         : "service resume " + frame.kind + "`"));
+  if (!has_waited) return {};
+  return fail(Errc::not_ready, subject + "did not take the call in time" +
+                                   (shard.detail.empty() ? "" : ": " + shard.detail) +
+                                   ". Check `mainstay service list`");
+}
+
+bool prefers_async(const http::Headers& headers) {
+  for (std::size_t at = 0; at < headers.size(); ++at)
+    if (const auto [name, value] = headers.at(at);
+        lower(name) == "prefer" && lower(value).find("respond-async") != std::string::npos)
+      return true;
+  return false;
+}
+
+Result<wire::ActorCall> actor_call_of(const Call& call) {
+  const http::Request& request = call.request;
+  TRY(check_query(request, {"key"}));
+  TRY_ASSIGN(ActorRequest actor, actor_of(request));
+  TRY(mail::check_method(request.captures.at(2)));
+  TRY_ASSIGN(std::string operation, operation_for(call));
+  TRY(check_call_id(operation));
+  if (!request.body.empty()) {
+    TRY(check_media(request));
+    TRY(mail::check_json(request.body.view(), "body", mail::body_bytes_max));
+  }
+  return wire::ActorCall{std::move(actor.kind),
+                         std::move(actor.key),
+                         request.captures.at(2),
+                         std::move(operation),
+                         request.body.empty() ? "null" : std::string{request.body.view()},
+                         prefers_async(request.headers)};
+}
+
+http::Response actor_response(const Call& call, const wire::ActorCall& frame,
+                              wire::ActorReply reply) {
+  http::Response response;
+  if (reply.error) {
+    http::ProblemDetails details{call.instance(), frame.operation};
+    if (reply.has_failed) details.members.emplace_back("failed", "true");
+    if (reply.error == Errc::outcome_unknown)
+      reply.text += ". The call may still take effect. Retry it with the same Idempotency-Key";
+    response = http::problem({*reply.error, std::move(reply.text)}, details);
+  } else if (frame.is_async) {
+    response = http::json_response(202, "{\"id\":" + json_string(frame.operation) + "}");
+    response.headers.emplace_back(
+        "Location", fmt::format("/v1/actors/{}/{}/calls/{}", frame.kind, percent_encode(frame.key),
+                                percent_encode(frame.operation)));
+  } else {
+    response = http::json_response(200, std::move(reply.text));
+  }
+  response.headers.emplace_back(operation_header, frame.operation);
+  if (reply.is_replayed) response.headers.emplace_back(replayed_header, "true");
+  if (reply.revision != 0)
+    response.headers.emplace_back(session_header, session_of(reply.revision));
+  return response;
+}
+
+// The first attempt reads no view. Only if it finds no runner does the node look for the reason.
+void route_actor_call(const CallPtr& call, const std::shared_ptr<const wire::ActorCall>& frame,
+                      bool is_patient) {
+  auto done = [call, frame, is_patient](wire::ActorReply reply) {
+    if (reply.error != Errc::not_leader)
+      return call->responder.resume([call, frame, reply = std::move(reply)]() mutable {
+        call->answer(actor_response(*call, *frame, std::move(reply)));
+      });
+    const ReadNeed need{is_patient ? ReadLevel::local : ReadLevel::linearizable};
+    when_shown(call, need, [call, frame, is_patient] {
+      if (const auto runs = check_actor_runs(*call, *frame, is_patient); !runs)
+        return call->refuse(runs.error(), frame->operation);
+      route_actor_call(call, frame, true);
+    });
+  };
+  const auto& route = call->context->options.call_actor;
+  if (!route) return done({Errc::not_leader, ""});
+  route(*frame, call->deadline, is_patient, std::move(done));
+}
+
+void call_actor(const CallPtr& call) {
+  auto frame = actor_call_of(*call);
+  if (!frame) return call->refuse(frame.error());
+  route_actor_call(call, std::make_shared<const wire::ActorCall>(*std::move(frame)), false);
+}
+
+Result<ActorRequest> actor_read_of(const http::Request& request) {
+  TRY(check_query(request, {"key", "level"}));
+  TRY_ASSIGN(ActorRequest actor, actor_of(request));
+  TRY_ASSIGN(actor.need, need_of(request));
+  if (request.captures.size() > 2) {
+    actor.operation = request.captures[2];
+    TRY(check_call_id(actor.operation));
+  }
+  return actor;
+}
+
+json::Value mail_value(const std::string& kind, const mail::Row& row) {
+  using json::Value;
+  if (row.is(mail::Lane::dead)) return letter_value(kind, row);
+  return Value::object(
+      {{"id", Value::string(std::string{mail::address_of(row.name).id})},
+       {"method", Value::string(row.method)},
+       {"sender", Value::string(row.sender)},
+       {"time", Value::string(mainstay::time_text(WallTime{Millis{row.sent_millis}}))},
+       {"body", Value::string(row.body)}});
+}
+
+Result<http::Response> show_actor(const record::StateReader& view, const ActorRequest& actor) {
+  const std::string collection = mail::collection_of(actor.kind);
+  if (!view.find_collection(collection)) return unknown_actor_kind(actor.kind);
+  json::Array items;
+  std::size_t scanned = 0, bytes = 0;
+  bool is_truncated = false;
+  const auto visit = [&](std::string_view, std::string_view name) {
+    if (++scanned > page_scanned_max || items.size() == actor_rows_shown_max ||
+        bytes > limits::mib) {
+      is_truncated = true;
+      return false;
+    }
+    if (mail::address_of(name).key != actor.key) return true;
+    if (const auto row = mail::find(view, actor.kind, std::string{name})) {
+      items.push_back(mail_value(actor.kind, *row));
+      bytes += row->body.size();
+    }
+    return true;
+  };
+  const auto take_items = [&] {
+    scanned = bytes = 0;
+    return json::to_text(json::Value::array(std::exchange(items, {})));
+  };
+  view.scan_records(collection, mail::timer_name(actor.key, ""), "",
+                    [&](std::string_view name, const record::Record&) { return visit({}, name); });
+  const std::string timers = take_items();
+  mail::scan(view, actor.kind, queue_prefix(mail::Lane::message, mail::slot_of(actor.key)), visit);
+  const std::string messages = take_items();
+  mail::scan(view, actor.kind, queue_prefix(mail::Lane::dead), visit);
+  const record::Record state = view.find_record(actor.kind, actor.key).value_or(record::Record{});
+  const placement::Placement placed = actor_shard(view, actor.kind, actor.key).placed;
+  return http::json_response(
+      200, fmt::format(R"({{"kind":{},"key":{},"shard":{},"node":{},"state":{},"version":{},)"
+                       R"("timers":{},"messages":{},"dead_letters":{},"truncated":{}}})",
+                       json_string(actor.kind), json_string(actor.key), json_string(placed.name),
+                       placed.node, state.value.empty() ? "null" : state.value.view(),
+                       state.tombstone ? 0 : state.version, timers, messages, take_items(),
+                       is_truncated));
+}
+
+Result<http::Response> show_actor_call(const record::StateReader& view, const ActorRequest& actor) {
+  const auto row = mail::find(view, actor.kind, mail::call_name(actor.key, actor.operation));
+  if (!row)
+    return fail(Errc::not_found,
+                "the actor has no call with this ID. It has not been committed yet, or it is older "
+                "than the retention window");
+  std::string rest = R"("waiting")";
+  if (row->error)
+    rest = fmt::format(R"("{}","error":{{"type":"{}","detail":{}}})",
+                       row->is(mail::Lane::dead) ? "parked"
+                       : row->has_failed         ? "failed"
+                                                 : "refused",
+                       http::problem_type(row->error->code), json_string(row->error->message));
+  else if (row->is(mail::Lane::receipt))
+    rest = R"("done","reply":)" + row->body;
+  return http::json_response(
+      200, fmt::format(R"({{"id":{},"state":{}}})", json_string(actor.operation), rest));
+}
+
+}  // namespace
+
+void add_actor_routes(Routes& routes) {
+  routes.add(http::Method::post, "/v1/actors/{kind}/{key}/{method}", call_actor);
+  routes.add(http::Method::get, "/v1/actors/{kind}/{key}", [](const CallPtr& call) {
+    read_asked(call, actor_read_of(call->request), show_actor);
+  });
+  routes.add(http::Method::get, "/v1/actors/{kind}/{key}/calls/{id}", [](const CallPtr& call) {
+    read_asked(call, actor_read_of(call->request), show_actor_call);
+  });
+}
+
+}  // namespace mainstay::api

@@ -1,0 +1,1 @@
+mainstay_test(actor_router_test SOURCES call_table_test.cpp DEPENDS mainstay_actors_router)
