@@ -53,6 +53,9 @@ endforeach()
 install(DIRECTORY clients/demo DESTINATION ${CMAKE_INSTALL_DATADIR}/mainstay FILES_MATCHING PATTERN "*.py" PATTERN "__pycache__" EXCLUDE)
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/mainstay)
 file(CREATE_LINK ${CMAKE_SOURCE_DIR}/clients/demo ${CMAKE_BINARY_DIR}/share/mainstay/demo SYMBOLIC)
+# `mainstay actor new` finds its templates in the same way.
+install(DIRECTORY clients/actor DESTINATION ${CMAKE_INSTALL_DATADIR}/mainstay PATTERN "__pycache__" EXCLUDE)
+file(CREATE_LINK ${CMAKE_SOURCE_DIR}/clients/actor ${CMAKE_BINARY_DIR}/share/mainstay/actor SYMBOLIC)
 
 # The crash kit for the adapters of others: docs/writing-an-adapter.md.
 set(MAINSTAY_PYTHON_DIR ${CMAKE_INSTALL_DATADIR}/mainstay/python)

@@ -114,7 +114,9 @@ list_changes() {
   esac
 }
 
-put() { install -m 0640 -g mainstay "$1" "$2.new" && sync "$2.new" && mv "$2.new" "$2"; }
+# Any file next to the definition of an actor may be its program.
+permissions() { case $1 in *.toml) echo 0640 ;; */actors/*) echo 0750 ;; *) echo 0640 ;; esac; }
+put() { install -m "$(permissions "$1")" -g mainstay "$1" "$2.new" && sync "$2.new" && mv "$2.new" "$2"; }
 
 # change ACTION PATH TARGET: makes a change of list_changes at TARGET, which is PATH itself or its staged copy.
 change() {

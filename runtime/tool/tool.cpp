@@ -6,6 +6,7 @@
 #include <system_error>
 #include <thread>
 
+#include "runtime/tool/actor/actor_commands.hpp"
 #include "runtime/tool/cli/command_text.hpp"
 #include "runtime/tool/cli/help.hpp"
 #include "runtime/tool/cli/usage_error.hpp"
@@ -60,7 +61,8 @@ void add_commands(CLI::App& app, Run& run) {
                          add_metrics_commands,     add_sla_command,      add_events_command,
                          add_upgrade_commands,     add_help_commands,    add_time_commands,
                          add_retention_commands,   add_demo_command,     add_region_commands,
-                         add_conflict_commands,    add_alert_commands,   add_completion_commands})
+                         add_conflict_commands,    add_alert_commands,   add_actor_commands,
+                         add_completion_commands})
     add(app, run);
 }
 

@@ -57,6 +57,20 @@ def _replayed(response: Response) -> bool:
     return response.headers.get("mainstay-replayed") == "true"
 
 
+# --- actors ---
+
+
+def actor_call(kind: str, key: str, method: str, body: JSON, operation: str | None,
+               headers: Mapping[str, str]) -> Call[JSON]:
+    target = path("actors", kind, "-", method) + query({"key": key})
+    return Call(Request("POST", target, _json.dumps(body), headers, checked_operation(operation)),
+                lambda response: _json.loads_answer(response.body))
+
+
+def actor(kind: str, key: str, *rest: str) -> Call[dict[str, JSON]]:
+    return _get(path("actors", kind, "-", *rest) + query({"key": key}), _object, None)
+
+
 # --- documents ---
 
 

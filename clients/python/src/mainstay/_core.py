@@ -425,9 +425,11 @@ class Attempts:
         told = "; ".join(f"{node}: {trouble}" for node, trouble in self._troubles.items())
         what = f"{self._request.method} {self._request.target}"
         if self.may_happen:
+            is_call = self._request.target.startswith("/v1/actors/")
+            advice = "Repeat the call with" if is_call else "Look up or fence"
             return errors.OutcomeUnknown(
                 f"{what}: the deadline expired before the outcome was known. The write may still "
-                f"be applied. Look up or fence the operation {operation}. {told}",
+                f"be applied. {advice} the operation {operation}. {told}",
                 operation=operation, problem=self._last.problem if self._last else None)
         if self._last is not None:
             return self._last

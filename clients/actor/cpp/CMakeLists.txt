@@ -1,0 +1,14 @@
+cmake_minimum_required(VERSION 3.25)
+set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "The type of the build")
+project(my_kind_actor LANGUAGES C CXX)
+find_package(mainstay 0.7 REQUIRED COMPONENTS actor actor_sandbox)
+
+add_library(handlers OBJECT handlers.cpp)
+target_link_libraries(handlers PUBLIC mainstay::actor)
+
+add_executable(my_kind_actor main.cpp)
+target_link_libraries(my_kind_actor PRIVATE handlers)
+
+add_executable(handlers_test handlers_test.cpp)
+target_link_libraries(handlers_test PRIVATE handlers mainstay::actor_sandbox)
+add_custom_target(check COMMAND handlers_test DEPENDS my_kind_actor)

@@ -1,0 +1,5 @@
+#include "handlers.hpp"
+
+int main() {
+  return mainstay::actor::serve({make_kind()});
+}

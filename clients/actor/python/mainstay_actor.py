@@ -1,0 +1,201 @@
+"""Durable actors for Mainstay. Deploy this file next to your program. It needs only Python 3.11.
+
+A handler may run more than once, but its effects commit once. It must therefore change nothing except through its Turn.
+JSON numbers with a fraction are Decimal. A datetime is written as an RFC 3339 string.
+"""
+from __future__ import annotations
+
+import json
+import os
+import sys
+from collections.abc import Callable, Mapping
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
+from typing import Any, NoReturn
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_MILLISECOND = timedelta(milliseconds=1)
+_NODE = 3  # The file descriptor of the connection to the node.
+_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
+loads = json.JSONDecoder(parse_float=Decimal).decode
+
+Message = dict[str, Any]
+
+
+def dumps(value: Any) -> str:
+    """Returns JSON in which each Decimal keeps its digits."""
+    try:
+        return _encode(value)
+    except TypeError:
+        if isinstance(value, Decimal) and value.is_finite():
+            return str(value)
+        if isinstance(value, datetime):
+            return _encode(value.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z"))
+        if not isinstance(value, (dict, list, tuple)):
+            raise
+    if isinstance(value, dict):
+        return "{" + ",".join(f"{_encode(str(name))}:{dumps(item)}" for name, item in value.items()) + "}"
+    return "[" + ",".join(map(dumps, value)) + "]"
+
+
+class _Ended(BaseException):
+    """Has the kind of end and its reason. `except Exception` in a handler does not catch it."""
+
+
+class Turn:
+    """One message to one actor. Its state and all its effects commit together after the handler returns."""
+
+    def __init__(self, request: Message, settings: Any, ask: Callable[[Message], Message]) -> None:
+        self.key: str = request["key"]
+        self.id: str = request["id"]  # The idempotency key, the message's ID or the timer's name.
+        self.sender: str = request["sender"]  # KIND/KEY of an actor, COLLECTION/KEY of a followed record, or "".
+        self.now: datetime = _EPOCH + request["now"] * _MILLISECOND  # The cluster time.
+        self.sent_at: datetime = _EPOCH + request["sent"] * _MILLISECOND  # For a timer, this is when it was due.
+        self.initial: bool = request["initial"]  # The followed record existed before the following began.
+        self.settings: Any = settings  # The table [settings.values] of the definition.
+        self.body: Any = loads(request["body"])
+        state = loads(request["state"])
+        self.state: Any = {} if state is None else state  # None deletes the actor's record.
+        self._ask = ask
+        self._effects: list[Message] = []
+
+    def refuse(self, reason: str) -> NoReturn:
+        """Discards all effects. A caller gets the error conflict, and stored mail becomes a dead letter."""
+        raise _Ended("refused", str(reason))
+
+    def retry_later(self, reason: str) -> NoReturn:
+        """Discards all effects. A caller gets the error not_ready, and stored mail waits and is retried."""
+        raise _Ended("later", str(reason))
+
+    def field(self, name: str, kind: type) -> Any:
+        """Returns a field of the body, or ends the turn with the error invalid_argument. Decimal also accepts a whole number."""
+        value = self.body.get(name) if isinstance(self.body, dict) else None
+        if kind is Decimal and type(value) is int:
+            return Decimal(value)
+        if type(value) is not kind:
+            raise _Ended("invalid", f"the field '{name}' must have the type {kind.__name__}")
+        return value
+
+    def get(self, collection: str, key: str) -> Any:
+        """Returns a record or None. Reads see the turn's earlier writes. If a record changes before the commit, the turn runs again."""
+        return loads(self._read(read="get", collection=collection, key=key))
+
+    def balance(self, ledger: str, at: Mapping[str, str]) -> Decimal:
+        """Needs all dimensions. The turn runs again if the balance falls before the commit."""
+        return Decimal(self._read(read="balance", collection=ledger, at=dict(at)))
+
+    def list(self, collection: str, prefix: str = "", after: str = "", limit: int = 100) -> dict[str, Any]:
+        """Returns records in the order of their keys."""
+        found = self._read(read="list", collection=collection, prefix=prefix, after=after, limit=limit)
+        return {key: loads(value) for key, value in found.items()}
+
+    def put(self, collection: str, key: str, value: Any) -> None:
+        self._add(do="put", collection=collection, key=key, value=dumps(value))
+
+    def patch(self, collection: str, key: str, changes: Any) -> None:
+        """Applies a JSON merge patch to an existing record."""
+        self._add(do="patch", collection=collection, key=key, value=dumps(changes))
+
+    def remove(self, collection: str, key: str) -> None:
+        self._add(do="remove", collection=collection, key=key)
+
+    def post(self, ledger: str, quantity: Decimal | int | str, source: Mapping[str, str], target: Mapping[str, str],
+             data: Any = None) -> None:
+        entry = {"quantity": quantity, "from": dict(source), "to": dict(target)}
+        self._add(do="post", collection=ledger, value=dumps(entry if data is None else entry | {"data": data}))
+
+    def send(self, kind: str, key: str, method: str, body: Any = None) -> None:
+        self._add(do="send", kind=kind, key=key, method=method, value=dumps(body))
+
+    def set_timer(self, name: str, when: datetime | timedelta | Decimal | float, body: Any = None) -> None:
+        """The name is METHOD or METHOD/SUFFIX, and replaces the actor's timer of that name. A number is a delay in seconds."""
+        if not isinstance(when, datetime):
+            when = self.now + (when if isinstance(when, timedelta) else timedelta(seconds=float(when)))
+        self._add(do="set_timer", name=name, value=dumps(body))["due"] = -((_EPOCH - when) // _MILLISECOND)
+
+    def cancel_timer(self, name: str) -> None:
+        self._add(do="cancel_timer", name=name)
+
+    def count(self, name: str, more: int = 1) -> None:
+        """Adds to the metric mainstay_service_actor_custom_NAME_total when the turn commits."""
+        self._add(do="count", name=name)["by"] = int(more)
+
+    def log(self, text: str) -> None:
+        """Writes to the node's log at once."""
+        print(f"{self.key}: {text}", file=sys.stderr)
+
+    def _add(self, **effect: Any) -> Message:
+        for name, value in effect.items():
+            if not isinstance(value, str):
+                raise TypeError(f"the {name} must be a str, not {value!r}")
+        self._effects.append(effect)
+        return effect
+
+    def _read(self, **request: Any) -> Any:
+        response = self._ask(request | {"effects": self._effects})
+        self._effects = []
+        if "error" in response:
+            self.refuse(response["error"])
+        return response["value"]
+
+
+Handler = Callable[[Turn], Any]
+
+
+class Kind:
+    """The methods of one kind of actors. A handler's return value is its reply."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.handlers: dict[str, Handler] = {}
+
+    def on(self, handler: Handler, name: str | None = None) -> Handler:
+        """A decorator that makes a function the method of the same name."""
+        self.handlers[name or handler.__name__] = handler
+        return handler
+
+    def run(self, request: Message, settings: Any, ask: Callable[[Message], Message]) -> Message:
+        """Internal. It runs a turn and returns the message that ends it."""
+        turn = Turn(request, settings, ask)
+        try:
+            last = {"end": "done", "reply": dumps(self.handlers[request["method"]](turn)), "effects": turn._effects}
+        except _Ended as ended:
+            return {"end": ended.args[0], "reason": ended.args[1]}
+        state = dumps(turn.state)
+        if state != ("{}" if request["state"] == "null" else request["state"]):
+            last["state"] = state
+        return last
+
+
+def serve(*kinds: Kind) -> NoReturn:
+    """Runs turns for the node that has started this program, and ends with the connection."""
+    try:
+        reader, writer = open(_NODE, "rb"), open(os.dup(_NODE), "wb")
+    except OSError:
+        sys.exit("A Mainstay node must start this program. Name it in an actor's definition.")
+    os.set_inheritable(_NODE, False)
+    sys.stdout = sys.stderr  # This one is line-buffered.
+
+    def receive() -> Message:
+        message: Message = loads((reader.readline() or sys.exit(0)).decode())
+        return message
+
+    def ask(message: Message) -> Message:
+        writer.write(_encode(message).encode(errors="replace") + b"\n")
+        writer.flush()
+        return receive()
+
+    start = receive()
+    settings = loads(start["settings"])
+    kind = next((one for one in kinds if one.name == start["kind"]), Kind(""))
+    last: Message = {"protocol": 1, "methods": list(kind.handlers)}
+    while True:
+        request = ask(last)
+        try:
+            last = kind.run(request, settings, ask)
+        except MemoryError:
+            os.write(_NODE, b'{"end":"out_of_memory"}\n')
+            os._exit(1)
+        except Exception as error:
+            sys.excepthook(type(error), error, error.__traceback__)
+            last = {"end": "failed", "reason": f"{type(error).__name__}: {error}"}

@@ -1,0 +1,106 @@
+#include "runtime/tool/actor/actor_commands.hpp"
+
+#include <fmt/format.h>
+
+#include "runtime/base/percent.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/tool/print.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+struct ActorOptions {
+  std::string kind, key, method, body, file, operation;
+};
+
+Result<std::string> actor_target(const ActorOptions& options, const std::string& rest) {
+  TRY(cluster::mail::check_kind(options.kind));
+  TRY(cluster::mail::check_key(options.key));
+  return "/v1/actors/" + options.kind + "/-" + rest + "?key=" + percent_encode(options.key);
+}
+
+Result<int> call_actor(Run& run, const ActorOptions& options, bool is_async) {
+  TRY(cluster::mail::check_method(options.method));
+  TRY_ASSIGN(const std::string target, actor_target(options, "/" + options.method));
+  std::string body = "null";
+  if (!options.body.empty() || !options.file.empty()) {
+    TRY_ASSIGN(body, value_of(run, options.body, options.file));
+    TRY(cluster::mail::check_json(body, "body", cluster::mail::body_bytes_max));
+  }
+  if (run.plan)
+    return tell_plan(run,
+                     fmt::format("send '{}' to {}/{}", options.method, options.kind, options.key));
+  const std::string id = options.operation.empty() ? new_operation_id(run) : options.operation;
+  http::Call call{
+      http::Method::post, target, {{"Idempotency-Key", id}, {"Content-Type", "application/json"}}};
+  if (is_async) call.headers.emplace_back("Prefer", "respond-async");
+  call.body = Bytes{std::move(body)};
+  auto reply = run.ask(call);
+  if (!reply && reply.error().code == Errc::outcome_unknown)
+    reply.error().message += ". To learn the result, repeat the command with --operation " + id;
+  if (!reply) return Failure{reply.error()};
+  TRY_ASSIGN(const json::Value result, json::parse(reply->body));
+  return print(run, result, is_async ? "stored the message " + id : json::to_text(result));
+}
+
+Result<int> show_actor_call(Run& run, const ActorOptions& options) {
+  TRY_ASSIGN(const auto target,
+             actor_target(options, "/calls/" + percent_encode(options.operation)));
+  TRY_ASSIGN(const json::Value call, run.get(target));
+  std::string line = text_of(call, "state");
+  if (const json::Value* reply = call.find("reply")) line += ": " + json::to_text(*reply);
+  if (const json::Value* error = call.find("error")) line += ": " + text_of(*error, "detail");
+  return print(run, call, on_one_line(line));
+}
+
+Result<int> show_actor(Run& run, const ActorOptions& options) {
+  if (!options.operation.empty()) return show_actor_call(run, options);
+  TRY_ASSIGN(const std::string target, actor_target(options, ""));
+  TRY_ASSIGN(const json::Value actor, run.get(target));
+  const std::uint64_t node = number_at(actor, "node");
+  std::vector<Row> rows{
+      {"state", number_at(actor, "version") == 0 ? "none" : cell_of(actor.find("state"))},
+      {"shard", text_of(actor, "shard") + (node == 0 ? "" : fmt::format(" on node {}", node))}};
+  for (const json::Value& one : items_at(actor, "timers"))
+    rows.push_back({"timer", text_of(one, "id") + " is due at " + text_of(one, "time")});
+  for (const json::Value& one : items_at(actor, "messages"))
+    rows.push_back({"message", text_of(one, "method") + " was sent at " + text_of(one, "time")});
+  for (const json::Value& one : items_at(actor, "dead_letters"))
+    rows.push_back({"dead letter", fmt::format("{} {}: {}", text_of(one, "id"),
+                                               text_of(one, "method"), text_of(one, "error"))});
+  if (flag_at(actor, "truncated")) tell_notice(run, "the actor may have more mail than is shown");
+  std::string table = table_text(std::move(rows));
+  if (table.ends_with('\n')) table.pop_back();
+  return print(run, actor, table);
+}
+
+}  // namespace
+
+void add_actor_commands(CLI::App& app, Run& run) {
+  CLI::App* actor = add_group(app, "actor", "Create, call and inspect durable actors.");
+  add_actor_new_command(*actor, run);
+  const auto options = std::make_shared<ActorOptions>();
+  const auto addressed = [&](const char* name, const char* help) {
+    CLI::App* command = actor->add_subcommand(name, help);
+    command->add_option("kind", options->kind, "Kind of the actor.")->required();
+    command->add_option("key", options->key, "Key of the actor.")->required();
+    return command;
+  };
+  for (const bool is_async : {false, true}) {
+    CLI::App* command =
+        is_async ? addressed("send", "Store a message for an actor without waiting for its turn.")
+                 : addressed("call", "Call a method of an actor and print its reply.");
+    command->add_option("method", options->method, "Name of the method.")->required();
+    command->add_option("body", options->body, "JSON text, or `-` to read standard input.");
+    command->add_option("--file", options->file, "Read the JSON text from this file.");
+    add_operation(run, command, options->operation);
+    on(run, command, [&run, options, is_async] { return call_actor(run, *options, is_async); });
+  }
+  CLI::App* show = addressed("show", "Show an actor's state, timers, messages and dead letters.");
+  show->add_option("--call", options->operation,
+                   "Show only the result of the call or message with this idempotency key.");
+  on(run, show, [&run, options] { return show_actor(run, *options); });
+}
+
+}  // namespace mainstay::tool
