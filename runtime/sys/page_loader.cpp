@@ -8,7 +8,6 @@
 #include <sys/mman.h>
 
 #include "runtime/sys/clock.hpp"
-#include "runtime/sys/disk_priority.hpp"
 #include "runtime/sys/memory.hpp"
 #include "runtime/sys/read_ahead.hpp"
 
@@ -37,9 +36,10 @@ PageLoader::~PageLoader() {
   thread_.join();
 }
 
+// The thread keeps the normal priority. A request that has to load a page costs much more, and such
+// requests can fill the processors, so a thread of low priority would never finish.
 void PageLoader::run() {
   ::pthread_setname_np(::pthread_self(), "page_loader");
-  let_others_to_the_processor_first();
   for (;;) {
     note_growth();
     const Millis pause = load_next_piece() ? Millis{0} : growth_check_interval;

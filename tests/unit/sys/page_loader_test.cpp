@@ -2,10 +2,13 @@
 
 #include <chrono>
 #include <cstring>
+#include <fstream>
+#include <optional>
 #include <thread>
 
 #include <gtest/gtest.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace mainstay::sys {
@@ -27,6 +30,13 @@ bool becomes_mapped(const char* address) {
   return is_mapped(address);
 }
 
+std::optional<int> loader_priority() {
+  for (const auto& task : std::filesystem::directory_iterator{"/proc/self/task"})
+    if (std::string name; std::ifstream{task.path() / "comm"} >> name && name == "page_loader")
+      return ::getpriority(PRIO_PROCESS, static_cast<id_t>(std::stoul(task.path().filename())));
+  return std::nullopt;
+}
+
 TEST(PageLoaderTest, MapsTheFileAndWhatIsAppendedLater) {
   constexpr std::size_t part = 6 << 20, map_bytes = 4 * part;
   std::string name = std::filesystem::temp_directory_path() / "mainstay-page-loader-XXXXXX";
@@ -43,6 +53,7 @@ TEST(PageLoaderTest, MapsTheFileAndWhatIsAppendedLater) {
     const PageLoader loader{std::move(reader), {bytes, map_bytes}, {.bytes_min = part}};
     EXPECT_TRUE(becomes_mapped(bytes + part - 1));
     EXPECT_TRUE(is_mapped(bytes));
+    EXPECT_EQ(loader_priority(), ::getpriority(PRIO_PROCESS, 0)) << "load must not starve it";
     ASSERT_TRUE(file.write_at(part, std::string(part, 'y')));
     EXPECT_TRUE(becomes_mapped(bytes + 2 * part - 1));
   }
