@@ -5,6 +5,7 @@
 
 #include "runtime/api/render.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/record/filtered_changes.hpp"
 #include "runtime/record/time_state.hpp"
 
 namespace mainstay::api {
@@ -163,7 +164,8 @@ Result<std::string> Feed::read(const record::StateReader& view) {
                                          "a stream with Accept: application/x-ndjson");
     return failed.has_value();
   };
-  TRY(record::scan_changes(view, after_, skip_, take));
+  const auto is_wanted = [this](const std::string& collection) { return wants(collection); };
+  TRY(record::scan_changes_of(is_wanted, view, after_, skip_, take));
   TRY(failed);
   if (!cut) {
     after_ = std::max(after_, view.counters().revision);

@@ -1,5 +1,6 @@
 #include <optional>
 
+#include "runtime/record/filtered_changes.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/state_machine.hpp"
 
@@ -66,6 +67,12 @@ Result<std::optional<Record>> record_at(const StateReader& state, std::string_vi
 
 Result<void> scan_changes(const StateReader& state, Revision after, std::size_t skip,
                           const std::function<bool(const ChangeView&)>& visit) {
+  return scan_changes_of([](const std::string&) { return true; }, state, after, skip, visit);
+}
+
+Result<void> scan_changes_of(const std::function<bool(const std::string&)>& wants,
+                             const StateReader& state, Revision after, std::size_t skip,
+                             const std::function<bool(const ChangeView&)>& visit) {
   const Counters counters = state.counters();
   if (after < counters.floor)
     return compacted("changes up to revision " + std::to_string(counters.floor) +
@@ -77,7 +84,9 @@ Result<void> scan_changes(const StateReader& state, Revision after, std::size_t 
   state.scan_commits(after, [&](const Commit& commit) {
     const bool is_first = commit.revision == after + 1;
     for (std::size_t i = is_first ? skip : 0; i < commit.changes.size(); ++i) {
-      auto record = made_by(state, commit.changes[i], commit.revision);
+      auto record = wants(commit.changes[i].collection)
+                        ? made_by(state, commit.changes[i], commit.revision)
+                        : Record{};
       if (!record) {
         result =
             fail(Errc::corrupt, "revision " + std::to_string(commit.revision) +

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
+#include "runtime/record/filtered_changes.hpp"
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/state_hash.hpp"
@@ -423,6 +424,21 @@ TEST(Properties, TheFeedTellsEveryChangeOnceAndRebuildsTheRecords) {
       const auto gone = scan_changes(replica.state, floor - 1, 0, [](const auto&) { return true; });
       RC_ASSERT(!gone && gone.error().code == Errc::compacted);
     }
+  }));
+}
+
+TEST(Properties, AFilteredScanLoadsOnlyWhatIsWanted) {
+  EXPECT_TRUE(rc::check("other changes have no record", [] {
+    Replica replica;
+    for (const Step& step : random_history()) run(replica, step);
+    const auto wants = [](const std::string& collection) { return collection.starts_with('_'); };
+    const auto scanned = scan_changes_of(
+        wants, replica.state, replica.state.counters().floor, 0, [&](const ChangeView& view) {
+          const Revision expected = wants(view.change->collection) ? view.commit->revision : 0;
+          RC_ASSERT(view.record.revision == expected);
+          return true;
+        });
+    RC_ASSERT(scanned.has_value());
   }));
 }
 
