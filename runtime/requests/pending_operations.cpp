@@ -166,6 +166,12 @@ std::size_t PendingOperations::expire(MonotonicTime now) {
   return unknown;
 }
 
+bool PendingOperations::is_settled_before(std::uint64_t sequence) const {
+  return std::all_of(flights_.begin(), flights_.lower_bound(sequence), [](const auto& flight) {
+    return flight.second.state == Flight::State::superseded;
+  });
+}
+
 MonotonicTime PendingOperations::oldest(MonotonicTime now) const {
   return operations_.empty() ? now : operations_.begin()->second.added;
 }

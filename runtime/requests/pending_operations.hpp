@@ -94,6 +94,9 @@ class PendingOperations {
 
   std::size_t waiting() const { return operations_.size(); }
   std::size_t queued() const { return queue_.size(); }
+  std::uint64_t next_sequence() const { return next_sequence_; }
+  // Whether every batch with a lower number has been applied or given up.
+  bool is_settled_before(std::uint64_t sequence) const;
   // When the oldest waiting operation came in; `now` when none waits.
   MonotonicTime oldest(MonotonicTime now) const;
 

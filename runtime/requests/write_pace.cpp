@@ -1,0 +1,77 @@
+#include "runtime/requests/write_pace.hpp"
+
+#include <algorithm>
+
+namespace mainstay::requests {
+
+namespace {
+
+// The part of `work` that is done within `span`, if all of it takes `took`.
+double work_within(Millis span, std::size_t work, std::chrono::duration<double> took) {
+  return static_cast<double>(work) * (took > span ? span / took : 1);
+}
+
+}  // namespace
+
+void WritePace::queued(std::size_t work, MonotonicTime now) {
+  if (queued_ == 0 && (!is_overloaded() || now - last_saturated_ > calm_time)) reset();
+  if (period_) count_empty_time(now);
+  queued_ += work;
+  if (period_) period_->arrived += work;
+  if (is_full()) period_->was_full = true;
+}
+
+bool WritePace::may_send(MonotonicTime now) {
+  for (; !credits_.empty() && now - credits_.front().first > log_time; credits_.pop_front())
+    credit_ -= credits_.front().second;
+  if (credits_.empty()) credit_ = 0;  // Rounding errors must not add up.
+  return static_cast<double>(in_flight_) < static_cast<double>(window_min_) + credit_;
+}
+
+void WritePace::sent(std::size_t work, MonotonicTime now) {
+  last_sent_ = now;
+  queued_ -= work;
+  in_flight_ += work;
+  if (period_) period_->sent += work;
+}
+
+// Slow work counts only in part, because the applier may report a whole window at one moment.
+void WritePace::applied(std::size_t work, MonotonicTime sent_at, MonotonicTime now) {
+  in_flight_ -= work;
+  credit_ += credits_.emplace_back(now, work_within(log_time, work, now - sent_at)).second;
+  if (period_ && now - period_->began >= period) end_period(now);
+  if (!period_ && (queued_ > 0 || is_overloaded())) period_ = Period{now};
+  if (is_full()) period_->was_full = true;
+}
+
+void WritePace::count_empty_time(MonotonicTime now) {
+  if (queued_ == 0) period_->empty_for += now - std::max(last_sent_, period_->began);
+}
+
+void WritePace::end_period(MonotonicTime now) {
+  count_empty_time(now);
+  const Period ended = *std::exchange(period_, std::nullopt);
+  const auto length = now - ended.began;
+  if (ended.empty_for > length / 3) return;  // Its rate is that of the clients.
+  last_saturated_ = now;
+  queue_max_ = std::clamp(
+      static_cast<std::size_t>(work_within(queue_time, ended.sent, length - ended.empty_for)),
+      queue_min_, burst_work_max);
+  if (!is_overloaded() && (ended.arrived > ended.sent || ended.was_full)) ++growing_periods_;
+}
+
+void WritePace::leader_changed() {
+  period_.reset();
+  if (!is_overloaded()) reset();
+}
+
+void WritePace::reset() {
+  period_.reset();
+  growing_periods_ = 0;
+}
+
+bool WritePace::is_full() const {
+  return period_ && queued_ >= (is_overloaded() ? queue_max_ : burst_work_max);
+}
+
+}  // namespace mainstay::requests
