@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include <caf/send.hpp>
-
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
@@ -29,11 +27,9 @@ Reporter::Reporter(caf::actor_config& config, ReporterParts parts)
 
 caf::behavior Reporter::make_behavior() {
   kit::route_errors(*this, "reporter");
-  ask_for_metrics();
-  delayed_send(this, report_tick, ReportTick{});
+  send(this, ReportTick{});
   return {
       [this](ReportTick) { on_report_tick(); },
-      [this](const MetricsRead& read) { on_metrics_read(read); },
       [this](const peer_link::FrameReceived& received) { on_frame(received.frame); },
       [this](const peer_link::PeerUp& up) { on_peer_up(up); },
       [this](const peer_link::PeerDown& down) { book_.link_down(down.node), publish(); },
@@ -41,39 +37,20 @@ caf::behavior Reporter::make_behavior() {
   };
 }
 
-// The regular report follows the arrival of the metrics. If they do not arrive, it goes without
-// them.
 void Reporter::on_report_tick() {
   delayed_send(this, report_tick, ReportTick{});
   const MonotonicTime now = kit::now_of(*this);
-  if (now - metrics_asked_ >= cluster::report_interval) return ask_for_metrics();
   const auto own = book_.reports().find(parts_.node);
-  if (own == book_.reports().end() || now - own->second.received > cluster::report_interval ||
+  if (own == book_.reports().end() || now - own->second.received >= cluster::report_interval ||
       has_changed(*own->second.latest, parts_.backend->cluster(),
                   cluster::is_ready(parts_.backend->readiness())))
     report();
 }
 
-void Reporter::ask_for_metrics() {
-  metrics_asked_ = kit::now_of(*this);
-  const auto weak = caf::actor_cast<caf::weak_actor_ptr>(ctrl());
-  parts_.backend->metrics(
-      metrics_asked_ + cluster::report_interval, [weak](Result<std::string> text) {
-        if (auto strong = weak.lock(); strong && text)
-          caf::anon_send(caf::actor_cast<caf::actor>(strong), MetricsRead{*std::move(text)});
-      });
-}
-
-void Reporter::on_metrics_read(const MetricsRead& read) {
-  samples_ = doctor::samples_for_conditions(read.text);
-  metrics_read_ = kit::now_of(*this);
-  report();
-}
-
 void Reporter::report() {
   const MonotonicTime now = kit::now_of(*this);
-  if (now - metrics_read_ > cluster::report_age_max) samples_.clear();
-  cluster::NodeReport own{parts_.backend->cluster(), parts_.backend->readiness(), samples_,
+  cluster::NodeReport own{parts_.backend->cluster(), parts_.backend->readiness(),
+                          parts_.backend->samples(doctor::metrics_for_conditions()),
                           parts_.supervisors, parts_.own_history ? parts_.own_history() : ""};
   if (parts_.branches) own.branches = parts_.branches();
   if (parts_.own_alerts) own.alerts = parts_.own_alerts();

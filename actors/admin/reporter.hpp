@@ -40,26 +40,18 @@ class Reporter final : public caf::event_based_actor {
 
   // Messages to itself.
   struct ReportTick {};
-  struct MetricsRead {
-    std::string text;
-  };
 
  private:
   void on_report_tick();
-  void on_metrics_read(const MetricsRead& read);
   void on_frame(const wire::Frame& frame);
   void on_peer_up(const peer_link::PeerUp& up);
-  void ask_for_metrics();
   void report();
   void publish();
 
   const ReporterParts parts_;
   ReportBook book_;
-  std::map<std::string, double, std::less<>> samples_;
-  MonotonicTime metrics_asked_, metrics_read_;
 };
 
 }  // namespace mainstay::admin
 
 MAINSTAY_OWN_MESSAGE(mainstay::admin::Reporter::ReportTick)
-MAINSTAY_OWN_MESSAGE(mainstay::admin::Reporter::MetricsRead)

@@ -47,7 +47,7 @@ Gateway::Gateway(caf::actor_config& config, const GatewayOptions& options,
   pending.node = options.node;
   pending.boot = options.boot;
   pending.first_sequence = first;
-  operations_.emplace(pending);
+  writes_.emplace(pending);
   requests::ReadBatcherOptions reads;
   reads.first_context = first;
   reads_.emplace(reads);
@@ -81,7 +81,7 @@ caf::behavior Gateway::make_behavior() {
 
 void Gateway::on_exit() {
   if (gathering_ != Gathering::nothing) take_inbox();  // to be answered like the others
-  operations_.reset();
+  writes_.reset();
   reads_.reset();
   revisions_.reset();
   feeds_.reset();
@@ -98,7 +98,7 @@ void Gateway::look_who_leads() {
   const consensus::Member* member = status.membership.find(status.leader);
   leader_ = replica::LeaderChanged{
       status.leader, member != nullptr ? member->incarnation : Incarnation{}, status.term};
-  operations_->leader_changed(kit::now_of(*this));
+  writes_->leader_changed(static_cast<bool>(leader_.leader), kit::now_of(*this));
 }
 
 // A node can hear of a leader before it has the membership entry that names the leader's
@@ -109,7 +109,7 @@ void Gateway::correct_leader_incarnation() {
   const consensus::Member* member = shown->status.membership.find(leader_.leader);
   if (member == nullptr || member->incarnation == leader_.incarnation) return;
   leader_.incarnation = member->incarnation;
-  operations_->leader_changed(kit::now_of(*this));
+  writes_->leader_changed(static_cast<bool>(leader_.leader), kit::now_of(*this));
 }
 
 void Gateway::on_inbox_filled() {
@@ -130,17 +130,22 @@ void Gateway::take_inbox() {
 }
 
 void Gateway::take(WriteRequest request) {
-  const MonotonicTime now = kit::now_of(*this);
-  operations_->add(std::move(request.command), now, request.deadline,
-                   [this, weight = request.weight, added = request.added,
-                    done = std::move(request.done)](Result<record::Outcome> result) {
-                     const MonotonicTime end = kit::now_of(*this);
-                     admission_->leave(weight);
-                     ledger_.answered(millis(added, end), result.has_value());
-                     if (result) metrics_.writes_acknowledged.add();
-                     metrics_.write_latency.observe(seconds(added, end));
-                     done(std::move(result));
-                   });
+  auto answer = [this, weight = request.weight, added = request.added,
+                 done = std::move(request.done)](Result<record::Outcome> result) {
+    const MonotonicTime end = kit::now_of(*this);
+    admission_->leave(weight);
+    ledger_.answered(millis(added, end), result.has_value());
+    if (result)
+      metrics_.writes_acknowledged.add();
+    else if (result.error().code == Errc::busy)
+      metrics_.requests_busy.add();
+    metrics_.write_latency.observe(seconds(added, end));
+    done(std::move(result));
+  };
+  writes_->add(request.write_class,
+               {std::move(request.command), request.weight, request.added, request.deadline,
+                std::move(answer)},
+               kit::now_of(*this));
 }
 
 void Gateway::take(ReadRequest request) {
@@ -189,8 +194,12 @@ void Gateway::pump() {
   // What the applier found when it started is told by no event.
   reads_->applied(storage_->applied, now);
   if (may_gather() < gathering_) take_inbox();
+  writes_->release(now);
+  for (const auto queue : {requests::WriteClass::small, requests::WriteClass::bulk})
+    admission_->set_full(queue, writes_->is_full(queue));
   if (leader_.leader)
-    while (auto batch = operations_->next_batch(now, storage_->version)) propose(std::move(*batch));
+    while (auto batch = writes_->operations().next_batch(now, storage_->version))
+      propose(std::move(*batch));
   while (const auto context = reads_->next_round(now))
     ports_->ask_read_point(replica::AskReadPoint{*context});
   if (const Gathering what = may_gather(); what != std::exchange(gathering_, what))
@@ -202,7 +211,7 @@ void Gateway::pump() {
 // mostly wait for those before them. They are taken when the answer comes, or with the next tick.
 Gathering Gateway::may_gather() const {
   if (!reads_->is_asking()) return Gathering::nothing;
-  return operations_->waiting() > 0 ? Gathering::reads_and_writes : Gathering::reads;
+  return writes_->waiting() > 0 ? Gathering::reads_and_writes : Gathering::reads;
 }
 
 void Gateway::propose(requests::OutgoingBatch out) {
@@ -219,29 +228,29 @@ void Gateway::propose(requests::OutgoingBatch out) {
 void Gateway::on_batch_answered(const wire::ProposeReply& reply) {
   const MonotonicTime now = kit::now_of(*this);
   if (reply.accepted)
-    operations_->accepted(reply.id, reply.term, reply.index, now);
+    writes_->operations().accepted(reply.id, reply.term, reply.index, now);
   else
-    operations_->refused(reply.id, reply.refused, now);
+    writes_->operations().refused(reply.id, reply.refused, now);
   if (!reply.accepted && reply.refused == Errc::not_leader) look_who_leads();
   pump();
 }
 
 void Gateway::on_leader_changed(const replica::LeaderChanged& change) {
   leader_ = change;
-  operations_->leader_changed(kit::now_of(*this));
+  writes_->leader_changed(static_cast<bool>(leader_.leader), kit::now_of(*this));
   reads_->leader_changed();
   pump();
 }
 
 void Gateway::on_peer_down(const peer_link::PeerDown& down) {
   if (down.node != leader_.leader) return;
-  operations_->leader_changed(kit::now_of(*this));
+  writes_->leader_changed(static_cast<bool>(leader_.leader), kit::now_of(*this));
 }
 
 void Gateway::on_own_outcomes(const storage::OwnOutcomes& event) {
   const MonotonicTime now = kit::now_of(*this);
-  const MonotonicTime waiting_since = operations_->oldest(now);
-  if (operations_->applied(event.index, event.term, event.outcomes, event.jumped, now) > 0)
+  const MonotonicTime waiting_since = writes_->operations().oldest(now);
+  if (writes_->operations().applied(event.index, event.term, event.outcomes, event.jumped, now) > 0)
     ledger_.acknowledged(now, waiting_since);
   reads_->applied(event.index, now);
   wake_waiters();
@@ -260,7 +269,7 @@ void Gateway::on_gateway_tick() {
   correct_leader_incarnation();
   if (gathering_ != Gathering::nothing) on_inbox_filled();
   const MonotonicTime now = kit::now_of(*this);
-  const std::size_t unknown = operations_->expire(now);
+  const std::size_t unknown = writes_->expire(now);
   metrics_.writes_unknown.add(static_cast<double>(unknown));
   reads_->expire(now);
   pump();
@@ -279,7 +288,7 @@ void Gateway::keep_ticking() {
   if (revisions_->waiting() + feeds_->waiting() > 0 && !std::exchange(wait_ticking_, true))
     remind(options_.wait_tick, caf::make_message(WaitTick{}));
   const bool idle =
-      operations_->waiting() == 0 && reads_->waiting() == 0 && gathering_ == Gathering::nothing;
+      writes_->waiting() == 0 && reads_->waiting() == 0 && gathering_ == Gathering::nothing;
   if (ticking_ || idle) return;
   ticking_ = true;
   remind(options_.tick, caf::make_message(GatewayTick{}));

@@ -1,5 +1,5 @@
 // The gateway actor: requests from the HTTP threads meet the replica here, on the network thread. A
-// shell around PendingOperations, ReadBatcher and RevisionWaiters. Restarts alone: the requests it
+// shell around WriteQueues, ReadBatcher and RevisionWaiters. Restarts alone: the requests it
 // held are answered outcome_unknown (writes) or not_ready (the others), those still in the inbox
 // wait for the next one.
 #pragma once
@@ -16,9 +16,9 @@
 #include "runtime/metrics/ledger.hpp"
 #include "runtime/metrics/node_metrics.hpp"
 #include "runtime/requests/feed_pace.hpp"
-#include "runtime/requests/pending_operations.hpp"
 #include "runtime/requests/read_batcher.hpp"
 #include "runtime/requests/revision_waiters.hpp"
+#include "runtime/requests/write_queues.hpp"
 
 namespace mainstay::gateway {
 
@@ -79,7 +79,7 @@ class Gateway final : public kit::NetworkActor {
   const std::shared_ptr<const storage::SharedState> storage_;
   metrics::NodeMetrics& metrics_;
   const std::shared_ptr<const Ports> ports_;
-  std::optional<requests::PendingOperations> operations_;
+  std::optional<requests::WriteQueues> writes_;
   std::optional<requests::ReadBatcher> reads_;
   std::optional<requests::RevisionWaiters> revisions_;  // session reads
   std::optional<requests::RevisionWaiters> feeds_;

@@ -2,6 +2,7 @@
 // message carries nothing.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -17,6 +18,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/record/types.hpp"
+#include "runtime/requests/write_class.hpp"
 
 namespace mainstay::gateway {
 
@@ -35,6 +37,7 @@ struct WriteRequest {
   MonotonicTime added;
   MonotonicTime deadline;
   std::function<void(Result<record::Outcome>)> done;
+  requests::WriteClass write_class = requests::WriteClass::hosted;
 };
 struct ReadRequest {
   MonotonicTime added;
@@ -79,6 +82,13 @@ class Admission {
   // While the gateway paces the feeds, it decides when they learn of new revisions.
   void pace_feeds(bool is_paced) { are_feeds_paced_.store(is_paced, std::memory_order_relaxed); }
   bool are_feeds_paced() const { return are_feeds_paced_.load(std::memory_order_relaxed); }
+  // The gateway publishes which of its write queues are full.
+  void set_full(requests::WriteClass queue, bool full) {
+    full_.at(static_cast<std::size_t>(queue)).store(full, std::memory_order_relaxed);
+  }
+  bool is_full(requests::WriteClass queue) const {
+    return full_.at(static_cast<std::size_t>(queue)).load(std::memory_order_relaxed);
+  }
 
   std::size_t requests() const { return requests_.load(); }
   std::size_t bytes() const { return bytes_.load(); }
@@ -88,6 +98,7 @@ class Admission {
   std::atomic<std::size_t> bytes_{0};
   std::atomic<std::size_t> feeds_{0};
   std::atomic<bool> are_feeds_paced_{false};
+  std::array<std::atomic<bool>, requests::write_classes> full_{};
 };
 
 // Where foreign threads leave requests for the gateway: one wake-up message for all that came since

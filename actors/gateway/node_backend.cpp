@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 
 #include "runtime/cluster/sparing.hpp"
+#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/needs_space.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/schema/schema_cost.hpp"
@@ -96,10 +98,48 @@ api::Check catch_up_check(const replica::View& view, consensus::Index applied,
                       behind_leader(view, applied))};
 }
 
+requests::WriteClass class_of(api::WriteSize size) {
+  return size == api::WriteSize::bulk ? requests::WriteClass::bulk : requests::WriteClass::small;
+}
+
+// Clients cannot write to these collections, except through the routes for administration.
+bool is_control(const record::Command& command) {
+  if (command.kind == record::CommandKind::region) return !record::needs_space(command);
+  if (command.actions.empty()) return command.kind == record::CommandKind::fence;
+  return std::ranges::all_of(command.actions, [](const record::Action& action) {
+    return action.collection.starts_with('_') ||
+           action.collection.starts_with(integration::hub_prefix);
+  });
+}
+
 }  // namespace
+
+Result<void> NodeBackend::admit_write(api::WriteSize size) {
+  if (!parts_.admission->is_full(class_of(size))) return {};
+  return Failure{reject_write()};
+}
+
+Error NodeBackend::reject_write() {
+  parts_.metrics->requests_busy.add();
+  const std::lock_guard lock{overload_mutex_};
+  overload_.rejected(parts_.clock->monotonic());
+  return Backend::reject_write();
+}
 
 void NodeBackend::submit(record::Command command, MonotonicTime deadline,
                          std::function<void(Result<record::Outcome>)> done) {
+  submit_as(requests::WriteClass::hosted, std::move(command), deadline, std::move(done));
+}
+
+void NodeBackend::submit_for_client(api::WriteSize size, record::Command command,
+                                    MonotonicTime deadline,
+                                    std::function<void(Result<record::Outcome>)> done) {
+  submit_as(class_of(size), std::move(command), deadline, std::move(done));
+}
+
+void NodeBackend::submit_as(requests::WriteClass sender, record::Command command,
+                            MonotonicTime deadline,
+                            std::function<void(Result<record::Outcome>)> done) {
   if (auto allowed = may_serve(); !allowed) return done(Failure{std::move(allowed).error()});
   if (parts_.clock->monotonic() >= deadline)
     return done(fail(Errc::deadline_exceeded,
@@ -115,7 +155,7 @@ void NodeBackend::submit(record::Command command, MonotonicTime deadline,
        [this](const auto& operation) { return is_known(operation); }});
   if (!forecast) return done(Failure{forecast.error()});
   if (forecast->refused) return done(*forecast->refused);
-  enqueue(std::move(command), forecast->steps, deadline, std::move(done));
+  enqueue(sender, std::move(command), forecast->steps, deadline, std::move(done));
 }
 
 // What is to be refused, submit() refuses.
@@ -126,12 +166,13 @@ bool NodeBackend::submit_briefly(record::Command& command, MonotonicTime deadlin
   if (command.kind == record::CommandKind::region) return false;
   if (!may_serve() || parts_.clock->monotonic() >= deadline || !costs_.is_free(command, applied))
     return false;
-  enqueue(std::move(command), 0, deadline, std::move(done));
+  enqueue(requests::WriteClass::small, std::move(command), 0, deadline, std::move(done));
   return true;
 }
 
 // `steps`: of its forecast.
-void NodeBackend::enqueue(record::Command command, std::size_t steps, MonotonicTime deadline,
+void NodeBackend::enqueue(requests::WriteClass sender, record::Command command, std::size_t steps,
+                          MonotonicTime deadline,
                           std::function<void(Result<record::Outcome>)> done) {
   const std::size_t weight = requests::bytes_of(command) + steps * bytes_per_step;
   if (!parts_.admission->enter(weight)) {
@@ -139,8 +180,9 @@ void NodeBackend::enqueue(record::Command command, std::size_t steps, MonotonicT
     return done(
         fail(Errc::busy, "this node is overloaded: too many requests are waiting. Retry later"));
   }
+  const auto queue = is_control(command) ? requests::WriteClass::control : sender;
   parts_.inbox->push(WriteRequest{std::move(command), weight, parts_.clock->monotonic(), deadline,
-                                  std::move(done)});
+                                  std::move(done), queue});
 }
 
 bool NodeBackend::is_known(const std::string& operation) {
@@ -441,10 +483,21 @@ void NodeBackend::measure_readiness() {
       voters == 0 ? 0 : taking_part - static_cast<double>(cluster::quorum_of(voters)));
 }
 
-void NodeBackend::metrics(MonotonicTime deadline, std::function<void(Result<std::string>)> done) {
+void NodeBackend::measure() {
   measure_readiness();
   measure_zones();
   measure_region();
+  const std::lock_guard lock{overload_mutex_};
+  parts_.metrics->overload.set(overload_.seconds(parts_.clock->monotonic()));
+}
+
+metrics::Samples NodeBackend::samples(std::span<const std::string_view> names) {
+  measure();
+  return parts_.metrics->registry.samples(names);
+}
+
+void NodeBackend::metrics(MonotonicTime deadline, std::function<void(Result<std::string>)> done) {
+  measure();
   parts_.metrics_text(deadline, std::move(done));
 }
 

@@ -1,7 +1,7 @@
 // The node as the HTTP API, the adapters and services see it (runtime/api/backend.hpp):
 // thread-safe, never blocks. Writes and reads go to the gateway through its inbox, administration
 // and metrics to their actors; the cluster view is read from what the replica and the storage
-// publish. Every write passes submit(), which keeps out of the log what would hold up the apply
+// publish. Every write passes submit_as(), which keeps out of the log what would hold up the apply
 // step.
 #pragma once
 
@@ -19,6 +19,7 @@
 #include "runtime/api/backend.hpp"
 #include "runtime/metrics/node_metrics.hpp"
 #include "runtime/record/schema/cost_guard.hpp"
+#include "runtime/requests/write_pace.hpp"
 #include "runtime/store/node_store.hpp"
 #include "runtime/sys/clock.hpp"
 
@@ -72,6 +73,10 @@ class NodeBackend final : public api::Backend {
 
   void submit(record::Command command, MonotonicTime deadline,
               std::function<void(Result<record::Outcome>)> done) override;
+  Result<void> admit_write(api::WriteSize size) override;
+  Error reject_write() override;
+  void submit_for_client(api::WriteSize size, record::Command command, MonotonicTime deadline,
+                         std::function<void(Result<record::Outcome>)> done) override;
   bool submit_briefly(record::Command& command, MonotonicTime deadline,
                       std::function<void(Result<record::Outcome>)>& done) override;
   void read_barrier(cluster::ReadNeed need, MonotonicTime deadline,
@@ -94,6 +99,7 @@ class NodeBackend final : public api::Backend {
   std::vector<api::Check> liveness() override;
   std::vector<api::Check> readiness() override;
   void metrics(MonotonicTime deadline, std::function<void(Result<std::string>)> done) override;
+  metrics::Samples samples(std::span<const std::string_view> names) override;
   std::string make_operation_id() override;
   Result<void> check_current() override;
 
@@ -101,6 +107,7 @@ class NodeBackend final : public api::Backend {
   Result<void> may_serve() const;
   // Whether the retention window and the pairing allow this cluster version.
   Result<void> check_stored_settings(record::ClusterVersion to);
+  void measure();
   void measure_readiness();
   // node_zones.cpp
   void add_zones(api::ClusterView& view, const peer_link::LinkStatus& links);
@@ -111,13 +118,17 @@ class NodeBackend final : public api::Backend {
   // that saw them wait.
   Millis apply_stall(const replica::View& view);
   Result<void> may_look_up(const std::string& collection) const;
-  void enqueue(record::Command command, std::size_t steps, MonotonicTime deadline,
-               std::function<void(Result<record::Outcome>)> done);
+  void submit_as(requests::WriteClass sender, record::Command command, MonotonicTime deadline,
+                 std::function<void(Result<record::Outcome>)> done);
+  void enqueue(requests::WriteClass sender, record::Command command, std::size_t steps,
+               MonotonicTime deadline, std::function<void(Result<record::Outcome>)> done);
   bool is_known(const std::string& operation);
 
   const BackendParts parts_;
   record::CostGuard costs_;
   std::atomic<std::uint64_t> next_operation_{1};
+  std::mutex overload_mutex_;  // guards the next
+  requests::OverloadSpell overload_;
   std::mutex stall_mutex_;  // guards the next two
   std::optional<MonotonicTime> stalled_since_;
   std::uint64_t stalled_at_ = 0;  // the applied index at that time

@@ -36,12 +36,16 @@ caf::behavior MetricsActor::make_behavior() {
   };
 }
 
-void MetricsActor::on_get_metrics_text(const GetMetricsText& request) {
+void MetricsActor::measure() {
   const auto up = kit::now_of(*this) - started_;
   metrics_.uptime.set(std::chrono::duration<double>(up).count());
   metrics_.revision.set(static_cast<double>(sources_.storage->revision));
   metrics_.durable_applied_index.set(static_cast<double>(sources_.storage->durable_applied));
   if (sources_.daemon) sources_.daemon(metrics_);
+}
+
+void MetricsActor::on_get_metrics_text(const GetMetricsText& request) {
+  measure();
   request.done(metrics_.registry.text());
 }
 
@@ -57,6 +61,7 @@ void MetricsActor::on_metrics_tick() {
       request(supervisors[i], answer_max, kit::ListChildren{})
           .then([this, i](const kit::ChildList& list) { take_children(i, list); }, ignore);
   take_write_time();
+  measure();
 }
 
 // A write that does not end is seen while it lasts.

@@ -38,6 +38,7 @@ class MetricsActor final : public caf::event_based_actor {
   const char* name() const override { return "metrics"; }
 
  private:
+  void measure();
   void on_get_metrics_text(const GetMetricsText& request);
   void on_metrics_tick();
   void take_links(const peer_link::LinkStatus& status);

@@ -3,9 +3,13 @@
 // calls are those of cluster::Cluster.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -51,6 +55,9 @@ struct VersionPlan {
   std::uint64_t lossy = 0;             // of these, which the version cannot hold whole
 };
 
+// Small and bulk requests of clients wait in separate queues.
+enum class WriteSize : std::uint8_t { small, bulk };
+
 class Backend : public cluster::Cluster {
  public:
   // For a thread that must not wait (is_brief() in api.hpp). As look_up(), but busy where that
@@ -58,7 +65,21 @@ class Backend : public cluster::Cluster {
   virtual Result<record::Lookup> glance(const std::string& collection, const std::string& key) {
     return look_up(collection, key);
   }
-  // As submit(), which takes `command` and `done`, unless that could wait or take long: then false.
+  // Decides on a client's whole request, before its body is parsed. Errors: busy.
+  virtual Result<void> admit_write(WriteSize) { return {}; }
+  // Counts a rejection because of overload, and returns its error.
+  virtual Error reject_write() {
+    return {Errc::busy,
+            "the cluster is overloaded: writes arrive faster than it can apply them. This request "
+            "was not run. Retry later"};
+  }
+  // As submit(), but the write waits with those of clients.
+  virtual void submit_for_client(WriteSize, record::Command command, MonotonicTime deadline,
+                                 std::function<void(Result<record::Outcome>)> done) {
+    submit(std::move(command), deadline, std::move(done));
+  }
+  // The same for a small write. It takes `command` and `done`, unless that could wait or take long:
+  // then false.
   virtual bool submit_briefly(record::Command& command, MonotonicTime deadline,
                               std::function<void(Result<record::Outcome>)>& done) {
     submit(std::move(command), deadline, std::move(done));
@@ -88,6 +109,10 @@ class Backend : public cluster::Cluster {
   virtual std::vector<Check> readiness() = 0;
   // Prometheus text format, from the metrics actor.
   virtual void metrics(MonotonicTime deadline, std::function<void(Result<std::string>)> done) = 0;
+  // The current values of some metrics, as metrics::Registry::samples() gives them.
+  virtual std::map<std::string, double, std::less<>> samples(std::span<const std::string_view>) {
+    return {};
+  }
 
   // Errors: not_ready: for several seconds, this node has had no proof that it receives all
   // changes.

@@ -9,6 +9,7 @@
 #include "runtime/api/commands.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
+#include "runtime/api/thread_backlog.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {
@@ -95,12 +96,14 @@ class Batch : public std::enable_shared_from_this<Batch> {
   // From the write `next` on, within the time that is left.
   void hand_on(std::size_t next, Millis left) {
     const sys::Clock& clock = call_->context->clock;
+    const WriteSize size = write_size_of(*call_);
     const MonotonicTime begin = clock.monotonic();
     for (; next < writes_.size() && clock.monotonic() < begin + std::min(left, turn_max); ++next)
-      call_->backend().submit(writes_[next].command, call_->deadline,
-                              [batch = shared_from_this(), next](Result<record::Outcome> outcome) {
-                                batch->done(next, std::move(outcome));
-                              });
+      call_->backend().submit_for_client(
+          size, writes_[next].command, call_->deadline,
+          [batch = shared_from_this(), next](Result<record::Outcome> outcome) {
+            batch->done(next, std::move(outcome));
+          });
     if (next == writes_.size()) return;
     left -= std::chrono::duration_cast<Millis>(clock.monotonic() - begin);
     if (left > Millis{0})
@@ -164,7 +167,8 @@ void run_batch(const CallPtr& call) {
 }  // namespace
 
 void add_batch_routes(Routes& routes) {
-  routes.add(http::Method::post, "/v1/batch", run_batch);
+  routes.add(http::Method::post, "/v1/batch",
+             [](const CallPtr& call) { run_unless_overloaded(call, run_batch); });
 }
 
 }  // namespace mainstay::api

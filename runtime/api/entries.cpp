@@ -63,6 +63,7 @@ Result<Write> write_of(const Call& call, std::string& wrong_at) {
 }
 
 void post_entries(const CallPtr& call) {
+  if (reject_if_overloaded(*call)) return;
   std::string wrong_at;
   auto write = write_of(*call, wrong_at);
   if (!write) return call->refuse(write.error(), {}, wrong_at);

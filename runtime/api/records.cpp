@@ -54,6 +54,7 @@ Result<Write> write_of(const Call& call) {
 }
 
 void write_record(const CallPtr& call) {
+  if (reject_if_overloaded(*call)) return;
   auto write = write_of(*call);
   if (!write) return call->refuse(write.error());
   submit(call, std::move(*write), written_response);

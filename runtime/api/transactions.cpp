@@ -2,6 +2,7 @@
 #include "runtime/api/commands.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
+#include "runtime/api/thread_backlog.hpp"
 
 namespace mainstay::api {
 
@@ -52,7 +53,8 @@ void run_transaction(const CallPtr& call) {
 }  // namespace
 
 void add_transaction_routes(Routes& routes) {
-  routes.add(http::Method::post, "/v1/transactions", run_transaction);
+  routes.add(http::Method::post, "/v1/transactions",
+             [](const CallPtr& call) { run_unless_overloaded(call, run_transaction); });
 }
 
 }  // namespace mainstay::api

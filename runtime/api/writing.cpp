@@ -2,6 +2,8 @@
 
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
+#include "runtime/api/thread_backlog.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/http/problem.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/regions/pairing.hpp"
@@ -55,6 +57,30 @@ http::Response response_of(const Call& call, const Write& write,
 }
 
 }  // namespace
+
+WriteSize write_size_of(const Call& call) {
+  const std::size_t small_bytes_max = (call.request.path() == "/v1/batch" ? 1 : 16) * limits::kib;
+  return call.request.body.size() > small_bytes_max ? WriteSize::bulk : WriteSize::small;
+}
+
+bool reject_if_overloaded(const Call& call) {
+  const auto admitted = call.backend().admit_write(write_size_of(call));
+  if (!admitted) call.refuse(admitted.error(), operation_for(call).value_or(""));
+  return !admitted;
+}
+
+// A bulk request goes to the end of the thread's queue, which shows how long that queue is.
+void run_unless_overloaded(const CallPtr& call, Handler handler) {
+  if (reject_if_overloaded(*call)) return;
+  if (write_size_of(*call) == WriteSize::small) return handler(call);
+  call->responder.post([call, handler, queued = call->context->clock.monotonic()] {
+    thread_local ThreadBacklog backlog;
+    if (backlog.is_excess(queued, call->context->clock.monotonic()))
+      call->refuse(call->backend().reject_write(), operation_for(*call).value_or(""));
+    else if (!reject_if_overloaded(*call))
+      handler(call);
+  });
+}
 
 void add_leader_headers(const Call& call, http::Response& response) {
   const std::string_view path = call.request.path();
@@ -164,9 +190,12 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
               });
         });
   };
-  if (call->backend().submit_briefly(command, call->deadline, done)) return;
-  call->responder.post([call, command = std::move(command), done = std::move(done)]() mutable {
-    call->backend().submit(std::move(command), call->deadline, std::move(done));
+  const WriteSize size = write_size_of(*call);
+  if (size == WriteSize::small && call->backend().submit_briefly(command, call->deadline, done))
+    return;
+  call->responder.post([call, size, command = std::move(command),
+                        done = std::move(done)]() mutable {
+    call->backend().submit_for_client(size, std::move(command), call->deadline, std::move(done));
   });
 }
 

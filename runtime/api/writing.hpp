@@ -56,4 +56,8 @@ using Afterwards = std::function<void(const Result<record::Outcome>& outcome,
                                       const std::string& operation, std::function<void()> answer)>;
 void submit(const CallPtr& call, Write write, Render render, Afterwards afterwards);
 
+WriteSize write_size_of(const Call& call);
+// For routes that write clients' data. If the cluster is overloaded, it responds and returns true.
+bool reject_if_overloaded(const Call& call);
+
 }  // namespace mainstay::api

@@ -27,6 +27,7 @@ constexpr std::string_view judged_metrics[] = {
     "mainstay_links_refused_total",
     "mainstay_log_write_seconds_count",
     "mainstay_log_write_seconds_sum",
+    "mainstay_overload_seconds",
     "mainstay_requests_busy_total",
     "mainstay_snapshot_received_bytes_total",
     "mainstay_snapshots_installed_total",
@@ -124,17 +125,8 @@ Result<void> collect_upgrade(const Fetch& fetch, Evidence& evidence) {
   return {};
 }
 
-// A node does this every second, and needs only a few of its thousands of lines.
-Metrics samples_for_conditions(const std::string& text) {
-  std::string judged;
-  for (std::string_view rest = text; !rest.empty();) {
-    const std::size_t end = rest.find('\n');
-    const std::string_view line = rest.substr(0, end == std::string_view::npos ? end : end + 1);
-    rest.remove_prefix(line.size());
-    if (std::ranges::count(judged_metrics, line.substr(0, line.find_first_of("{ "))) != 0)
-      judged += line;
-  }
-  return parse_metrics(judged);
+std::span<const std::string_view> metrics_for_conditions() {
+  return judged_metrics;
 }
 
 Metrics parse_metrics(const std::string& text) {

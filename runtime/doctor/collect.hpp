@@ -3,7 +3,9 @@
 #pragma once
 
 #include <functional>
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
@@ -20,8 +22,8 @@ void collect_stored_state(const Fetch& fetch, Evidence& evidence);
 // Reads the last upgrade, if there was one. Errors: those of `fetch`.
 Result<void> collect_upgrade(const Fetch& fetch, Evidence& evidence);
 
-// The samples that the conditions read, from a node's metrics in the Prometheus text format.
-Metrics samples_for_conditions(const std::string& text);
+// The names of the metrics that the conditions read.
+std::span<const std::string_view> metrics_for_conditions();
 
 // "name{label=\"x\"} 1.5" lines; the labels stand as they came.
 Metrics parse_metrics(const std::string& text);

@@ -69,6 +69,7 @@ std::span<const Condition> cluster_conditions();
 std::span<const Condition> setup_conditions();
 std::span<const Condition> zone_conditions();
 std::span<const Condition> node_conditions();
+std::span<const Condition> overload_conditions();
 std::span<const Condition> time_conditions();
 std::span<const Condition> flow_conditions();
 std::span<const Condition> service_conditions();

@@ -46,6 +46,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"forgotten-drain", "operations.md#drain-a-node"},
     {"heartbeat-overdue", "runbooks.md#mainstaycounterpartdown"},
     {"lane-stuck", "runbooks.md#mainstayeffectswait"},
+    {"lasting-overload", "troubleshooting.md#requests-are-slow"},
     {"leader-flapping", "runbooks.md#mainstayleaderchangesoften"},
     {"learner-stuck", "troubleshooting.md#a-membership-change-fails"},
     {"log-conflict", "runbooks.md#mainstaylogconflict"},

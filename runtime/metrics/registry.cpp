@@ -1,5 +1,7 @@
 #include "runtime/metrics/registry.hpp"
 
+#include <mutex>
+
 #include <prometheus/counter.h>
 #include <prometheus/gauge.h>
 #include <prometheus/histogram.h>
@@ -10,6 +12,16 @@ namespace mainstay::metrics {
 
 struct Registry::Impl {
   prometheus::Registry registry{prometheus::Registry::InsertBehavior::Merge};
+  std::mutex mutex;  // guards the next
+  std::map<std::string, const prometheus::Collectable*, std::less<>> families;
+
+  template <typename Builder>
+  auto& family_of(Builder builder, const std::string& name, const std::string& help) {
+    auto& family = builder.Name(name).Help(help).Register(registry);
+    const std::lock_guard lock{mutex};
+    families.try_emplace(name, &family);
+    return family;
+  }
 };
 
 namespace {
@@ -22,10 +34,19 @@ prometheus::Histogram::BucketBoundaries latency_buckets() {
   return {latency_bounds.begin(), latency_bounds.end()};
 }
 
-template <typename Builder>
-auto& family_of(prometheus::Registry& registry, Builder builder, const std::string& name,
-                const std::string& help) {
-  return builder.Name(name).Help(help).Register(registry);
+std::string labels_text(const prometheus::ClientMetric& metric) {
+  std::string text;
+  for (const auto& label : metric.label)
+    text += (text.empty() ? "{" : ",") + label.name + "=\"" + label.value + '"';
+  return text.empty() ? text : text + '}';
+}
+
+double sample_of(const prometheus::ClientMetric& metric, prometheus::MetricType type,
+                 std::string_view name) {
+  if (type == prometheus::MetricType::Counter) return metric.counter.value;
+  if (type == prometheus::MetricType::Gauge) return metric.gauge.value;
+  return name.ends_with("_sum") ? metric.histogram.sample_sum
+                                : static_cast<double>(metric.histogram.sample_count);
 }
 
 }  // namespace
@@ -63,19 +84,17 @@ Registry::~Registry() = default;
 
 template <>
 Counter Registry::make(const std::string& name, const std::string& help, const Labels& labels) {
-  return Counter{
-      family_of(impl_->registry, prometheus::BuildCounter(), name, help).Add(labels_of(labels))};
+  return Counter{impl_->family_of(prometheus::BuildCounter(), name, help).Add(labels_of(labels))};
 }
 
 template <>
 Gauge Registry::make(const std::string& name, const std::string& help, const Labels& labels) {
-  return Gauge{
-      family_of(impl_->registry, prometheus::BuildGauge(), name, help).Add(labels_of(labels))};
+  return Gauge{impl_->family_of(prometheus::BuildGauge(), name, help).Add(labels_of(labels))};
 }
 
 template <>
 Histogram Registry::make(const std::string& name, const std::string& help, const Labels& labels) {
-  return Histogram{family_of(impl_->registry, prometheus::BuildHistogram(), name, help)
+  return Histogram{impl_->family_of(prometheus::BuildHistogram(), name, help)
                        .Add(labels_of(labels), latency_buckets())};
 }
 
@@ -91,9 +110,24 @@ std::vector<CounterValue> Registry::counters() const {
   return all;
 }
 
+Samples Registry::samples(std::span<const std::string_view> names) const {
+  Samples found;
+  const std::lock_guard lock{impl_->mutex};
+  for (const std::string_view name : names) {
+    auto known = impl_->families.find(name);
+    if (known == impl_->families.end() && (name.ends_with("_sum") || name.ends_with("_count")))
+      known = impl_->families.find(name.substr(0, name.rfind('_')));
+    if (known == impl_->families.end()) continue;
+    for (const prometheus::MetricFamily& family : known->second->Collect())
+      for (const prometheus::ClientMetric& metric : family.metric)
+        found[std::string{name} + labels_text(metric)] = sample_of(metric, family.type, name);
+  }
+  return found;
+}
+
 void Registry::remove_gauge(const std::string& name, const std::string& help,
                             const Labels& labels) {
-  auto& family = family_of(impl_->registry, prometheus::BuildGauge(), name, help);
+  auto& family = impl_->family_of(prometheus::BuildGauge(), name, help);
   family.Remove(&family.Add(labels_of(labels)));
 }
 

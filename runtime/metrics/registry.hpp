@@ -5,9 +5,12 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -27,6 +30,9 @@ inline constexpr std::array<double, 17> latency_bounds{
     0.00005, 0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02,
     0.05,    0.1,    0.2,    0.5,    1,     2,     5,     10};
 using BucketCounts = std::array<std::uint64_t, latency_bounds.size() + 1>;
+
+// Values by name and labels, such as `mainstay_link_up{peer="2"}`.
+using Samples = std::map<std::string, double, std::less<>>;
 
 struct CounterValue {
   std::string name;
@@ -79,6 +85,8 @@ class Registry {
   Instrument make(const std::string& name, const std::string& help, const Labels& labels = {});
 
   std::vector<CounterValue> counters() const;
+  // Reads only the named metrics. The names of a histogram end in _count and _sum.
+  Samples samples(std::span<const std::string_view> names) const;
 
   // A gauge of something that is gone. Nobody may use a handle to it afterwards.
   void remove_gauge(const std::string& name, const std::string& help, const Labels& labels);

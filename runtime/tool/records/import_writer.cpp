@@ -11,6 +11,7 @@ namespace {
 
 constexpr int attempts_max = 8;
 constexpr Millis attempt_pause{100};
+constexpr Millis overload_pause{1000}, overload_wait_max{600'000};  // for one batch
 
 // Anything else (no majority, no space, no right to write) is at fault for all lines alike.
 bool is_lines_fault(Errc code) {
@@ -96,9 +97,17 @@ Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
   call.headers.emplace_back("Content-Type", "application/json");
   call.body = Bytes{
       json::to_text(json::Value::object({{"operations", json::Value::array(std::move(writes))}}))};
+  const MonotonicTime patience_ends = run_.world.clock.monotonic() + overload_wait_max;
   for (int attempt = 1;; ++attempt) {
-    TRY_ASSIGN(const http::Reply reply, run_.ask(call));
-    TRY_ASSIGN(json::Value result, object_of(reply));
+    auto reply = run_.ask(call);
+    while (!reply && reply.error().code == Errc::busy &&
+           run_.world.clock.monotonic() < patience_ends) {
+      if (!run_.json) run_.world.err << "the cluster is overloaded, so the import is waiting\n";
+      run_.world.pause(overload_pause);
+      reply = run_.ask(call);
+    }
+    if (!reply) return Failure{std::move(reply).error()};
+    TRY_ASSIGN(json::Value result, object_of(*reply));
     json::Array outcomes = items_at(result, "outcomes");
     if (outcomes.size() != items.size())
       return fail(Errc::internal, "the node returned " + std::to_string(outcomes.size()) +

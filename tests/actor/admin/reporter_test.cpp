@@ -70,13 +70,6 @@ TEST_F(ReporterTest, ReportsAChangeOfStateAtTheNextTick) {
   EXPECT_TRUE(sent[2].back().view.draining);
 }
 
-TEST_F(ReporterTest, KeepsReportingWithoutMetrics) {
-  backend.refusal = Error{Errc::not_ready, "planted"};
-  sent.clear();
-  run_for(5s, 50ms);
-  EXPECT_GE(sent[2].size(), 3U);
-}
-
 TEST_F(ReporterTest, KeepsAReportOfTwoSecondsEarlier) {
   for (std::uint64_t term = 1; term <= 5; ++term) {
     run_for(1s, 50ms);

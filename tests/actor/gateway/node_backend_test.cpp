@@ -129,6 +129,23 @@ TEST_F(NodeBackendTest, LivenessFailsIfNothingIsAppliedForAMinute) {
   EXPECT_TRUE(live_after(Millis{60'000})) << "there is nothing to apply";
 }
 
+TEST_F(NodeBackendTest, AFullBulkQueueRejectsOnlyBulkRequests) {
+  using requests::WriteClass;
+  admission->set_full(WriteClass::bulk, true);
+  EXPECT_EQ(backend->admit_write(api::WriteSize::bulk).error().code, Errc::busy);
+  EXPECT_TRUE(backend->admit_write(api::WriteSize::small));
+  for (const auto& [collection, queue] : {std::pair{"orders", WriteClass::hosted},
+                                          {"hub-nodes", WriteClass::control},
+                                          {"_audit", WriteClass::control}}) {
+    EXPECT_EQ(submit(command_of(record::ActionKind::put, collection)), "waits");
+    EXPECT_EQ(inbox->take().writes.at(0).write_class, queue);
+  }
+  clock.now += Millis{5000};
+  EXPECT_FALSE(backend->admit_write(api::WriteSize::bulk));
+  const std::string_view names[] = {"mainstay_overload_seconds"};
+  EXPECT_EQ(backend->samples(names).at("mainstay_overload_seconds"), 5);
+}
+
 TEST_F(NodeBackendTest, AWriteIsBriefOnceItIsKnownThatNoSchemaChecksIt) {
   const auto briefly = [this](const std::string& collection) {
     record::Command command = command_of(record::ActionKind::put, collection);

@@ -2,6 +2,7 @@
 // answers a test can hold back or refuse, and whose time a test moves.
 #pragma once
 
+#include <atomic>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -35,6 +36,11 @@ class FakeBackend final : public Backend {
               std::function<void(Result<record::Outcome>)> done) override {
     if (on_wait) on_wait();
     carry_out(std::move(command), deadline, done);
+  }
+  std::atomic<bool> is_overloaded{false};
+  Result<void> admit_write(WriteSize) override {
+    if (is_overloaded) return fail(Errc::busy, "planted");
+    return {};
   }
   bool submit_briefly(record::Command& command, MonotonicTime deadline,
                       std::function<void(Result<record::Outcome>)>& done) override {

@@ -1,5 +1,6 @@
 #include "runtime/doctor/collect.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <regex>
@@ -26,17 +27,11 @@ TEST(CollectStoredState, FollowsPagesAndNotesWhatItCannotRead) {
   EXPECT_FALSE(evidence.reported) << "an unread list proves no service missing";
 }
 
-TEST(SamplesForConditions, KeepLabelsAndTheLastLine) {
-  const std::string text =
-      "# HELP mainstay_uptime_seconds 5\n\nmainstay_revision 1\n"
-      "mainstay_links_refused_total{reason=\"stranger\"} 2\nmainstay_uptime_seconds 3";
-  EXPECT_EQ(samples_for_conditions(text),
-            (Metrics{{"mainstay_links_refused_total{reason=\"stranger\"}", 2},
-                     {"mainstay_uptime_seconds", 3}}));
-}
-
 // A metric that is not exchanged would read as 0, and its condition would never be found by a node.
 TEST(SamplesForConditions, IncludeEveryMetricThatAConditionNames) {
+  const auto is_sent = [](std::string_view name) {
+    return std::ranges::count(metrics_for_conditions(), name) != 0;
+  };
   const std::regex metric{"\"(mainstay_\\w+)"};
   std::size_t found = 0;
   for (const auto& file : std::filesystem::directory_iterator{"runtime/doctor"}) {
@@ -48,13 +43,11 @@ TEST(SamplesForConditions, IncludeEveryMetricThatAConditionNames) {
       const std::string name = match[1];
       if (line.find(name + " ") != std::string::npos) continue;  // It is part of a sentence.
       ++found;
-      std::string samples = name + " 1\n";
-      samples.append(name).append("_sum 1\n");
-      EXPECT_FALSE(samples_for_conditions(samples).empty()) << name;
+      EXPECT_TRUE(is_sent(name) || is_sent(name + "_sum")) << name;
     }
   }
   EXPECT_GT(found, 30U);
-  EXPECT_THAT(samples_for_conditions("mainstay_revision 1\n"), ::testing::IsEmpty());
+  EXPECT_FALSE(is_sent("mainstay_revision"));
 }
 
 }  // namespace

@@ -25,6 +25,17 @@ TEST(RegistryTest, SameNameAndLabelsIsTheSameInstrument) {
   EXPECT_NE(text.find("mainstay_a_total{x=\"2\"} 1\n"), std::string::npos);
 }
 
+TEST(RegistryTest, SamplesHaveTheNamesOfTheText) {
+  Registry registry;
+  registry.make<Counter>("a_total", "A", {{"x", "1"}, {"y", "2"}}).add(3);
+  registry.make<Gauge>("b", "B").set(4);
+  registry.make<Gauge>("unwanted", "U").set(1);
+  registry.make<Histogram>("c", "C").observe(5);
+  const std::string_view names[] = {"a_total", "b", "c_count", "c_sum", "unknown"};
+  EXPECT_EQ(registry.samples(names),
+            (Samples{{R"(a_total{x="1",y="2"})", 3}, {"b", 4}, {"c_count", 1}, {"c_sum", 5}}));
+}
+
 std::string all_instruments() {
   NodeMetrics metrics{"0.5.0"};
 #define ONE(member, kind, name, meaning)

@@ -32,6 +32,19 @@ TEST_F(ImportTest, ARepetitionDoublesNothing) {
       << "the same operation ids";
 }
 
+TEST_F(ImportTest, WaitsOutAnOverloadThatOutlastsTheDeadline) {
+  const std::string file = write_file("a.ndjson", "{\"key\":\"A\",\"value\":1}\n");
+  node_.backend.is_overloaded = true;
+  const Ran ran =
+      run_tool({"import", "orders", file, "--deadline", "2s"},
+               {{"MAINSTAY_ENDPOINTS", node_.address()}}, "", false, [this](Millis pause) {
+                 if (pause >= Millis{1000}) node_.backend.is_overloaded = false;
+               });
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_THAT(ran.err, HasSubstr("the import is waiting"));
+  EXPECT_EQ(ok({"get", "orders", "A"}), "1\n");
+}
+
 TEST_F(ImportTest, GoesOnWhereItWas) {
   const std::string file = write_file("a.ndjson", "{\"key\":\"A\",\"value\":1}\n");
   ok({"import", "orders", file});

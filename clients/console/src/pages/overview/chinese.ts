@@ -35,6 +35,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'clock-skew': ['节点 {node} 与节点 {reference} 的时钟相差 {offset_ms}', '如果多数时钟有误，时间戳也会出错。', '在所有主机上启用 NTP 时间同步。'],
   'slow-disk': ['节点 {node} 的磁盘很慢：刷盘平均耗时 {mean_ms}', '写入变慢，Leader 可能因此退位。', '减少该磁盘上的其他负载，或更换更快的磁盘。'],
   'disk-filling': ['节点 {node} 的磁盘即将写满：剩余 {free_bytes}，共 {total_bytes}', '多数节点空间不足时，写入会失败。', '释放磁盘空间或扩容。'],
+  'lasting-overload': ['节点 {node} 已持续过载 {seconds} 秒', '写入方会积压，重试可能超时。', '减少同时运行的批量写入，或增加 CPU 核心、换用更快的磁盘。'],
   'queue-saturated': ['节点 {node} 的请求队列几乎已满', '该节点会以 busy 错误拒绝请求。', '降低负载，并检查磁盘速度。'],
   'writes-unknown': ['节点 {node} 上有 {count} 次写入超时，结果未知', '客户端必须重试这些写入或查询其结果。', '检查 Leader、磁盘和网络。'],
   'apply-lag': ['节点 {node} 有 {entries} 条日志尚未应用', '该节点上的读取会变慢或超时。', '检查该节点的 CPU 和磁盘负载。'],
