@@ -196,7 +196,7 @@ bool Nemesis::all_voters() {
 std::string Nemesis::obstacle(const Fault& fault) const {
   const Abilities& abilities = lab_.abilities();
   if (options_.two_programs && needs_one_release(fault.kind))
-    return "releases before 0.6.0 do not survive this fault";
+    return "earlier releases do not survive this fault";
   switch (need_of(fault.kind)) {
     case Need::nothing:
       return {};
@@ -286,6 +286,8 @@ void Nemesis::act_on_process(Struck& struck) {
       return kill_all(struck);
     case FaultKind::rollback:
       return rollback(struck);
+    case FaultKind::overload:
+      return overload(struck);
     case FaultKind::replace:
       return replace(struck);
     default:

@@ -29,6 +29,7 @@ inline constexpr const char* ends = "no node ends for another reason";
 inline constexpr const char* recovers = "nodes are well after each fault";
 inline constexpr const char* images = "crash images keep what was promised";
 inline constexpr const char* transfers = "an empty node receives a snapshot";
+inline constexpr const char* overload = "overload is shed without an election";
 inline constexpr const char* zones_serve = "all zones serve while one link is cut";
 inline constexpr const char* preferred = "the leader returns to the preferred zone";
 inline constexpr const char* converges = "regions catch up after each fault";
@@ -67,6 +68,7 @@ struct NemesisOptions {
   // With true, returns when no client has a request under way. With false, the clients continue.
   std::function<void(bool)> pause_load = [](bool) {};
   RegionPair* regions = nullptr;  // must outlive the nemesis; null: the lab has one cluster
+  bool judges_timing = true;      // False on a machine that has other work.
 };
 
 class TimeProbe;
@@ -153,6 +155,8 @@ class Nemesis {
   // 0 if they do not get there.
   std::uint64_t replicate_without(std::uint32_t absent);
   std::uint64_t applied_by(std::uint32_t node);
+
+  void overload(Struck& struck);  // overload.cpp
 
   // A lost disk (replacement.cpp).
   void replace(Struck& struck);

@@ -48,6 +48,7 @@ constexpr std::array<Row, fault_kinds> rows{{
     {"long stop", Need::hook, Ends::nobody, false},
     {"long idle", Need::hook, Ends::nobody, false},
     {"rollback", Need::nothing},
+    {"overload", Need::nothing},
     {"replace", Need::nothing},
     {"zone kill", Need::nothing},
     {"zone partition", Need::network},
@@ -144,6 +145,8 @@ Millis draw_length(FaultKind kind, Random& random) {
     // A take-over is refused for the first 30 s.
     case FaultKind::take_over:
       return Millis{random.between(40'000, 55'000)};
+    case FaultKind::overload:
+      return Millis{random.between(3000, 4000)};
     case FaultKind::crash_images:
       return Millis{random.between(2000, 4000)};
     case FaultKind::clock_step:
@@ -182,7 +185,7 @@ std::string target_text(const Fault& fault) {
   const FaultKind kind = fault.kind;
   if (need_of(kind) == Need::version || kind == FaultKind::long_stop ||
       kind == FaultKind::long_idle || kind == FaultKind::link_cut || kind == FaultKind::hand_over ||
-      kind == FaultKind::take_over)
+      kind == FaultKind::take_over || kind == FaultKind::overload)
     return {};
   if (fault.node == 0) return is_site_fault(kind) ? " (leader's site)" : " (current leader)";
   return fmt::format(fmt::runtime(is_site_fault(kind) ? " (site of node {})" : " node {}"),
@@ -226,7 +229,7 @@ bool is_site_fault(FaultKind kind) {
 }
 
 bool needs_one_release(FaultKind kind) {
-  return is_time_fault(kind) || kind == FaultKind::rollback;
+  return is_time_fault(kind) || kind == FaultKind::rollback || kind == FaultKind::overload;
 }
 
 bool is_time_fault(FaultKind kind) {

@@ -37,11 +37,12 @@ enum class FaultKind : std::uint8_t {
   finalize,       // all nodes run the later release, and the cluster its newest version
   downgrade,      // the cluster goes down to version 1, then nodes to the other program
   other_release,  // drain, and started as the other program; never drawn
-  // Not drawn for an exercise, because releases before 0.6.0 do not survive them:
+  // Not drawn for an exercise, because earlier releases do not survive them:
   clock_jump,  // the clocks of a minority are wrong by days or years
   long_stop,   // all nodes are down while days pass
   long_idle,   // no client sends a request while days pass
   rollback,    // a node gets back an earlier image of its disk
+  overload,    // a bulk writer sends more than the cluster can apply
   replace,     // a follower loses its disk; never drawn, but the last step of a run
   // Of the zone that the fault's node is in:
   zone_kill,       // SIGKILL of all its nodes
@@ -56,7 +57,7 @@ enum class FaultKind : std::uint8_t {
   hand_over,      // the primary gives its homes to its peer
   take_over,      // the primary is cut off and killed, and returns after its peer has taken over
 };
-inline constexpr std::size_t fault_kinds = 37, drawn_kinds = 23, exercise_kinds = 21;
+inline constexpr std::size_t fault_kinds = 38, drawn_kinds = 24, exercise_kinds = 21;
 std::string_view to_string(FaultKind kind);
 // The kinds that a run draws, or an exercise if `versions` is set.
 std::vector<FaultKind> kinds_drawn(bool versions);

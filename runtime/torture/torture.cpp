@@ -134,6 +134,7 @@ void spare_checks(const std::vector<Struck>& struck, Layout layout, Evidence& ev
       std::none_of(struck.begin(), struck.end(), [](const Struck& one) { return one.happened(); });
   if (no_fault) evidence.spare(check::recovers);
   if (layout == Layout::one_site && never(FaultKind::crash_images)) evidence.spare(check::images);
+  if (layout == Layout::one_site && never(FaultKind::overload)) evidence.spare(check::overload);
   if (layout == Layout::zones && never(FaultKind::zone_link)) evidence.spare(check::zones_serve);
   if (layout != Layout::regions) return;
   if (no_fault) evidence.spare(check::converges);
@@ -215,6 +216,7 @@ class Torture {
       expect_release_checks(evidence_);
     else
       expect_time_checks(evidence_);
+    if (one_site()) evidence_.expect(check::overload, "batches");
     if (replaces_node()) evidence_.expect(check::transfers, "nodes");
     outcome_.version = options.version;
     outcome_.machine = machine_text();
@@ -399,6 +401,7 @@ class Torture {
                        Load* load = nullptr) {
     NemesisOptions wanted{options_.directory, options_.tool, options_.seed};
     wanted.two_programs = two_programs();
+    wanted.judges_timing = options_.percent_in_time_min > 0;
     wanted.regions = regions;
     if (load != nullptr) wanted.pause_load = [load](bool paused) { load->pause(paused); };
     // Building them takes seconds each; a short run has time for a few.

@@ -85,6 +85,12 @@ class TortureTest(unittest.TestCase):
         self.assertGreater(looked["writes carry the true time"], 5)
         self.assertGreater(looked["retries stay deduplicated"], 5)
 
+    def test_an_overload_is_shed(self):
+        run = self.run_words(self.words("--minutes", "0.25", "--seed", SEED, "--fault", "overload", "--json", timed=True))
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        looked = {check["name"]: check["looked_at"] for check in json.loads(run.stdout)["checks"]}
+        self.assertGreater(looked["overload is shed without an election"], 100)
+
     def test_a_long_run_has_several_clusters(self):
         words = ("--minutes", "0.2", "--one-cluster-minutes", "0.1", "--seed", SEED, "--loopback", "--json")
         run = self.run_torture(*words)
