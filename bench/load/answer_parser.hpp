@@ -1,8 +1,9 @@
-// Reads one HTTP answer and keeps its status alone: the generator shares the processor with what it
-// measures.
+// Reads one HTTP answer and keeps only its status and the text of a server error, because the
+// generator shares the processor with what it measures.
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include <boost/beast/http/basic_parser.hpp>
 
@@ -16,6 +17,7 @@ class AnswerParser final : public boost::beast::http::basic_parser<false> {
   }
 
   unsigned status() const { return status_; }
+  bool is_busy() const { return problem_.find("/errors/busy") != std::string::npos; }
 
  private:
   using Text = boost::beast::string_view;
@@ -28,12 +30,16 @@ class AnswerParser final : public boost::beast::http::basic_parser<false> {
   void on_field_impl(boost::beast::http::field, Text, Text, Error&) override {}
   void on_header_impl(Error&) override {}
   void on_body_init_impl(const boost::optional<std::uint64_t>&, Error&) override {}
-  std::size_t on_body_impl(Text body, Error&) override { return body.size(); }
+  std::size_t on_body_impl(Text body, Error&) override {
+    if (status_ >= 500) problem_.append(body.data(), body.size());
+    return body.size();
+  }
   void on_chunk_header_impl(std::uint64_t, Text, Error&) override {}
   std::size_t on_chunk_body_impl(std::uint64_t, Text body, Error&) override { return body.size(); }
   void on_finish_impl(Error&) override {}
 
   unsigned status_ = 0;
+  std::string problem_;
 };
 
 }  // namespace mainstay::bench

@@ -9,6 +9,9 @@ namespace mainstay::bench {
 namespace {
 
 constexpr std::chrono::milliseconds pause_after_failure{10};
+constexpr std::chrono::milliseconds pause_when_busy{100};
+// Without a return, a few crashes would gather all connections of a pool on one node.
+constexpr std::uint64_t away_ms_min = 5000, away_ms_max = 10'000;
 constexpr std::uint64_t fill_keys_max = 500;  // in one request
 constexpr std::uint64_t fill_bytes_max = 512 << 10;
 
@@ -25,7 +28,8 @@ Client::Client(boost::asio::io_context& io, Run& run, Protocol& protocol, std::s
       timer_{io},
       attempt_{io},
       random_{run.options.seed * 1000 + number},
-      endpoint_{number % run.options.endpoints.size()} {}
+      home_{number % run.options.endpoints.size()},
+      endpoint_{home_} {}
 
 Client::~Client() {
   if (session_) session_->abandon();
@@ -56,6 +60,9 @@ void Client::connect() {
 void Client::connected(Outcome outcome) {
   attempt_.cancel();
   if (outcome != Outcome::done) return failed();
+  if (run_.options.pool)
+    returns_home_ = now() + std::chrono::milliseconds{random_.between(away_ms_min, away_ms_max)};
+  if (request_.pending && run_.drop_if_stale(now(), request_.since)) request_.pending = false;
   request_.pending ? send() : next();
 }
 
@@ -69,6 +76,13 @@ void Client::reconnect(bool elsewhere) {
 
 void Client::next() {
   if (interval_.count() == 0) return begin(now());
+  if (run_.options.pool) {
+    if (endpoint_ != home_ && now() >= returns_home_) {
+      endpoint_ = home_;
+      return reconnect(false);
+    }
+    due_ = run_.take_arrival(now());
+  }
   if (due_ <= now()) return begin(due_);
   timer_.expires_at(due_);
   timer_.async_wait([this](const boost::system::error_code& error) {
@@ -131,7 +145,8 @@ void Client::send() {
 void Client::answered(Outcome outcome) {
   attempt_.cancel();
   if (outcome == Outcome::done) return succeeded();
-  if (outcome == Outcome::refused && !run_.options.failover) return refused();
+  if (outcome == Outcome::busy) return busy();
+  if (outcome == Outcome::refused && !run_.options.failover) return refused(pause_after_failure);
   failed();
 }
 
@@ -148,13 +163,21 @@ void Client::succeeded() {
   next();
 }
 
+void Client::busy() {
+  if (run_.counted(request_.since)) ++run_.busy;
+  if (!run_.options.pool) return refused(pause_when_busy);
+  run_.failed(now());
+  request_.pending = false;
+  next();
+}
+
 // The connection lives, and this client knows no other node to ask.
-void Client::refused() {
+void Client::refused(Nanoseconds pause) {
   const auto at = now();
   run_.failed(at);
   if (!run_.goes_on(at, request_.since)) return done();
   give_up_unless_retried();
-  pause_then(pause_after_failure, request_.pending ? &Client::send : &Client::next);
+  pause_then(pause, request_.pending ? &Client::send : &Client::next);
 }
 
 // The attempt failed: broken, without an answer for too long, or refused by one node of several.

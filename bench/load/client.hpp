@@ -46,7 +46,8 @@ class Client final : public Listener {
   std::string_view next_value();
   void send();
   void succeeded();
-  void refused();
+  void refused(Nanoseconds pause);
+  void busy();
   void failed();
   void give_up_unless_retried();
   void reconnect(bool elsewhere);
@@ -60,7 +61,9 @@ class Client final : public Listener {
   boost::asio::steady_timer timer_;    // until the next request or attempt
   boost::asio::steady_timer attempt_;  // until the attempt under way is given up
   SeededRandom random_;
+  const std::size_t home_;
   std::size_t endpoint_;
+  SteadyTime returns_home_;  // in a pool, after a failover
   std::shared_ptr<Session> session_;
   std::string value_;
   Request request_;

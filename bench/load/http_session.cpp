@@ -98,6 +98,7 @@ class HttpSession final : public TcpSession {
       return report_answered(Outcome::broken);
     if (!parser_->is_done()) return receive();
     asked_to_close_ = !parser_->keep_alive();
+    if (parser_->is_busy()) return report_answered(Outcome::busy);
     const unsigned status = parser_->status();
     const bool good = writing_ ? status / 100 == 2 : dialect_->read_done(status);
     report_answered(good ? Outcome::done : Outcome::refused);

@@ -78,7 +78,16 @@ double run_clients(asio::io_context& io, Run& run) {
   return (cpu_after < 0 ? cpu_seconds() : cpu_after) - cpu_before;
 }
 
+// The usual soft limit of 1,024 descriptors is too low for a pool.
+void allow_many_connections() {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+  files.rlim_cur = files.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
 int drive(const Options& options) {
+  allow_many_connections();
   asio::io_context io{1};  // outlives every socket, those that the protocol keeps too
   const auto protocol = make_protocol(options);
   if (protocol == nullptr) {
@@ -93,6 +102,7 @@ int drive(const Options& options) {
   Run run{options};
   run.counted_from = start + span(options.warmup_seconds);
   run.ends = run.counted_from + span(options.seconds);
+  run.next_arrival = -static_cast<std::int64_t>(options.warmup_seconds * options.rate);
   asio::signal_set stop{io, SIGINT, SIGTERM};
   stop.async_wait([&run](const boost::system::error_code& error, int) {
     if (!error) run.ends = std::chrono::steady_clock::now();
@@ -159,6 +169,11 @@ void add_time_options(CLI::App& app, Options& options) {
   app.add_flag("--by-due", options.by_due,
                "with --rate: count each request that was due in the counted time, and wait a "
                "second for the last answers");
+  app.add_flag("--pool", options.pool,
+               "the clients share one schedule; a request fails if it is rejected as busy, or "
+               "finds no free connection within a second")
+      ->needs("--rate")
+      ->needs("--by-due");
   app.add_option("--interval", options.interval_seconds,
                  "print figures every so many seconds; 0: only at the end")
       ->capture_default_str();

@@ -24,6 +24,8 @@ struct Options {
   double rate = 0;  // requests a second over all clients; 0: closed loop
   // Count what was due in the counted time, whenever it is answered, and wait for the last of it.
   bool by_due = false;
+  // The clients share one schedule. A request fails if it is a second old or is rejected as busy.
+  bool pool = false;
   std::size_t value_bytes = 256;
   std::uint64_t keys = 100'000;  // fill writes each of them once, in order
   std::uint64_t seed = 1;

@@ -25,6 +25,20 @@ std::string quantiles(const Histogram& latencies) {
 
 }  // namespace
 
+SteadyTime Run::take_arrival(SteadyTime now) {
+  for (;;) {
+    const double nanoseconds = static_cast<double>(next_arrival++) * 1e9 / options.rate;
+    const SteadyTime due = counted_from + Nanoseconds{static_cast<std::int64_t>(nanoseconds)};
+    if (!drop_if_stale(now, due)) return due;
+  }
+}
+
+bool Run::drop_if_stale(SteadyTime now, SteadyTime since) {
+  if (!options.pool || now - since < std::chrono::seconds{1}) return false;
+  if (counted(since)) ++dropped;
+  return true;
+}
+
 void Run::succeeded(SteadyTime now, SteadyTime since, std::uint64_t weight) {
   const auto micros = std::chrono::duration_cast<std::chrono::microseconds>(now - since).count();
   const auto latency = static_cast<std::uint64_t>(std::max<std::int64_t>(0, micros));
@@ -51,11 +65,12 @@ std::string Run::result(double seconds, double cpu_seconds) const {
   return fmt::format(
       R"({{"protocol":"{}","operation":"{}","clients":{},"rate":{},"value_bytes":{},"seed":{},)"
       R"("seconds":{:.3f},"ops":{},"ops_per_s":{:.1f},{},"failures":{},"over_1s":{},)"
+      R"("dropped":{},"busy":{},)"
       R"("longest_gap_ms":{:.1f},"client_gap_ms":{:.1f},"client_gap_median_ms":{:.1f},"cpu_s":{:.4f}}})",
       options.protocol, options.operation, options.clients, options.rate, options.value_bytes,
       options.seed, seconds, latencies.total(),
       static_cast<double>(latencies.total()) / std::max(seconds, 1e-9), quantiles(latencies),
-      failures, late_answers, milliseconds(longest_gap), of_client(gaps.size() - 1),
+      failures, late_answers, dropped, busy, milliseconds(longest_gap), of_client(gaps.size() - 1),
       of_client(gaps.size() / 2), cpu_seconds);
 }
 

@@ -20,6 +20,9 @@ struct Run {
   const Options& options;
   SteadyTime counted_from;
   SteadyTime ends;
+  std::int64_t next_arrival = 0;  // of a pool; negative during the warm-up
+  std::uint64_t dropped = 0;      // requests of a pool that became too old to be sent
+  std::uint64_t busy = 0;         // rejections because of overload
   Histogram latencies;
   std::uint64_t failures = 0;  // attempts that failed, within the counted time
   std::uint64_t late_answers = 0;
@@ -37,6 +40,11 @@ struct Run {
     return (options.by_due ? since : now) < ends;
   }
   bool fills() const { return options.operation == "fill"; }
+
+  // When the next request of a pool is due. The caller sends that request.
+  SteadyTime take_arrival(SteadyTime now);
+  // Counts a request of a pool as dropped, and returns true, if it can no longer be in time.
+  bool drop_if_stale(SteadyTime now, SteadyTime since);
 
   // `since`: when the request was due. `weight`: records written by it.
   void succeeded(SteadyTime now, SteadyTime since, std::uint64_t weight);

@@ -17,6 +17,7 @@ namespace mainstay::bench {
 enum class Outcome {
   done,     // acknowledged; for a read also "there is no such key"
   refused,  // the server answered that it did not do it; the connection lives
+  busy,     // the same, because the server is overloaded
   broken,   // no connection, or lost with the request under way
 };
 

@@ -56,6 +56,9 @@ class Mainstay:
     def drain(self, node):
         """Nothing: SIGTERM drains."""
 
+    def term(self) -> int:
+        return max(int(view["term"]) for node in self.ids if (view := self.cluster.view(node)))
+
     def healthy(self):
         """Every node is a ready member, and the state hashes of all agree."""
         views = [self.cluster.view(node) for node in self.ids]

@@ -31,15 +31,24 @@ class AloneTest(unittest.TestCase):
         return [json.loads(line) for line in run.stdout.splitlines()], figures
 
     def test_everything_that_is_due_is_answered_also_when_the_leader_is_killed(self):
-        runs, figures = self.run_quick("acceptance", ["seconds"], "--alone")
-        self.assertEqual([("Mainstay", False), ("Mainstay", True)], [(run["side"], run["kills"]) for run in runs])
+        runs, figures = self.run_quick("acceptance", ["seconds"], "--alone", "--backup", "--cold-start")
+        self.assertEqual([(True, False), (True, True), (False, False), (False, True)], [(run["pool"], run["kills"]) for run in runs])
         for run in runs:
-            self.assertEqual(run["due"], run["figures"]["ops"], run)
+            self.assertEqual(run["due"], run["figures"]["ops"] + run["figures"]["dropped"], run)
             self.assertEqual(4, len(run["seconds"]))
             self.assertGreaterEqual(run["figures"]["p9999_ms"], run["figures"]["p999_ms"])
         killed = [event for second in runs[1]["seconds"] for event in second["events"]]
         self.assertRegex(killed[0], "node [123] killed")
-        self.assertEqual(2, len(figures["runs"]))
+        self.assertEqual(4, len(figures["runs"]))
+        self.assertGreater(min(runs[1]["capacity"]), 0)
+        self.assertIn("times the offered rate", self.page)
+
+    def test_overload_offers_twice_the_capacity(self):
+        run = subprocess.run(["bench/overload", "--quick", "--json", "--build", OPTIONS.build], capture_output=True, text=True, timeout=180)
+        self.assertEqual(0, run.returncode, run.stderr)
+        point = json.loads(run.stdout)
+        self.assertGreater(point["capacity"], 0)
+        self.assertGreater(point["offered"], point["goodput"])
 
     def test_the_plant_workload_reaches_its_feed_readers_and_replaces_a_node(self):
         (steady, replacing), figures = self.run_quick("plant", ["seconds"], "--alone")

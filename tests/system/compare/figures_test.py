@@ -399,8 +399,7 @@ class PlantTest(unittest.TestCase):
         self.assertAlmostEqual(500, phases.estimated_quantile([second(9800, 100), second(200, 1000)], 0.99), delta=0.1)
 
     def test_the_predicted_size_is_that_of_the_manual(self):
-        found = disk.predicted(1_000_000, 1024, 200, 48 * 3600, 100)
-        self.assertEqual([72, 9, 0.2], [round(found["records"] / 1e9), round(found["log"] / 1e9), round(found["backup"] / 1e9, 1)])
+        self.assertEqual(72, round(disk.predicted(1_000_000, 1024, 200, 48 * 3600) / 1e9))
 
 
 class SitesTest(unittest.TestCase):
