@@ -18,7 +18,7 @@ void WritePace::queued(std::size_t work, MonotonicTime now) {
   if (period_) count_empty_time(now);
   queued_ += work;
   if (period_) period_->arrived += work;
-  if (is_full()) period_->was_full = true;
+  if (period_ && is_full()) period_->was_full = true;
 }
 
 bool WritePace::may_send(MonotonicTime now) {
@@ -41,7 +41,7 @@ void WritePace::applied(std::size_t work, MonotonicTime sent_at, MonotonicTime n
   credit_ += credits_.emplace_back(now, work_within(log_time, work, now - sent_at)).second;
   if (period_ && now - period_->began >= period) end_period(now);
   if (!period_ && (queued_ > 0 || is_overloaded())) period_ = Period{now};
-  if (is_full()) period_->was_full = true;
+  if (period_ && is_full()) period_->was_full = true;
 }
 
 void WritePace::count_empty_time(MonotonicTime now) {
@@ -71,7 +71,7 @@ void WritePace::reset() {
 }
 
 bool WritePace::is_full() const {
-  return period_ && queued_ >= (is_overloaded() ? queue_max_ : burst_work_max);
+  return is_overloaded() ? queued_ >= queue_max_ : period_ && queued_ >= burst_work_max;
 }
 
 }  // namespace mainstay::requests
