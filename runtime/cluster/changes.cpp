@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/record/filtered_changes.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -35,6 +36,9 @@ Result<Changes> changes_after(const record::StateReader& view, const FeedPositio
   }
   std::size_t bytes = 0, looked_at = 0;
   const record::TimeState times = record::read_time_state(view);
+  const auto wants = [&collections](const std::string& collection) {
+    return std::ranges::find(collections, collection) != collections.end();
+  };
   const auto visit = [&](const record::ChangeView& seen) {
     if (found.changes.size() >= most || bytes >= bytes_max || looked_at >= looked_at_max) {
       found.up_to = {seen.commit->revision - 1, seen.position};
@@ -42,8 +46,7 @@ Result<Changes> changes_after(const record::StateReader& view, const FeedPositio
     }
     ++looked_at;
     const std::string& collection = seen.change->collection;
-    if (std::find(collections.begin(), collections.end(), collection) == collections.end())
-      return true;
+    if (!wants(collection)) return true;
     Change& change = found.changes.emplace_back();
     change.collection = collection;
     change.key = seen.change->key;
@@ -60,7 +63,7 @@ Result<Changes> changes_after(const record::StateReader& view, const FeedPositio
     bytes += seen.record.value.size() + previous.size();
     return true;
   };
-  TRY(record::scan_changes(view, after.revision, after.changes, visit));
+  TRY(record::scan_changes_of(wants, view, after.revision, after.changes, visit));
   return found;
 }
 
