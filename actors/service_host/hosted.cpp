@@ -113,8 +113,8 @@ Hosted::Hosted(caf::actor_config& config, std::shared_ptr<const Definition> defi
       port_{*parts_.cluster, *parts_.clock, tenure_.stopping},
       instances_{instances_of(tenure_)},
       instance_{std::make_shared<Instance>(
-          Instance::Parts{parts_.cluster, fence_of(*definition_, tenure_),
-                          instances_->live_children, !definition_->library.empty()},
+          Instance::Parts{parts_.cluster, fence_of(*definition_, tenure_), instances_,
+                          !definition_->library.empty()},
           address())} {
   instances_->begin(instance_);
 }
@@ -235,11 +235,21 @@ void Hosted::prepare(record::Command& command) const {
 Result<record::Outcome> Hosted::run(const record::Command& command) {
   if (auto rejection = rejection_of_malformed(command, *definition_)) return *std::move(rejection);
   TRY(instance_->check_open());
+  const auto is_fenced = [&](const Result<record::Outcome>& answer) {
+    return answer && (placement::is_over(placement::services, *answer, command) ||
+                      (tenure_.term != 0 && placement::is_term_over(*answer, command)));
+  };
   ++instances_->commits;
+  ++instances_->commits_in_flight;
   auto outcome = port_.commit(command);
-  const bool is_over =
-      outcome && (placement::is_over(placement::services, *outcome, command) ||
-                  (tenure_.term != 0 && placement::is_term_over(*outcome, command)));
+  std::string operation = command.operation;
+  for (int i = 0; i < derived_ids_max && is_fenced(outcome) && outcome->replayed; ++i) {
+    record::Command again = command;
+    again.operation = operation = next_operation_id(operation);
+    outcome = port_.commit(std::move(again));
+  }
+  --instances_->commits_in_flight;
+  const bool is_over = is_fenced(outcome);
   if (batch_ && (is_over || (!outcome && !is_rejection(outcome)))) batch_->met_outage = true;
   if (is_over) {
     log(LogLevel::info,

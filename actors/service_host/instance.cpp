@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "actors/kit/errors.hpp"
+#include "runtime/base/checksum.hpp"
 
 namespace mainstay::service_host {
 
@@ -42,6 +43,11 @@ void reject_call(const Instance::Done<Answer>& done, const Error& error) {
 }
 
 }  // namespace
+
+std::string next_operation_id(const std::string& refused) {
+  const Hash128 hash = xxh3_128(refused);
+  return fmt::format("after-fence-{:016x}{:016x}", hash[0], hash[1]);
+}
 
 void Instances::begin(const std::shared_ptr<Instance>& instance) {
   const std::lock_guard lock{mutex_};
@@ -123,15 +129,23 @@ void Instance::add_fence(record::Command& command) const {
 }
 
 void Instance::submit_fenced(record::Command command, MonotonicTime deadline,
-                             Done<record::Outcome> done) {
+                             Done<record::Outcome> done, int derived_ids) {
   if (const auto open = check_open(); !open) return reject_call(done, open.error());
   const std::size_t fence_at = command.checks.size() - parts_.fence.size();
+  ++parts_.instances->commits;
+  ++parts_.instances->commits_in_flight;
+  record::Command again = command;
   parts_.cluster->submit(
       std::move(command), deadline,
-      [self = shared_from_this(), fence_at,
-       done = std::move(done)](Result<record::Outcome> outcome) {
+      [self = shared_from_this(), fence_at, deadline, derived_ids, again = std::move(again),
+       done = std::move(done)](Result<record::Outcome> outcome) mutable {
+        --self->parts_.instances->commits_in_flight;
         const bool is_over = outcome && outcome->refused == Errc::precondition_failed &&
                              outcome->part == record::Part::check && outcome->position >= fence_at;
+        if (is_over && outcome->replayed && derived_ids < derived_ids_max) {
+          again.operation = next_operation_id(again.operation);
+          return self->submit_fenced(std::move(again), deadline, std::move(done), derived_ids + 1);
+        }
         done(std::move(outcome));
         if (const caf::actor service = is_over ? self->service_actor() : caf::actor{})
           caf::anon_send_exit(service, caf::exit_reason::user_shutdown);
@@ -180,11 +194,11 @@ void Instance::adopt(const caf::actor& child) {
     caf::anon_send_exit(child, caf::exit_reason::kill);
   else
     children_.emplace(child.id(), child.address());
-  ++*parts_.live_children;
+  ++*parts_.instances->live_children;
   child->attach_functor([self = shared_from_this(), id = child.id()] {
     const std::lock_guard lock{self->mutex_};
     self->children_.erase(id);
-    --*self->parts_.live_children;
+    --*self->parts_.instances->live_children;
   });
 }
 

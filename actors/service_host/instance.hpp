@@ -26,6 +26,12 @@ namespace mainstay::service_host {
 
 class Instance;
 
+// The cluster remembers a refusal by the fence, and replays it to a successor that uses the same
+// operation ID. The command is then sent under the next ID, which tests the sender's own fence.
+// All instances derive the same IDs, so the command still takes effect at most once.
+std::string next_operation_id(const std::string& refused);
+inline constexpr int derived_ids_max = 1'000;
+
 // The host's link to the instances of one tenure, of which at most one runs at a time.
 class Instances {
  public:
@@ -40,6 +46,7 @@ class Instances {
 
   const Counter live_children;            // All services of a host share it.
   std::atomic<std::uint64_t> commits{0};  // A service that still commits is busy, not hung.
+  std::atomic<std::size_t> commits_in_flight{0};
 
  private:
   mutable std::mutex mutex_;
@@ -55,7 +62,7 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
   struct Parts {
     cluster::Cluster* cluster = nullptr;
     std::vector<record::RecordCheck> fence;  // These checks hold while the tenure lasts.
-    Instances::Counter live_children;
+    std::shared_ptr<Instances> instances;
     // For code from a library, views are revocable and callbacks get a thread of their own.
     bool may_hang = false;
   };
@@ -73,7 +80,8 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
   void add_fence(record::Command& command) const;
   // Submits a command after add_fence(), and stops the service if the fence rejects it. `done` must
   // not block.
-  void submit_fenced(record::Command command, MonotonicTime deadline, Done<record::Outcome> done);
+  void submit_fenced(record::Command command, MonotonicTime deadline, Done<record::Outcome> done,
+                     int derived_ids = 0);
 
   void adopt(const caf::actor& child);
   void show_worker(WorkerProcess worker);

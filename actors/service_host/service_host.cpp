@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "actors/kit/errors.hpp"
+#include "actors/service_host/definition.hpp"
 #include "actors/service_host/instance.hpp"
 #include "runtime/backup/restore/new_adapter.hpp"
 #include "runtime/base/log.hpp"
@@ -43,6 +44,9 @@ constexpr Millis stop_max{1'500};
 constexpr Millis close_after{5'000};
 // The leader has this time to move a hung service before it starts again on the same node.
 constexpr Millis move_wait{2'000};
+// The default `answers_within` says nothing about a service's handlers, so replacement assumes this
+// value. The first replacement comes after twice this time.
+constexpr Millis assumed_answers_within{5 * 60'000};
 // Each hung instance keeps its thread. The next one that hangs is not replaced on this node.
 constexpr std::ptrdiff_t hung_instances_max = 2;
 
@@ -284,7 +288,10 @@ void ServiceHost::on_list(const std::string& service, const caf::actor_addr& sup
   status.name = service;
   const MonotonicTime now = parts_.clock->monotonic();
   const std::uint64_t commits = running.instances->commits;
-  if (std::exchange(running.commits, commits) != commits || !is_silent(status))
+  // A service that waits for the cluster would wait on any node.
+  const bool may_wait =
+      running.instances->commits_in_flight > 0 || !parts_.cluster->standing().leader;
+  if (std::exchange(running.commits, commits) != commits || may_wait || !is_silent(status))
     running.active_at = now;
   // After a setback, the state stays until the new instance answers.
   if (before.state == kit::ChildState::failed
@@ -454,6 +461,8 @@ void ServiceHost::start(const Start& what) {
   running.instances = tenure.instances = std::make_shared<Instances>(live_children_);
   kit::SupervisorSpec spec = service->supervise(tenure);
   if (!spec.children.empty()) running.answers_within = spec.children.front().answers_within;
+  if (running.answers_within == Definition{}.answers_within)
+    running.answers_within = assumed_answers_within;
   running.active_at = parts_.clock->monotonic();
   const auto spawn_with = parts_.threads ? kit::spawn_detached_supervisor : kit::spawn_supervisor;
   running.supervisor = spawn_with(system(), std::move(spec));

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "actors/service_host/instance.hpp"
 #include "tests/actor/service_host/host_fixture.hpp"
 
 namespace mainstay::service_host {
@@ -26,9 +27,9 @@ class SupervisionTest : public ServiceHostTest {
     place(row);
     pass(Millis{500});
   }
-  Result<record::Outcome> write_through(cluster::Cluster& cluster) {
+  Result<record::Outcome> write_through(cluster::Cluster& cluster, const std::string& id = "") {
     auto command = record::single(record::put_action("tally", "child", json::Value::object()));
-    command.operation = cluster.make_operation_id();
+    command.operation = id.empty() ? cluster.make_operation_id() : id;
     Result<record::Outcome> outcome;
     cluster.submit(std::move(command), clock.monotonic() + Millis{1'000},
                    [&outcome](auto given) { outcome = std::move(given); });
@@ -134,16 +135,19 @@ struct Hanging final : Service {
   };
 
   Hanging() : Service{"tally", "tally", "1"} {}
-  kit::SupervisorSpec supervise(const Tenure&) const override {
+  kit::SupervisorSpec supervise(const Tenure& tenure) const override {
+    instances = tenure.instances;
     kit::SupervisorSpec spec;
     kit::ChildSpec& child = spec.children.emplace_back();
-    child.answers_within = Millis{500};
+    child.answers_within = answers_within;
     child.start = [this](kit::StartContext& context) -> Result<caf::actor> {
       return workers.emplace_back(context.spawn<Deaf>(&hangs));
     };
     return spec;
   }
   bool hangs = true;
+  Millis answers_within{500};
+  mutable std::shared_ptr<Instances> instances;
   mutable std::vector<caf::actor> workers;
 };
 
@@ -158,6 +162,68 @@ TEST_F(SupervisionTest, AHungAdapterIsReplacedTwiceUnderNewEpochs) {
   EXPECT_THAT(candidate().declines, HasSubstr("still hang"));
   hanging->hangs = false;
   for (const caf::actor& worker : std::exchange(hanging->workers, {})) stop(worker);
+}
+
+TEST_F(SupervisionTest, ASuccessorRepeatsAFencedWriteExactlyOnce) {
+  run_service();
+  const auto move_service = [this] {
+    placement::Placement row = placed();
+    row.epoch += 1;
+    place(row);
+  };
+  for (int i = 0; i < 2; ++i) {
+    move_service();
+    EXPECT_EQ(write_through(seen.self->cluster(), "stable").value().refused,
+              Errc::precondition_failed);
+    EXPECT_EQ(seen.alive, 0);
+    pass(Millis{35'000});
+    ASSERT_EQ(seen.alive, 1);
+  }
+  const record::Outcome written = write_through(seen.self->cluster(), "stable").value();
+  EXPECT_FALSE(written.refused);
+  ASSERT_EQ(seen.alive, 1);
+  move_service();
+  pass(Millis{2'500});
+  auto command = record::single(record::put_action("tally", "child", json::Value::object()));
+  command.operation = "stable";
+  EXPECT_EQ(seen.self->commit(command).value().revision, written.revision);
+}
+
+class SilentServiceTest : public SupervisionTest {
+ protected:
+  SilentServiceTest() {
+    parts.statuses = nullptr;
+    parts.services = [all = std::make_shared<Services>(Services{{hanging}, {}})] { return all; };
+  }
+  void expect_first_replacement_within(Millis time) {
+    EXPECT_FALSE(hanging->instances->is_closed());
+    EXPECT_EQ(hanging->workers.size(), 1U);
+    pass(time);
+    EXPECT_GT(hanging->workers.size(), 1U);
+    hanging->hangs = false;
+    for (const caf::actor& worker : std::exchange(hanging->workers, {})) stop(worker);
+  }
+  const std::shared_ptr<Hanging> hanging = std::make_shared<Hanging>();
+};
+
+TEST_F(SilentServiceTest, HasTenMinutesByDefault) {
+  hanging->answers_within = Definition{}.answers_within;
+  start();
+  pass(Millis{600'000});
+  expect_first_replacement_within(Millis{30'000});
+}
+
+TEST_F(SilentServiceTest, MayWaitForTheCluster) {
+  hanging->answers_within = Millis{2'000};
+  run_service();
+  hanging->instances->commits_in_flight = 1;
+  pass(Millis{20'000});
+  hanging->instances->commits_in_flight = 0;
+  backend.cluster_view.leader = NodeId{};
+  pass(Millis{20'000});
+  backend.cluster_view.leader = NodeId{1};
+  pass(Millis{1'000});
+  expect_first_replacement_within(Millis{10'000});
 }
 
 }  // namespace
