@@ -10,12 +10,14 @@
 #include "runtime/placement/health.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::upgrader {
 
 namespace {
 
 constexpr const char* workloads_key = "workloads";
+constexpr const char* first_to_record_workloads = "0.7.0";
 
 struct Workload {
   // The cause of a stall may lie outside, so it counts only if the workload was seen working.
@@ -79,6 +81,18 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
   return all;
 }
 
+// Empty if the plan is paused already, or has changed since it was read.
+std::optional<record::Command> pause_for(const std::string& failure,
+                                         const record::StateReader& view, upgrade::Plan plan) {
+  const auto stored = record::find_value(view, upgrade::rows, upgrade::plan_key);
+  if (plan.paused || !stored || upgrade::plan_of(*stored).value_or(upgrade::Plan{}) != plan)
+    return std::nullopt;
+  plan.paused = true;
+  plan.cause = upgrade::Plan::Cause::other;
+  plan.why = failure + ". If it also failed before, resume the upgrade. Otherwise, roll it back";
+  return record::guarded_put(view, upgrade::rows, upgrade::plan_key, to_value(plan));
+}
+
 }  // namespace
 
 std::optional<record::Command> WorkloadWatch::look(const record::StateReader& view,
@@ -94,17 +108,32 @@ std::optional<record::Command> WorkloadWatch::look(const record::StateReader& vi
   for (const auto& [name, one] : workloads_under(plan.from, view, plan, wall))
     if (one.state != Workload::State::starting)
       worked.set(name, json::Value::boolean(one.state == Workload::State::working));
+  std::optional<record::Command> pausing;
   auto before = std::exchange(down_since_, {});
   for (const auto& [name, one] : workloads_under(plan.to, view, plan, wall)) {
+    const std::string upgraded = name + " upgraded";
+    if (one.state == Workload::State::working && name.starts_with(placement::adapters.one))
+      worked.set(upgraded, json::Value::boolean(true));
     if (plan.state != upgrade::State::moving || one.state == Workload::State::working ||
         !json::flag_at(worked, name, one.state != Workload::State::stalled))
       continue;
     const MonotonicTime since = down_since_[name] = before.try_emplace(name, now).first->second;
-    if (fault_.empty() && now - since >= one.patience())
-      fault_ = fmt::format(
-          "{} does not work under release {}: {}. To upgrade without it, pause it first", name,
-          plan.to, one.detail);
+    // The adapter has worked under the new release, so its remote system is the likely cause.
+    if (one.state == Workload::State::stalled && json::flag_at(worked, upgraded, false)) {
+      down_since_[name] = now;
+      continue;
+    }
+    if (!fault_.empty() || now - since < one.patience()) continue;
+    const std::string failure =
+        fmt::format("{} does not work under release {}: {}", name, plan.to, one.detail);
+    if (worked.find(name) != nullptr || !upgrade::is_older(plan.from, first_to_record_workloads))
+      fault_ = failure + ". To upgrade without it, pause it first";
+    else if (plan.paused && plan.why.starts_with(name))
+      worked.set(name, json::Value::boolean(false));  // An operator who resumes accepts it.
+    else if (!pausing)
+      pausing = pause_for(failure, view, plan);
   }
+  if (pausing) return pausing;
   if (worked == known || !view.find_collection(upgrade::rows)) return std::nullopt;
   return record::guarded_put(view, upgrade::rows, workloads_key, worked);
 }

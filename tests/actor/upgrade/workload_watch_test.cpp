@@ -23,8 +23,7 @@ class WorkloadWatchTest : public ::testing::Test {
   void report(const std::string& state, int seconds, const std::string& stuck = "") {
     const placement::Node row{
         1, "b", false, {{"audit", "mine", "h", true, state, "", {0, stuck}}}, {}};
-    apply(record::single(
-        record::put_action(placement::services.nodes, "1", to_value(placement::services, row))));
+    apply(record::single(record::put_action(tables->nodes, "1", to_value(*tables, row))));
     for (; seconds > 0; --seconds, clock.passed += Millis{1'000})
       if (auto update = watch.look(*backend.state, plan, clock.monotonic(), clock.wall()))
         apply(*std::move(update));
@@ -36,6 +35,7 @@ class WorkloadWatchTest : public ::testing::Test {
 
   api::ManualClock clock;
   api::FakeBackend backend{clock};
+  const placement::Tables* tables = &placement::services;
   upgrade::Plan plan;
   WorkloadWatch watch;
 };
@@ -65,6 +65,40 @@ TEST_F(WorkloadWatchTest, AServiceThatWorkedMustNotGetStuck) {
   upgrade_node();
   report("running", 70, "no such collection");
   EXPECT_THAT(watch.fault(plan), ::testing::HasSubstr("no such collection"));
+}
+
+TEST_F(WorkloadWatchTest, AFailureWithoutABaselinePausesTheUpgradeOnce) {
+  plan.from = "0.6.0";
+  upgrade_node();
+  const auto store_and_fail = [this] {
+    apply(record::single(record::put_action(upgrade::rows, upgrade::plan_key, to_value(plan))));
+    report("failed", 20);
+    plan = upgrade::plan_of(
+               record::find_value(*backend.state, upgrade::rows, upgrade::plan_key).value())
+               .value();
+  };
+  store_and_fail();
+  EXPECT_TRUE(plan.paused);
+  EXPECT_THAT(plan.why, ::testing::HasSubstr("service 'audit'"));
+  report("failed", 1);
+  plan = steer(plan, upgrade::Ask::resume, "admin", 0).value();
+  store_and_fail();
+  EXPECT_FALSE(plan.paused);
+  EXPECT_TRUE(watch.is_settled(plan));
+}
+
+TEST_F(WorkloadWatchTest, AnAdapterThatStallsAfterItHasWorkedOnlyHoldsTheUpgrade) {
+  tables = &placement::adapters;
+  backend.declare(tables->nodes);
+  report("running", 1);
+  upgrade_node();
+  report("running", 1);
+  watch = {};
+  report("running", 200, "the ERP is down");
+  EXPECT_EQ(watch.fault(plan), "");
+  EXPECT_FALSE(watch.is_settled(plan));
+  report("running", 1);
+  EXPECT_TRUE(watch.is_settled(plan));
 }
 
 }  // namespace
