@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <mutex>
 #include <string_view>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "runtime/alerts/loader.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/definition_table.hpp"
 #include "runtime/base/limits.hpp"
@@ -142,7 +144,8 @@ Result<Channel> read_channel(const std::string& file, const json::Member& member
   return channel;
 }
 
-Result<DefinitionPtr> read_definition(const std::string& file, const json::Value& content) {
+Result<DefinitionPtr> read_definition(const std::string& file, const json::Value& content,
+                                      bool skips_broken_channels = false) {
   DefinitionTable table{file + ": ", content};
   Definition made;
   made.hash = tls::sha256_hex(json::canonical_text(content));
@@ -168,8 +171,11 @@ Result<DefinitionPtr> read_definition(const std::string& file, const json::Value
     return fail(Errc::invalid_argument,
                 fmt::format("{}: expected 1 to {} tables [channels.NAME]", file, channels_max));
   for (const json::Member& member : channels->members()) {
-    TRY_ASSIGN(Channel channel, read_channel(file, member));
-    made.channels.push_back(std::move(channel));
+    auto channel = read_channel(file, member);
+    if (channel)
+      made.channels.push_back(*std::move(channel));
+    else if (!skips_broken_channels)
+      return Failure{channel.error()};
   }
   return std::make_shared<const Definition>(std::move(made));
 }
@@ -177,6 +183,15 @@ Result<DefinitionPtr> read_definition(const std::string& file, const json::Value
 Result<json::Value> read_toml_file(const std::string& file) {
   TRY_ASSIGN(const std::string text, sys::read_file(file, definition_bytes_max));
   return config::read_table(file, text);
+}
+
+// Null if no channel for messages is left. A heartbeat alone would suggest that alerts work.
+DefinitionPtr read_valid_channels(const std::string& file) {
+  const auto content = read_toml_file(file);
+  if (!content) return nullptr;
+  const auto rest = read_definition(file, *content, true);
+  const auto takes_messages = [](const Channel& one) { return one.kind != ChannelKind::heartbeat; };
+  return rest && std::ranges::any_of((*rest)->channels, takes_messages) ? *rest : nullptr;
 }
 
 }  // namespace
@@ -196,6 +211,27 @@ Result<DefinitionPtr> load_definition(const std::string& services_directory) {
     return fail(Errc::invalid_argument, misnamed + ": rename this file to " + definition_file +
                                             ", because each *.toml file defines a service");
   return DefinitionPtr{};
+}
+
+std::function<Result<DefinitionPtr>()> definition_loader(std::string services_directory) {
+  struct Known {
+    std::mutex mutex;
+    bool is_complete = false;
+    DefinitionPtr partial;
+  };
+  return [directory = std::move(services_directory),
+          known = std::make_shared<Known>()]() -> Result<DefinitionPtr> {
+    const std::lock_guard lock{known->mutex};
+    auto loaded = load_definition(directory);
+    if (loaded) {
+      known->is_complete = *loaded != nullptr;
+      known->partial = nullptr;
+    }
+    if (loaded || known->is_complete) return loaded;
+    const DefinitionPtr rest = read_valid_channels(sys::Path{directory} / definition_file);
+    if (!rest || (known->partial && *rest == *known->partial)) return loaded;
+    return known->partial = rest;
+  };
 }
 
 }  // namespace mainstay::alerts

@@ -26,6 +26,24 @@ doctor::Diagnosis diagnosis_from_memory(const doctor::Survey& survey, WallTime n
   return doctor::diagnose(survey, evidence);
 }
 
+bool is_failing(const doctor::ChannelStatus& status) {
+  return status.failed_ms != 0 && !status.problem.empty();
+}
+
+bool settled_peers_reach_nobody(const Definition& definition,
+                                const std::map<NodeId, doctor::AlertStatus>& peers) {
+  bool has_failure = false;
+  for (const Channel& channel : definition.channels)
+    for (const auto& [node, peer] : peers) {
+      const auto at = peer.channels.find(channel.name);
+      if (channel.kind == ChannelKind::heartbeat || !peer.settled || at == peer.channels.end())
+        continue;
+      if (!is_failing(at->second)) return false;
+      has_failure = true;
+    }
+  return has_failure;
+}
+
 }  // namespace
 
 Notifier::Notifier(NotifierParts parts) : parts_{std::move(parts)} {}
@@ -40,7 +58,7 @@ void Notifier::stop() {
 // An invalid definition leaves the last valid one in use, which then reports the error.
 Result<DefinitionPtr> Notifier::reload() {
   auto loaded = parts_.load();
-  const std::lock_guard lock{mutex_};
+  std::unique_lock lock{mutex_};
   const MonotonicTime now = parts_.clock->monotonic();
   next_load_ = now + load_interval;
   const std::string error = loaded ? "" : loaded.error().message;
@@ -51,7 +69,9 @@ Result<DefinitionPtr> Notifier::reload() {
   if (!definition_) defined_ = diagnosed_ = now;
   definition_ = *loaded;
   for (auto& [name, outbox] : outboxes_) outbox.status = {};
-  return loaded;
+  lock.unlock();
+  // If the new definition lacks a broken channel, the next load returns that error.
+  return *loaded ? reload() : loaded;
 }
 
 void Notifier::read() {
@@ -119,8 +139,11 @@ bool Notifier::is_sender(const std::string& channel, const Peers& peers) const {
   const auto own = rank(outboxes_.at(channel).status, is_settled(), parts_.node);
   return std::ranges::none_of(peers, [&](const auto& peer) {
     const auto at = peer.second.channels.find(channel);
-    return at != peer.second.channels.end() &&
-           rank(at->second, peer.second.settled, peer.first) < own;
+    if (at == peer.second.channels.end()) return false;
+    // An unsettled node takes a turn when the others fail. They do not wait for it, because it may
+    // not see the finding.
+    const bool is_preferred = peer.second.settled && (is_settled() || !is_failing(at->second));
+    return rank(at->second, is_preferred, peer.first) < own;
   });
 }
 
@@ -129,9 +152,7 @@ bool Notifier::reaches_nobody() const {
   for (const Channel& channel : definition_->channels) {
     if (channel.kind == ChannelKind::heartbeat) continue;
     const auto at = outboxes_.find(channel.name);
-    if (at == outboxes_.end()) return false;
-    const doctor::ChannelStatus& last = at->second.status;
-    if (last.failed_ms == 0 || last.problem.empty()) return false;
+    if (at == outboxes_.end() || !is_failing(at->second.status)) return false;
     has_failure = true;
   }
   return has_failure;
@@ -160,6 +181,7 @@ void Notifier::serve(const Channel& channel, const Peers& peers) {
                                 : tracker_.due(channel.name, *definition_, parts_.clock->wall());
   // If no channel works, a missing heartbeat is the only way left to tell somebody.
   if (is_heartbeat ? reaches_nobody() : outbox.notices.empty()) return;
+  if (is_heartbeat && !is_settled() && settled_peers_reach_nobody(*definition_, peers)) return;
   const Message message = message_of(*definition_, outbox.notices);
   if (!is_heartbeat) log_info("alerts", "sending to {}: {}", channel.name, title_of(message));
   outbox.delivery = parts_.send(channel, message, stop_.get_token());

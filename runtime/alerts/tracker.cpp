@@ -75,11 +75,29 @@ doctor::Problem bare_problem(std::string code, bool critical, std::string subjec
   return problem;
 }
 
+// Alert::sent also notes that a notice became due, under the channel's name with this prefix, which
+// no name has. The note is dated just after the last delivery, so the next one supersedes it.
+constexpr char owed_prefix = '\n';
+
+bool is_owed(const auto& sent, const std::string& channel) {
+  const auto note = sent.find(owed_prefix + channel), last = sent.find(channel);
+  return note != sent.end() && (last == sent.end() || last->second.time_ms < note->second.time_ms);
+}
+
+void note_owed(auto& sent, const Definition& definition) {
+  for (const Channel& channel : definition.channels) {
+    const auto last = sent.find(channel.name);
+    if (channel.kind != ChannelKind::heartbeat && (last == sent.end() || last->second.resolved))
+      sent[owed_prefix + channel.name].time_ms = last == sent.end() ? 1 : last->second.time_ms + 1;
+  }
+}
+
 }  // namespace
 
 bool Tracker::is_kept(const std::string& channel, const Sent& sent, const Definition& definition,
                       WallTime now) {
-  return std::ranges::count(definition.channels, channel, &Channel::name) != 0 &&
+  const std::string name = channel.substr(channel.starts_with(owed_prefix) ? 1 : 0);
+  return std::ranges::count(definition.channels, name, &Channel::name) != 0 &&
          (!sent.resolved || age_of(sent.time_ms, now) < resolved_kept);
 }
 
@@ -111,6 +129,12 @@ void Tracker::observe(const Reading& reading, const Definition& definition) {
       alert.gone_for.reset();
     else
       alert.gone_for = alert.gone_for ? *alert.gone_for + step : Millis{0};
+    // The backlog of a dead channel must leave room for new warnings.
+    if (alert.present && alert.lasted >= delay_of(alert.problem, definition) &&
+        alerts_.size() < alerts_max / 2)
+      note_owed(alert.sent, definition);
+    for (const Channel& channel : definition.channels)
+      if (!is_owed(alert.sent, channel.name)) alert.sent.erase(owed_prefix + channel.name);
     std::erase_if(alert.sent, [&](const auto& entry) {
       return !is_kept(entry.first, entry.second, definition, reading.diagnosis.time);
     });
@@ -140,7 +164,10 @@ std::vector<Notice> Tracker::due(const std::string& channel, const Definition& d
     const auto sent = alert.sent.find(channel);
     const Millis delay = delay_of(alert.problem, definition);
     if (sent == alert.sent.end() || sent->second.resolved) {
-      if (alert.present) add(Notice::Status::firing, alert.lasted, delay);
+      if (alert.present)
+        add(Notice::Status::firing, alert.lasted, delay);
+      else if (alert.gone_for && is_owed(alert.sent, channel))
+        add(Notice::Status::resolved, *alert.gone_for, definition.delay);
     } else if (alert.gone_for) {
       add(Notice::Status::resolved, *alert.gone_for, definition.delay);
     } else if (alert.present && alert.lasted >= delay && is_critical(alert.problem)) {
@@ -176,9 +203,14 @@ json::Value Tracker::shared() const {
   json::Array items;
   for (const auto& [id, alert] : alerts_) {
     json::Array channels;
-    for (const auto& [channel, sent] : alert.sent)
+    for (const auto& [channel, sent] : alert.sent) {
+      // A node that does not see the finding would report its end too early.
+      if (channel.starts_with(owed_prefix) &&
+          !(alert.gone_for && is_owed(alert.sent, channel.substr(1))))
+        continue;
       channels.push_back(to_json(doctor::Params{
           {"channel", channel}, {"time_ms", sent.time_ms}, {"resolved", sent.resolved}}));
+    }
     if (channels.empty()) continue;
     items.push_back(to_json(doctor::Params{{"id", id},
                                            {"code", alert.problem.code},
@@ -210,7 +242,7 @@ std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition
       }
       if (sent.time_ms <= alert.sent[channel].time_ms) continue;
       alert.sent[channel] = sent;
-      advanced.insert(channel);
+      if (!channel.starts_with(owed_prefix)) advanced.insert(channel);
     }
   }
   return advanced;

@@ -2,6 +2,7 @@
 
 #include <future>
 
+#include "runtime/alerts/loader.hpp"
 #include "runtime/api/doctor.hpp"
 
 namespace mainstay::daemon {
@@ -16,9 +17,7 @@ alerts::NotifierParts notifier_parts(const config::Config& config, api::Backend&
                         config.api_address() + "/console";
   parts.disk_reserve_bytes = config.storage_free_min;
   parts.clock = &clock;
-  parts.load = [directory = config.services_directory] {
-    return alerts::load_definition(directory);
-  };
+  parts.load = alerts::definition_loader(config.services_directory);
   parts.diagnose = api::own_doctor(backend, clock, options);
   parts.survey = [&backend, &clock] {
     return doctor::survey_of(backend.cluster(), backend.readiness(), *backend.node_reports(),

@@ -5,6 +5,7 @@
 
 #include <gmock/gmock.h>
 
+#include "runtime/alerts/loader.hpp"
 #include "tests/unit/tls/temporary_directory.hpp"
 
 namespace mainstay::alerts {
@@ -69,6 +70,20 @@ TEST_F(AlertDefinition, ErrorsNameTheSettingButNoCredential) {
     EXPECT_THAT(loaded.error().message, ::testing::HasSubstr(expected));
     EXPECT_THAT(loaded.error().message, ::testing::Not(::testing::HasSubstr("hidden")));
   }
+}
+
+TEST_F(AlertDefinition, ANodeStartsWithTheValidChannelsAndReportsTheBrokenOne) {
+  const std::string broken = "[channels.b]\nkind = 'webhook'\nurl_file = 'b.url'\n";
+  const auto next = definition_loader(directory.path());
+  save(definition_file, broken + "[channels.c]\nkind = 'heartbeat'\nurl = 'http://localhost'");
+  EXPECT_FALSE(next());
+  save(definition_file, broken + mail + "to = 'b@example.org'");
+  EXPECT_EQ(next().value()->channels.size(), 1U);
+  EXPECT_THAT(next().error().message, ::testing::HasSubstr("channels.b.url_file"));
+  save("b.url", "http://localhost");
+  EXPECT_EQ(next().value()->channels.size(), 2U);
+  save("b.url", "");
+  EXPECT_FALSE(next()) << "the node keeps the complete definition";
 }
 
 }  // namespace

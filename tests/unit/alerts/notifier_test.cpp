@@ -42,10 +42,10 @@ class Notifiers : public ::testing::Test, public sys::Clock {
     parts.survey = [this, id] { return survey(id); };
     parts.diagnose = [this, id] {
       doctor::Evidence evidence = doctor::evidence_of(survey(id), wall());
-      evidence.tokens = tokens;
+      if (id != lagging) evidence.tokens = tokens;
       return doctor::diagnose(survey(id), evidence);
     };
-    parts.is_current = [this] { return nodes.size() > 1; };
+    parts.is_current = [this, id] { return nodes.size() > 1 && id != lagging; };
     parts.send = [this](const Channel& channel, const Message& message, const std::stop_token&) {
       std::promise<Delivery> result;
       result.set_value(receive(channel, message));
@@ -118,6 +118,7 @@ class Notifiers : public ::testing::Test, public sys::Clock {
   std::vector<doctor::TokenSeen> tokens;
   std::set<std::uint64_t> blocked;
   std::uint64_t free_on_3 = 50 * gibibyte, growth_per_second = 0;
+  std::uint64_t lagging = 0;
   bool disks_stall = false;
   Texts received;
   int heartbeats = 0;
@@ -198,6 +199,41 @@ TEST_F(Notifiers, AFailedDeliveryIsRetriedAndStopsTheHeartbeat) {
   blocked = {1, 2};
   EXPECT_EQ(run(200), (Texts{"+disk-low+alerts-failing", "-alerts-failing"}));
   EXPECT_GE(heartbeats, 6);
+}
+
+TEST_F(Notifiers, AnAlertThatEndsUndeliveredIsSentAsResolved) {
+  definition.ignore = {"alerts-failing"};
+  for (int round = 0; round < 2; ++round) {
+    blocked = {1, 2, 3};
+    tokens.push_back({"id", "scanner", wall() + std::chrono::days{3}});
+    run(100);
+    tokens.clear();
+    run(200);
+    blocked.clear();
+    EXPECT_EQ(run(200), Texts{"-token-expiring"});
+  }
+  EXPECT_EQ(run(4'000), Texts{});
+}
+
+TEST_F(Notifiers, ALaggingNodeTakesATurn) {
+  lagging = 3;
+  blocked = {1, 2};
+  free_on_3 = 0;
+  EXPECT_THAT(run(100), ::testing::Contains(::testing::StartsWith("+disk-low")));
+}
+
+TEST_F(Notifiers, ANodeThatMissesTheFindingStopsItsHeartbeatAndBlocksNoRetry) {
+  definition.ignore = {"alerts-failing"};
+  lagging = 3;
+  blocked = {1, 2, 3};
+  tokens.push_back({"id", "scanner", wall() + std::chrono::days{3}});
+  run(120);
+  heartbeats = 0;
+  run(200);
+  EXPECT_EQ(heartbeats, 0);
+  blocked.clear();
+  EXPECT_EQ(run(100), Texts{"+token-expiring"});
+  EXPECT_GT(heartbeats, 0);
 }
 
 TEST_F(Notifiers, InvalidAndMissingDefinitionsAreReported) {
