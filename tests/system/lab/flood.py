@@ -39,7 +39,7 @@ class Flood:
 
     def __enter__(self) -> "Flood":
         self.tally, self.seconds = Tally(), 0.0
-        self._ending, self._connecting = False, 0
+        self._ending, self._handshakes = False, asyncio.Semaphore(HANDSHAKES_MAX)
         self._failure: Exception | None = None
         self._idle: dict[str, list[Connection]] = collections.defaultdict(list)
         self._tls = ssl.create_default_context(cafile=self.cluster.ca) if self.cluster.ca else None
@@ -60,7 +60,7 @@ class Flood:
             async with asyncio.TaskGroup() as tasks:
                 while not self._ending:
                     while started < self.clients + (time.monotonic() - began) * self.rate / BATCH:
-                        if not self._tls or self._connecting < HANDSHAKES_MAX:
+                        if not self._handshakes.locked():
                             tasks.create_task(self._write(endpoints[started % len(endpoints)]))
                         started += 1
                     await asyncio.sleep(0.005)
@@ -88,11 +88,8 @@ class Flood:
         return "\r\n".join(["POST /v1/batch HTTP/1.1", *(f"{name}: {text}" for name, text in headers.items()), "", body]).encode()
 
     async def _connect(self, endpoint: str) -> Connection:
-        self._connecting += 1
-        try:
+        async with self._handshakes if self._tls else contextlib.nullcontext():
             return await asyncio.open_connection(*endpoint.rsplit(":", 1), ssl=self._tls)
-        finally:
-            self._connecting -= 1
 
     async def _exchange(self, endpoint: str) -> bool:
         request, idle = self._request(endpoint), self._idle[endpoint]
