@@ -8,6 +8,7 @@ from .output import Say
 from .plant.reckoning import Row, table
 from .plant.store import Document
 from .session import Session
+from .shop import Shop
 
 AGREE_SECONDS = 20  # Messages may still be under way when the plant has come to rest.
 STALL_SECONDS = 45
@@ -16,6 +17,7 @@ HELP = {
     "status": "Show the nodes and the plant's orders.",
     "kill [NODE]": "Kill a node, by default the leader.",
     "restart [NODE]": "Restart a node, by default all nodes that are down.",
+    "kill-worker": "Kill the process that runs the order actors.",
     "faulty-order": "Send an order that you can then repair in the console.",
     "lose-disks": "Kill all nodes and delete their data.",
     "restore": "Restore the cluster from its backup.",
@@ -39,7 +41,7 @@ class Actions:
         name, *arguments = words
         with_node = {"kill": self.kill, "restart": self.restart}
         plain = {"status": self.status, "faulty-order": self.faulty_order, "lose-disks": self.lose_disks, "restore": self.restore,
-                 "check": self.check}
+                 "check": self.check, "kill-worker": self.kill_worker}
         if name in with_node and len(arguments) <= 1 and all(word.isdecimal() for word in arguments):
             return with_node[name](int(arguments[0]) if arguments else None)
         if name in plain and not arguments:
@@ -105,6 +107,10 @@ class Actions:
         for line in [f"Node {node.id} is running again." for node in nodes] or ["All nodes are already running."]:
             self.say(line)
         return {"restarted": [node.id for node in nodes], "leader": self._report_leader()}
+
+    def kill_worker(self) -> Document:
+        self._require_quorum()
+        return Shop(self.cluster).survive_kill(self.say)
 
     def faulty_order(self) -> Document:
         self._require_quorum()

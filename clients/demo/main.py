@@ -14,6 +14,7 @@ from .prompt import Prompt
 from .region_tour import RegionTour
 from .remote import find_demo, listen, run_remotely
 from .session import Session
+from .shop import Shop
 from .tour import Tour
 
 DEFAULT_PORT = 7400
@@ -97,6 +98,7 @@ def run_interactively(session: Session, orders: int | None, output: Output, fare
         session.plant.selling = orders is None
         session.backups.schedule_drills()
         session.cluster.define_service("service-levels", 'placement = "each"')
+        Shop(session.cluster).open()
         welcome(session, output)
         Prompt(session, listener, output).serve(farewell)
     output.step("Stopping")

@@ -84,12 +84,13 @@ void add_demo_command(CLI::App& app, Run& run) {
   command
       ->add_option("action", options->action,
                    "`start` starts the demo. `status` shows its nodes and orders. `kill` kills a "
-                   "node, and `restart` starts it again. `faulty-order` sends an order that "
+                   "node, and `restart` starts it again. `kill-worker` kills the worker process of "
+                   "the order actors. `faulty-order` sends an order that "
                    "becomes a dead letter. `lose-disks` kills all nodes of the demo and deletes "
                    "their data, and `restore` restores them from the backup. `check` compares the "
                    "data of the ERP, the MES, the WMS and the cluster. `stop` ends the demo.")
-      ->check(CLI::IsMember({"start", "status", "kill", "restart", "faulty-order", "lose-disks",
-                             "restore", "check", "stop"}))
+      ->check(CLI::IsMember({"start", "status", "kill", "restart", "kill-worker", "faulty-order",
+                             "lose-disks", "restore", "check", "stop"}))
       ->capture_default_str();
   command->add_option("node", options->node,
                       "ID of the node to kill or restart. By default, `kill` kills the leader, and "

@@ -1,0 +1,83 @@
+#include "allocator.hpp"
+
+#include <chrono>
+#include <cstdio>
+#include <string>
+
+#include "runtime/actor/sandbox.hpp"
+#include "runtime/base/assert.hpp"
+
+namespace {
+
+using mainstay::actor::Json;
+
+struct Shop : mainstay::actor::Sandbox {
+  Shop() {
+    declare("allocations");
+    declare("shop_stock",
+            Json::parse(R"({"kind":"ledger","ledger":{"dimensions":["item","location"]}})"));
+    start(make_allocator());
+  }
+  void request(const std::string& order, int quantity, int priority = 0) {
+    send("allocator", "BOLT", "request",
+         {{"order", order}, {"quantity", quantity}, {"priority", priority}});
+  }
+  void receive(int quantity) { call("allocator", "BOLT", "receive", {{"quantity", quantity}}); }
+  void cancel(const char* order) { call("allocator", "BOLT", "cancel", {{"order", order}}); }
+  bool serves(const std::string& order) const {
+    return get("allocations", "BOLT/" + order).text("status") == "allocated";
+  }
+  bool has_free(int quantity) const {
+    return balance("shop_stock", {{"item", "BOLT"}, {"location", "STORE"}}) ==
+           mainstay::Decimal{quantity, 0};
+  }
+};
+
+void requests_are_served_by_priority_and_arrival() {
+  Shop shop;
+  shop.request("large", 8);
+  shop.request("small", 1);
+  shop.request("urgent", 5, 1);
+  shop.receive(10);
+  ASSERT(shop.serves("urgent") && !shop.serves("large") && !shop.serves("small"));
+  shop.cancel("urgent");
+  ASSERT(shop.serves("large") && shop.serves("small") && shop.has_free(1));
+}
+
+void a_long_queue_takes_several_turns() {
+  Shop shop;
+  for (int order = 1; order <= 110; ++order) shop.request(std::to_string(order), 1);
+  shop.cancel("1");
+  shop.receive(108);
+  ASSERT(shop.serves("109") && !shop.serves("110") && shop.has_free(0));
+}
+
+void stock_that_others_book_is_found() {
+  Shop shop;
+  shop.request("A", 2);
+  shop.post("shop_stock", "return",
+            {{"quantity", 2},
+             {"from", {{"item", "BOLT"}, {"location", "CUSTOMER"}}},
+             {"to", {{"item", "BOLT"}, {"location", "STORE"}}}});
+  shop.run(std::chrono::minutes{1});
+  ASSERT(shop.serves("A"));
+}
+
+void wrong_requests_take_no_stock() {
+  Shop shop;
+  shop.receive(10);
+  shop.request("A", 2);
+  shop.request("A", 2);
+  shop.request("B", -1);
+  ASSERT(shop.dead_letters("allocator").size() == 2 && shop.has_free(8));
+}
+
+}  // namespace
+
+int main() {
+  requests_are_served_by_priority_and_arrival();
+  a_long_queue_takes_several_turns();
+  stock_that_others_book_is_found();
+  wrong_requests_take_no_stock();
+  std::puts("All tests passed.");
+}

@@ -1,0 +1,5 @@
+#include "allocator.hpp"
+
+int main() {
+  return mainstay::actor::serve({make_allocator()});
+}
