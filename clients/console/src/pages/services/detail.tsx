@@ -19,6 +19,7 @@ import {
 } from '../../kit';
 import type { Loaded } from '../../kit';
 import { ConfigurationErrors, NodeLink, usePlacementFacts } from '../integration/placement';
+import { ActorList } from './actors';
 import { ServiceLetters } from './letters';
 import { Lag, ServiceActions, ServiceState, toneOf } from './service';
 import type { Service } from './service';
@@ -87,6 +88,8 @@ function NodeTable({ service }: { service: Service }) {
 export function ServicePage({ name, loaded }: { name: string; loaded: Loaded<Service[]> }) {
   const t = useTexts();
   const service = loaded.data?.find((each) => each.service === name);
+  const ofActors = service?.kind === 'actor';
+  const definition = name.replace(/\.\d$/, ''); // The shards order and order.1 show the same actors and letters.
   const list = href(['services']);
   return (
     <Page title={name} crumbs={[{ label: t.title, href: list }]} actions={service && <ServiceActions service={service} />}>
@@ -111,7 +114,8 @@ export function ServicePage({ name, loaded }: { name: string; loaded: Loaded<Ser
           )
         }
       </Load>
-      {service && <ServiceLetters service={name} />}
+      {ofActors && <ActorList kind={definition} />}
+      {service && <ServiceLetters service={definition} ofActors={ofActors} />}
     </Page>
   );
 }

@@ -2,6 +2,7 @@ import { Badge, Card, Empty, Load, Page, Row, Status, Table, formatNumber, href,
 import { useReads } from '../integration/api';
 import { NodeLink } from '../integration/placement';
 import { usePlanTexts } from '../integration/plan_texts';
+import { ActorPage } from './actors';
 import { ServicePage } from './detail';
 import { Lag, ServiceActions, ServiceState, loadServices } from './service';
 import type { Service } from './service';
@@ -70,8 +71,9 @@ function ServiceTable({ services }: { services: Service[] }) {
 
 export default function ServicesPage() {
   const t = useTexts();
-  const [name] = useRoute().parts;
+  const [name, key] = useRoute().parts;
   const loaded = useReads('services', loadServices, 3000);
+  if (name && key) return <ActorPage key={`${name}/${key}`} kind={name} actorKey={key} services={loaded.data} />;
   if (name) return <ServicePage key={name} name={name} loaded={loaded} />;
   return (
     <Page title={t.title} subtitle={t.subtitle}>

@@ -1,18 +1,21 @@
-// The changes that a service skipped.
+// The changes that a service skipped, and the mail that actors could not process.
 import { useRef } from 'react';
 import { Action, Ago, ApiError, Card, Disclosure, Empty, JsonView, Load, Pager, Row, Status, Table } from '../../kit';
-import { get, query, send, url, useApi, usePaging } from '../../kit';
+import { get, href, query, send, url, useApi, usePaging } from '../../kit';
 import { allPages, links } from '../integration/api';
 import { planned } from '../integration/plan';
+import { useActorTexts } from './actor_texts';
 import { useTexts } from './texts';
 
-interface ServiceLetter {
+export interface ServiceLetter {
   id: string;
   service: string;
   state: string;
   collection: string;
   key: string;
   version: number;
+  method?: string;
+  sender?: string;
   body?: string;
   failed_at: string;
   attempts: number;
@@ -91,16 +94,22 @@ function Change({ letter }: { letter: ServiceLetter }) {
   const name = `${letter.collection}/${letter.key}`;
   return (
     <div className="services-change">
-      <a href={links.record(letter.collection, letter.key)}>{name}</a>
-      <Disclosure summary={t.version(letter.version)}>
+      <a href={letter.method ? href(['services', letter.service, letter.key]) : links.record(letter.collection, letter.key)}>{name}</a>
+      <Disclosure summary={letter.method ? [letter.method, letter.sender].filter(Boolean).join(' · ') : t.version(letter.version)}>
         {letter.body === undefined ? t.deleted : <JsonView text={letter.body} label={name} />}
       </Disclosure>
     </div>
   );
 }
 
-function LetterTable({ letters }: { letters: ServiceLetter[] }) {
+function useLetterTexts(ofActors: boolean) {
   const t = useTexts();
+  const { letters } = useActorTexts();
+  return ofActors ? { ...t, ...letters } : t;
+}
+
+export function LetterTable({ letters, ofActors }: { letters: ServiceLetter[]; ofActors: boolean }) {
+  const t = useLetterTexts(ofActors);
   return (
     <Table
       label={t.letters}
@@ -136,8 +145,8 @@ function LetterTable({ letters }: { letters: ServiceLetter[] }) {
   );
 }
 
-export function ServiceLetters({ service }: { service: string }) {
-  const t = useTexts();
+export function ServiceLetters({ service, ofActors }: { service: string; ofActors: boolean }) {
+  const t = useLetterTexts(ofActors);
   const paging = usePaging();
   const loaded = useApi<LetterPage>(url`v1/services/${service}/letters` + query({ limit: 20, after: paging.after }), {
     every: 3000,
@@ -154,7 +163,7 @@ export function ServiceLetters({ service }: { service: string }) {
       <Load of={loaded}>
         {({ letters, next }) => (
           <>
-            <LetterTable letters={letters} />
+            <LetterTable letters={letters} ofActors={ofActors} />
             <Pager paging={paging} next={next} />
           </>
         )}

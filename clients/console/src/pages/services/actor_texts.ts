@@ -1,0 +1,48 @@
+import { defineTexts } from '../../kit';
+
+export const useActorTexts = defineTexts(
+  {
+    actors: 'Actors',
+    key: 'Key',
+    keyHint: 'Type the start of a key to filter the list. Press Enter to open the actor with exactly this key.',
+    none: 'No actors found',
+    noneHelp: 'The list shows only actors that have stored a state.',
+    missing: (kind: string) => `There is no actor kind named ${kind}`,
+    state: 'State',
+    noState: 'This actor has no state',
+    record: 'Open the record',
+    shard: 'Shard',
+    method: 'Method',
+    client: 'A client',
+    messages: { title: 'Waiting messages', none: 'No messages are waiting.', origin: 'Sender', time: 'Sent' },
+    timers: { title: 'Timers', none: 'No timers are set.', origin: 'Name', time: 'Due' },
+    truncated: 'These lists may be incomplete, because there are too many messages, timers or dead letters.',
+    letters: {
+      change: 'Message',
+      lettersNote: 'Messages and timers that an actor refused or failed to process.',
+      noLettersHelp: 'A message or timer appears here if the actor refuses it, or if it fails three times.',
+    },
+  },
+  {
+    actors: 'Actor',
+    key: '键',
+    keyHint: '输入键的开头可筛选列表。按 Enter 打开与该键完全一致的 Actor。',
+    none: '未找到 Actor',
+    noneHelp: '列表只显示已保存状态的 Actor。',
+    missing: (kind) => `没有名为 ${kind} 的 Actor 种类`,
+    state: '状态',
+    noState: '该 Actor 没有状态',
+    record: '打开记录',
+    shard: '分片',
+    method: '方法',
+    client: '客户端',
+    messages: { title: '待处理消息', none: '没有待处理的消息。', origin: '发送方', time: '发送时间' },
+    timers: { title: '定时器', none: '未设置定时器。', origin: '名称', time: '到期时间' },
+    truncated: '消息、定时器或死信过多，以下列表可能不完整。',
+    letters: {
+      change: '消息',
+      lettersNote: '被 Actor 拒绝或未能处理的消息和定时器。',
+      noLettersHelp: '被 Actor 拒绝或连续失败三次的消息和定时器会显示在这里。',
+    },
+  },
+);
