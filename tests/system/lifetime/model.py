@@ -46,6 +46,7 @@ class Model:
         self.history = {}         # The time at which a recipe's value was replaced, by key and value.
         self.etags = collections.defaultdict(dict)  # The ETag that the application saw, by a recipe's key and value.
         self.withdrawals = []     # The entries and idempotency keys that the application may still retry.
+        self.reservations = {}    # The orders that are durable actors, by key.
         self.withdrawn = 0
         self.replacements = 0     # The withdrawals that the application has posted again after a fence.
         self.tokens = []          # The application's tokens. All but the last are revoked.
