@@ -8,10 +8,10 @@
 
 namespace mainstay::replica {
 
-// A node stops if its log reaches storage.log_map_max, and entries leave the log only after the
-// next checkpoint of the records. So a burst has to wait for that. Holds end when the log is half
-// full (log_keeper.cpp), which is below both limits. A follower must have room for all that its
-// leader may leave uncommitted.
+// Keeps the log's entries within storage.log_map_max, although its file may be larger. Entries
+// leave the log only after the next checkpoint of the records. So a burst has to wait for that.
+// Holds end when the log is half full (log_keeper.cpp), which is below both limits. A follower must
+// have room for all that its leader may leave uncommitted.
 bool Driver::log_has_room() const {
   if (!options_.log_usage) return true;
   const store::StoreUsage usage = options_.log_usage();

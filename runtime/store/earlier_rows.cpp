@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/store/watermark.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::store {
@@ -93,7 +94,7 @@ Result<void> EarlierRows::open_file() {
 Result<void> EarlierRows::move_to_file() {
   constexpr std::size_t rows_per_commit = 1024;
   TRY_ASSIGN(const std::uint64_t free, options_.free_bytes(options_.data_directory));
-  if (free < options_.free_bytes_min + 2 * row_bytes_)
+  if (free < Watermark::disk_floor(options_.free_bytes_min) + 2 * row_bytes_)
     return fail(Errc::storage_full,
                 fmt::format("the disk of '{}' has only {} MiB free, which leaves no room for the "
                             "records that change during the copy. Free some space on that disk",

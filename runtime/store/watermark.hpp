@@ -13,6 +13,9 @@ class Watermark {
   // Low below `min`, high again above `resume`. REQUIRES: min <= resume.
   Watermark(std::uint64_t min, std::uint64_t resume) : min_{min}, resume_{resume} {}
 
+  // The part of a reserve that free pages cannot stand in for.
+  static constexpr std::uint64_t disk_floor(std::uint64_t reserve) { return reserve / 4; }
+
   // The files never shrink, so their free pages count as free space. Some free pages of the records
   // are held by checkpoints while clients write, and the log cannot use any of them.
   std::uint64_t left(std::uint64_t disk_free, const StoreUsage& log,
@@ -28,8 +31,8 @@ class Watermark {
   bool update(std::uint64_t disk_free, const StoreUsage& log, const StoreUsage& records) {
     const std::uint64_t bound = low_ ? resume_ : min_;
     const std::uint64_t percent = low_ ? 70 : 80;  // of the address space
-    low_ = left(disk_free, log, records) < bound || disk_free < bound / 4 || filled(log, percent) ||
-           filled(records, percent);
+    low_ = left(disk_free, log, records) < bound || disk_free < disk_floor(bound) ||
+           filled(log, percent) || filled(records, percent);
     return low_;
   }
 

@@ -112,6 +112,16 @@ TEST_F(FrozenRowsTest, AFullDiskEndsOnlyTheCopyWhoseChangedRowsExceedItsMemory) 
   EXPECT_TRUE(freeze(1000)->next(1)) << "the next attempt is accepted";
 }
 
+TEST_F(FrozenRowsTest, ChangedRowsMayUseTheReserveAsFarAsWritesDo) {
+  options_.free_bytes_min = options_.free_bytes_resume = 64 * limits::mib;
+  start(1);
+  churn(10);
+  free_ = 20 * limits::mib;
+  const auto frozen = freeze(1000);
+  churn(10);
+  EXPECT_TRUE(frozen->next(1));
+}
+
 TEST_F(FrozenRowsTest, AnInstalledSnapshotEndsTheCopy) {
   start(1);
   const auto frozen = freeze(limits::mib);
