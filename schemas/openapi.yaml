@@ -3915,6 +3915,17 @@ components:
               cluster: {type: string}
               entry: {type: integer}
               revision: {type: integer}
+        offered:
+          type: array
+          description: The last log entry and revision that each ancestor had archived at the restore.
+          items:
+            type: object
+            additionalProperties: false
+            required: [cluster, entry, revision]
+            properties:
+              cluster: {type: string}
+              entry: {type: integer}
+              revision: {type: integer}
         rivals:
           type: array
           description: Related clusters in the repository that are neither replaced nor retired.

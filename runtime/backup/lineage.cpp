@@ -35,6 +35,16 @@ bool began_after(const ClusterSeen& later, const ClusterSeen& earlier) {
   return std::chrono::floor<std::chrono::seconds>(earlier.last_activity) <= later.first_backup;
 }
 
+// False if the restore recorded no position.
+bool wrote_since_restore(const ClusterSeen& earlier, const Ancestry& ancestry) {
+  const auto ends_within = [&earlier](const Positions& positions) {
+    const auto found = positions.find(earlier.cluster);
+    return found != positions.end() && earlier.ends_by(found->second);
+  };
+  return ancestry.inherited.contains(earlier.cluster) && !ends_within(ancestry.inherited) &&
+         !ends_within(ancestry.offered) && !MUTANT(restore_point_ignored);
+}
+
 }  // namespace
 
 bool ClusterSeen::ends_by(const Position& position) const {
@@ -50,15 +60,16 @@ bool ClusterSeen::succeeds(const ClusterSeen& other) const {
   if (is_retired || end == 0 || !descends_from(other.cluster)) return false;
   if (other.is_retired) return true;
   if (std::ranges::any_of(other.copies, is_origin)) return false;
+  // Even an idle cluster archives every hour, so this one has stopped while the other went on.
+  if (wrote_since_restore(other, ancestry) &&
+      other.last_activity > last_activity + std::chrono::hours{2})
+    return false;
   return (ancestry.inherited.contains(other.cluster) && !MUTANT(succession_by_time)) ||
          began_after(*this, other);
 }
 
 bool ClusterSeen::replaces(const ClusterSeen& other) const {
-  if (!has_backup || !succeeds(other)) return false;
-  const auto point = ancestry.inherited.find(other.cluster);
-  return point == ancestry.inherited.end() || other.ends_by(point->second) ||
-         MUTANT(restore_point_ignored);
+  return has_backup && succeeds(other) && !wrote_since_restore(other, ancestry);
 }
 
 Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster) {
@@ -78,6 +89,11 @@ Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster) {
   TRY_ASSIGN(const auto retirement, read_retirement(place, cluster));
   seen.is_retired = retirement && seen.ends_by(*retirement);
   return seen;
+}
+
+Position archived_position(Place& place, ClusterId cluster) {
+  const ClusterSeen seen = survey_cluster(place, cluster).value_or(ClusterSeen{});
+  return {seen.end, seen.mark ? seen.mark->revision : 0};
 }
 
 Result<Clusters> survey_clusters(Place& place) {

@@ -1,7 +1,7 @@
 // Decides which cluster in a repository has the current data. Every restore creates a cluster,
 // which records how much of each ancestor it took over. It replaces an ancestor that has archived
-// no writes of users beyond that point. Otherwise, a recovery to an earlier time looks exactly like
-// a test, so an operator must choose. No key is needed, and all functions that take a Place can
+// no writes of users since the restore, and has not seen it start as a copy. Otherwise, an operator
+// must choose. No key is needed, and all functions that take a Place can
 // fail with its errors.
 #pragma once
 
@@ -27,12 +27,14 @@ struct ClusterSeen {
   bool descends_from(ClusterId other) const;
   // Whether this cluster was restored from `other`, and is not known to be a mere copy.
   bool succeeds(const ClusterSeen& other) const;
-  // Whether it also has a backup, and all writes of `other`.
+  // Whether it also has a backup, and `other` has archived no writes since the restore.
   bool replaces(const ClusterSeen& other) const;
 };
 using Clusters = std::vector<ClusterSeen>;
 
 Result<ClusterSeen> survey_cluster(Place& place, ClusterId cluster);
+// Where the cluster's archive ends now. Zero if it cannot be read.
+Position archived_position(Place& place, ClusterId cluster);
 // Skips the folders that this user may not read.
 Result<Clusters> survey_clusters(Place& place);
 

@@ -156,6 +156,8 @@ std::shared_ptr<backup::Guard> Backup::make_guard() {
   report_.set("ancestors", ids_value(parts.ancestors.clusters));
   if (!parts.ancestors.inherited.empty())
     report_.set("inherited", backup::to_value(parts.ancestors.inherited));
+  if (!parts.ancestors.offered.empty())
+    report_.set("offered", backup::to_value(parts.ancestors.offered));
   parts.service = self_.service();
   parts.token = hex_of({self_.random().next(), self_.random().next()});
   parts.recipients = backup::recipient_names(recipients_);
@@ -250,11 +252,13 @@ void Backup::look() {
   log_busy_ = true;
   look_began_ = kit::now_of(self_);
   checked_set_ = new_set_;
-  log_hand_.give([session = session_, url = settings_.place.url, data = self_.store().directory(),
-                  answer = AnswerTo<RepositorySeen>{self_}] {
+  // Older releases accept a repository in the data directory, and their backups must go on.
+  const bool is_in_use = report_.number("entry") != 0 || report_.find("full") != nullptr;
+  log_hand_.give([session = session_, is_in_use, url = settings_.place.url,
+                  data = self_.store().directory(), answer = AnswerTo<RepositorySeen>{self_}] {
     const auto outside = backup::check_outside_data(url, data);
-    auto seen = outside ? session->look() : Failure{outside.error()};
-    answer({std::move(seen), session->state()});
+    auto seen = outside || is_in_use ? session->look() : Failure{outside.error()};
+    answer({std::move(seen), session->state(), outside ? "" : outside.error().message});
   });
 }
 
@@ -267,6 +271,11 @@ void Backup::on_seen(const RepositorySeen& message) {
   const Millis took = std::chrono::floor<Millis>(now - look_began_);
   look_again_ = now + std::clamp(look_share * took, look_every_min, look_every_max);
   adopt(message.state);
+  if (misplaced_.text != message.misplaced) {
+    misplaced_ = {message.misplaced, self_.wall(), Cause::repository_wrong};
+    if (!misplaced_.text.empty()) self_.log(LogLevel::warn, misplaced_.text);
+    show_trouble();
+  }
   if (seen.rivals) report_.set("rivals", ids_value(*seen.rivals));
   base_ = seen.base.set;
   if (new_set_ == checked_set_) {
@@ -492,7 +501,7 @@ void Backup::show_trouble() {
   Notice worst = hang_;
   for (const Trouble* trouble : {&log_trouble_, &set_trouble_})
     if (worst.text.empty()) worst = {trouble->text, trouble->since, trouble->cause};
-  for (const Notice* notice : {&loss_, &other_keys_})
+  for (const Notice* notice : {&misplaced_, &loss_, &other_keys_})
     if (worst.text.empty()) worst = *notice;
   const bool any = !worst.text.empty();
   report_.set("problem", any ? Value::string(worst.text) : Value{});

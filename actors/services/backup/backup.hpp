@@ -34,6 +34,7 @@ struct BackupRequestTick {};
 struct RepositorySeen {
   Result<backup::RepositorySession::Seen> seen;
   backup::RepositorySession::State state;
+  std::string misplaced = {};  // why the repository is no protection, although it works
 };
 struct LogSaved {
   Result<backup::RepositorySession::Step> step;
@@ -167,7 +168,7 @@ class Backup {
     WallTime since{};
     cluster::backups::Cause cause{};
   };
-  Notice hang_, loss_, other_keys_;
+  Notice hang_, loss_, other_keys_, misplaced_;
   backup::CallWatch log_watch_, set_watch_;
 
   Report report_;

@@ -30,6 +30,9 @@ std::string fingerprint_of(const record::StateReader& view, Revision revision) {
 
 // A cluster without clients still writes placements, heartbeats and status reports.
 bool changes_user_data(const record::Change& change) {
+  // These hold the only copy of a message that was acknowledged to its sender.
+  if (change.collection == "hub-letters" || change.collection.starts_with("hub-mail-"))
+    return change.kind == record::ChangeKind::put;
   const std::string& name =
       change.collection == record::system_collection::collections ? change.key : change.collection;
   return name == record::system_collection::tokens || MUTANT(status_counts_as_write) ||

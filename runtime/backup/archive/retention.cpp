@@ -152,11 +152,13 @@ Result<void> add_tree(Place& place, const std::string& folder, std::vector<std::
   return {};
 }
 
-// A replacement that only timestamps suggest is no reason to delete.
+// A replacement that only timestamps suggest, or that left writes behind, is no reason to delete.
 Result<bool> has_heir_since(Place& place, const Clusters& all, const ClusterSeen& former,
                             WallTime begin) {
   for (const ClusterSeen& heir : all) {
-    const bool inherits = heir.replaces(former) && heir.ancestry.inherited.contains(former.cluster);
+    const auto point = heir.ancestry.inherited.find(former.cluster);
+    const bool inherits = heir.replaces(former) && point != heir.ancestry.inherited.end() &&
+                          former.ends_by(point->second);
     if (!is_current(all, heir) || (!former.is_retired && !inherits)) continue;
     TRY_ASSIGN(const SetListing listing, list_sets_of(place, heir.cluster));
     for (const SetName& set : listing.sets) {

@@ -15,7 +15,6 @@ using consensus::Index;
 
 namespace {
 
-constexpr unsigned rounds_between_cluster_listings = 4;
 // The last segment of a writer that has crashed may have no receipt.
 constexpr std::size_t marks_compared_max = 3;
 
@@ -108,9 +107,9 @@ Result<void> RepositorySession::check_content(const record::StateReader& view) {
 }
 
 // A descendant that appears while this cluster is archiving is no successor. A site that boots
-// after its replacement finds the descendant already there.
+// after its replacement finds the descendant already there. Every round looks, because nothing
+// else tells a brief test from a recovery.
 Result<void> RepositorySession::note_copies() {
-  if (known_clusters_ && ++rounds_ % rounds_between_cluster_listings != 0) return {};
   TRY_ASSIGN(const auto clusters, list_clusters(*place_));
   if (!known_clusters_) known_clusters_ = clusters;
   if (MUTANT(successor_taken_for_copy)) known_clusters_->clear();

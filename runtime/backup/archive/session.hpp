@@ -84,7 +84,6 @@ class RepositorySession {
   std::set<std::string> written_;
 
   std::optional<std::vector<ClusterId>> known_clusters_;  // that note_copies() has dealt with
-  unsigned rounds_ = 0;
 };
 
 }  // namespace mainstay::backup

@@ -280,8 +280,8 @@ json::Value to_value(const Positions& positions) {
   return json::Value::array(std::move(items));
 }
 
-void add_inherited(const json::Value& object, Positions& positions) {
-  for (const json::Value& item : json::items_at(object, "inherited"))
+void add_positions(const json::Value& object, const char* name, Positions& positions) {
+  for (const json::Value& item : json::items_at(object, name))
     if (const auto words = words_of_hex(text_of(item, "cluster")))
       positions[ClusterId{*words}] = {json::number_at(item, "entry"),
                                       json::number_at(item, "revision")};
@@ -296,7 +296,8 @@ Result<void> write_ancestors(Place& place, ClusterId cluster, const Ancestry& an
   for (const ClusterId& ancestor : ancestry.clusters) ids.push_back(to_string(ancestor));
   return put_unless_present(place, ancestors_path(cluster),
                             json::Value::object({{"ancestors", string_array(ids)},
-                                                 {"inherited", to_value(ancestry.inherited)}}));
+                                                 {"inherited", to_value(ancestry.inherited)},
+                                                 {"offered", to_value(ancestry.offered)}}));
 }
 
 Result<Ancestry> read_ancestors(Place& place, ClusterId cluster) {
@@ -305,7 +306,8 @@ Result<Ancestry> read_ancestors(Place& place, ClusterId cluster) {
   if (!document) return ancestry;
   for (const std::string& id : strings_at(*document, "ancestors"))
     if (const auto words = words_of_hex(id)) ancestry.clusters.push_back(ClusterId{*words});
-  add_inherited(*document, ancestry.inherited);
+  add_positions(*document, "inherited", ancestry.inherited);
+  add_positions(*document, "offered", ancestry.offered);
   return ancestry;
 }
 

@@ -94,12 +94,13 @@ struct Position {
 };
 using Positions = std::map<ClusterId, Position>;
 json::Value to_value(const Positions& positions);
-// Adds the positions in the field "inherited" of an object.
-void add_inherited(const json::Value& object, Positions& positions);
+// Adds the positions in the field `name` of an object.
+void add_positions(const json::Value& object, const char* name, Positions& positions);
 
 struct Ancestry {
   std::vector<ClusterId> clusters;  // from whose backups a cluster was restored, the oldest first
   Positions inherited = {};  // How much of each it took over. Release 0.6.0 does not record this.
+  Positions offered = {};    // How much of each the repository had at the restore.
 };
 Result<void> write_ancestors(Place& place, ClusterId cluster, const Ancestry& ancestry);
 Result<Ancestry> read_ancestors(Place& place, ClusterId cluster);

@@ -44,14 +44,28 @@ std::vector<record::Action> rest_everything(const record::StateReader& view, Def
   return all;
 }
 
+std::vector<record::Action> rest_known_kinds(const record::StateReader& view,
+                                             DefinedNames defined) {
+  if (!view.find_collection(placement::adapters.placed)) defined.adapters.clear();
+  if (!view.find_collection(placement::services.placed)) defined.services.clear();
+  std::vector<record::Action> all = rest_everything(view, std::move(defined));
+  std::erase_if(all, [&view](const record::Action& action) {
+    return action.kind == record::ActionKind::declare || !view.find_collection(action.collection);
+  });
+  return all;
+}
+
 std::vector<record::Action> note_restore_point(const record::StateReader& view, ClusterId source,
-                                               const record::Counters& restored) {
-  Positions inherited = ancestry_in(view, source).inherited;
-  inherited[source] = {restored.applied_index, restored.revision};
+                                               const record::Counters& restored,
+                                               const Position& offered) {
+  Ancestry ancestry = ancestry_in(view, source);
+  ancestry.offered[source] = offered;
+  ancestry.inherited[source] = {restored.applied_index, restored.revision};
   std::vector<record::Action> actions;
   record::scan_rows(
       view, cluster::backups::states, "", [&](std::string_view service, json::Value row) {
-        row.set("inherited", to_value(inherited));
+        row.set("inherited", to_value(ancestry.inherited));
+        row.set("offered", to_value(ancestry.offered));
         actions.push_back(record::put_action(cluster::backups::states, std::string{service}, row));
         return true;
       });
@@ -62,7 +76,8 @@ Ancestry ancestry_in(const record::StateReader& view, ClusterId own) {
   Ancestry ancestry{cluster::backups::ancestors_in(view, own)};
   record::scan_rows(view, cluster::backups::states, "",
                     [&ancestry](std::string_view, const json::Value& row) {
-                      add_inherited(row, ancestry.inherited);
+                      add_positions(row, "inherited", ancestry.inherited);
+                      add_positions(row, "offered", ancestry.offered);
                       return true;
                     });
   // A cluster that was lost before it was resumed has not written a row of its own.

@@ -20,10 +20,14 @@ struct DefinedNames {
 // Adapters and services rest, those of the records and those of `defined`, and all adapters are in
 // doubt (runtime/integration/hub/doubt.hpp).
 std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined);
+// The same for a plan of format 1, as in release 0.6.0: a kind that never ran is left out.
+std::vector<record::Action> rest_known_kinds(const record::StateReader& view, DefinedNames defined);
 
-// Notes in the rows of the backup services that the records are those of `source` at `restored`.
+// Notes in the rows of the backup services that the records are those of `source` at `restored`,
+// and that its archive ended at `offered`.
 std::vector<record::Action> note_restore_point(const record::StateReader& view, ClusterId source,
-                                               const record::Counters& restored);
+                                               const record::Counters& restored,
+                                               const Position& offered);
 // What those rows tell of the origin of the cluster `own`.
 Ancestry ancestry_in(const record::StateReader& view, ClusterId own);
 

@@ -10,8 +10,6 @@ namespace mainstay::backup {
 
 namespace {
 
-constexpr std::uint64_t restore_plan_format = 1;
-
 json::Value array_of_names(const std::set<std::string>& names) {
   json::Array items;
   for (const std::string& name : names) items.push_back(json::Value::string(name));
@@ -43,9 +41,12 @@ std::optional<RestorePlan> restore_plan_in(const json::Value& document) {
   plan.loss = text_of(document, "loss");
   plan.region = text_of(document, "region");
   plan.defined = {names_at(document, "adapters"), names_at(document, "services")};
+  plan.offered = {json::number_at(document, "offered_entry"),
+                  json::number_at(document, "offered_revision")};
+  plan.format = json::number_at(document, "format");
   const bool has_point = plan.entry != 0 || !plan.at.empty() || !plan.before.empty();
-  if (json::number_at(document, "format") != restore_plan_format || !plan.new_cluster ||
-      plan.cluster.empty() || plan.set.empty() || !has_point || plan.archive_end == 0)
+  if ((plan.format != 1 && plan.format != 2) || !plan.new_cluster || plan.cluster.empty() ||
+      plan.set.empty() || !has_point || plan.archive_end == 0)
     return std::nullopt;
   return plan;
 }
@@ -55,7 +56,7 @@ json::Value to_json(const RestorePlan& plan) {
   for (const std::uint64_t node : plan.nodes)
     nodes.push_back(json::Value::object({{"id", json::Value::number(node)}}));
   json::Value document =
-      json::Value::object({{"format", json::Value::number(restore_plan_format)},
+      json::Value::object({{"format", json::Value::number(plan.format)},
                            {"new_cluster", json::Value::string(to_string(plan.new_cluster))},
                            {"nodes", json::Value::array(std::move(nodes))},
                            {"cluster", json::Value::string(plan.cluster)},
@@ -65,6 +66,8 @@ json::Value to_json(const RestorePlan& plan) {
   if (!plan.before.empty()) document.set("before", json::Value::string(plan.before));
   if (plan.history != 0) document.set("history", json::Value::number(plan.history));
   document.set("archive_end", json::Value::number(plan.archive_end));
+  document.set("offered_entry", json::Value::number(plan.offered.entry));
+  document.set("offered_revision", json::Value::number(plan.offered.revision));
   document.set("latest", json::Value::boolean(plan.is_latest));
   if (!plan.loss.empty()) document.set("loss", json::Value::string(plan.loss));
   if (!plan.region.empty()) document.set("region", json::Value::string(plan.region));

@@ -28,7 +28,9 @@ struct RestorePlan {
   bool is_latest = false;         // The user asked for writes up to that entry or beyond it.
   std::string loss;               // that was accepted
   DefinedNames defined;
-  std::string region;  // that the new cluster joins as; empty for an independent cluster
+  std::string region;        // that the new cluster joins as; empty for an independent cluster
+  Position offered = {};     // where the archive ended when the plan was written
+  std::uint64_t format = 2;  // Format 1 must give the same state as in release 0.6.0.
 };
 
 json::Value to_json(const RestorePlan& plan);

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "runtime/backup/lineage.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/consensus/restored_formation.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -200,12 +201,16 @@ std::vector<record::Action> pause_actions(const Run& run, const config::Config& 
                          "' is not paused, because neither the backup nor the plan knows this "
                          "adapter or service. Move its definition file away before you start the "
                          "node, and put it back after `mainstay restore resume`");
+  if (plan->format == 1) return backup::rest_known_kinds(view, plan->defined);
   return rest_everything(view, plan->defined);
 }
 
 Result<RestoredCluster> write_directory(const Run& run, const config::Config& config,
                                         OpenedSource& source, const RestoreSource* options,
                                         const RestorePlan* plan) {
+  const ClusterId origin = source.rebuild.plan().set.cluster;
+  const backup::Position offered =
+      plan != nullptr ? plan->offered : backup::archived_position(*source.repository, origin);
   TRY_ASSIGN(const backup::Rebuilt rebuilt, read_records(run, config, source.rebuild));
   // A corrupted file shows only when it is read.
   std::string loss = cluster_loss(source, rebuilt.hole);
@@ -220,15 +225,15 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   record::Pairing pairing = record::read_pairing(*saved);
   if (!pairing.is_paired()) pairing = {};
   const bool joins = options != nullptr && !options->as_region.empty();
-  if (joins) TRY(rebuilt.import->join_as(options->as_region, source.rebuild.plan().set.cluster));
+  if (joins) TRY(rebuilt.import->join_as(options->as_region, origin));
   std::uint64_t user_records = 0;
   const auto rest = [&](const record::StateReader& view) {
     user_records = user_records_in(view);
     if (joins) return forget_peer_state(view);
     std::vector<record::Action> actions = pause_actions(run, config, view, plan);
-    std::ranges::move(
-        backup::note_restore_point(view, source.rebuild.plan().set.cluster, rebuilt.counters),
-        std::back_inserter(actions));
+    if (plan != nullptr && plan->format == 1) return actions;
+    std::ranges::move(backup::note_restore_point(view, origin, rebuilt.counters, offered),
+                      std::back_inserter(actions));
     return actions;
   };
   const auto first_membership = [&config, plan, &formed](const record::Counters& last) {

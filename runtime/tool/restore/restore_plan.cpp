@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "runtime/backup/lineage.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/sys/file.hpp"
 
@@ -45,6 +46,7 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
     plan.entry = source.moment.entry.value_or(files.end.entry);
   plan.history = options.history;
   plan.archive_end = files.end.entry;
+  plan.offered = backup::archived_position(*source.repository, files.set.cluster);
   plan.region = options.as_region;
   // The peer of a new region keeps writing, and sends the later writes over the link.
   plan.is_latest = plan.region.empty() && options.place.set.empty() &&

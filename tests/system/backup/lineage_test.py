@@ -68,7 +68,7 @@ class LineageTest(unittest.TestCase):
         told = json.loads(self.restore().stdout)
         self.assertEqual((True, 2), (told["complete"], told["user_records"]))
 
-    def test_a_restore_to_an_earlier_time_needs_a_choice_until_the_old_cluster_is_retired(self):
+    def test_a_restore_to_an_earlier_time_replaces_the_old_cluster(self):
         entry = self.backups.status()["entry"]
         self.save("P-2", "mistake")
         self.backups.lose_site()
@@ -77,13 +77,25 @@ class LineageTest(unittest.TestCase):
         self.backups.restore_site("--entry", entry)
         self.cluster.run_tool("restore", "resume")
         self.save("P-1", "second")
-        self.assertEqual([self.backups.saved], self.backups.status()["rivals"])
+        self.assertFalse(self.backups.status().get("rivals"))
         self.cluster.run_tool("restore", "record", "parts", "P-1", "--entry", self.backups.status()["entry"], *self.source)
         self.backups.lose_site()
         self.cluster.run_tool(*retire, "--dry-run")
-        self.assertIn("Choose one with --cluster", self.restore().stderr)
-        self.cluster.run_tool(*retire)
         self.assertEqual(1, json.loads(self.restore().stdout)["user_records"])
+        self.assertIn("retired cluster", self.cluster.run_tool(*retire))
+
+    def test_a_plan_of_format_1_adds_no_actions_of_later_releases(self):
+        self.lose_site_and_enable_adapters()
+        file = self.place / "plan.json"
+        self.cluster.run_tool("restore", "plan", *self.source, "--nodes", 1, "--out", file)
+        plan = json.loads(file.read_text(encoding="utf-8"))
+        self.assertEqual(2, plan["format"])
+        file.write_text(json.dumps({**plan, "format": 1, "adapters": ["wms"]}), encoding="utf-8")
+        self.assertEqual(0, self.restore("--plan-file", file).returncode)
+        self.cluster.start_node(1)
+        self.cluster.wait_ready(60 * SLOWNESS)
+        self.assertNotIn("inherited", self.client.list_all("hub-backups")["backup"]["value"])
+        self.assertNotIn("wms", self.cluster.run_tool("restore", "resume"))
 
     def define_adapter(self):
         shutil.copytree(ADAPTERS, self.place / "adapters", dirs_exist_ok=True)
@@ -122,6 +134,18 @@ class LineageTest(unittest.TestCase):
         definition.write_text(definition.read_text(encoding="utf-8").replace('/repository"', '/link"'), encoding="utf-8")
         wait_until(lambda: "inside the data directory" in self.backups.status().get("problem", ""), 30 * SLOWNESS, "the problem")
         self.assertEqual(([], 0), (list(inside.iterdir()), self.backups.restorable_until()))
+
+    def test_a_used_repository_in_the_data_directory_is_reported_and_still_written(self):
+        inside, definition = self.cluster.node_directory(1) / "data/saved", self.place / "services/backup.toml"
+        self.backups.repository.rename(inside)
+        self.backups.repository.symlink_to(inside)
+        definition.write_text(definition.read_text(encoding="utf-8").replace("100ms", "200ms"), encoding="utf-8")
+        wait_until(lambda: "inside the data directory" in self.backups.status().get("problem", ""), 30 * SLOWNESS, "the problem")
+        self.client.put("parts", "P-2", "later")
+        revision = self.client.list_all("parts")["P-2"]["revision"]
+        wait_until(lambda: self.client.list_all("hub-backups")["backup"]["value"].get("revision", 0) >= revision,
+                   30 * SLOWNESS, "the backup")
+        self.assertNotEqual("protected", self.client.request("GET", "/v1/recovery").json()["exposure"]["state"])
 
     def test_a_deleted_collection_is_offered_with_its_declaration(self):
         self.cluster.declare("tools", description="kept for years")

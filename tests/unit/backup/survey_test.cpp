@@ -161,5 +161,17 @@ TEST(ClusterSeenTest, TimesDecideOnlyForARestoreOfAnOlderRelease) {
   EXPECT_FALSE(second.replaces(first)) << "without a mark, any entry may be a write";
 }
 
+TEST(ClusterSeenTest, ACopyThatStoppedWhileItsSourceTookWritesIsNoSuccessor) {
+  const auto day = [](int number) { return WallTime{std::chrono::days{number}}; };
+  ClusterSeen plant{ClusterId{{1, 1}}, {}, day(1), day(90), true, 10};
+  ClusterSeen copy{ClusterId{{2, 2}}, {{plant.cluster}}, day(5), day(6), true, 20};
+  copy.ancestry.inherited[plant.cluster] = {10, 8};
+  EXPECT_TRUE(copy.succeeds(plant)) << "the old site has only booted";
+  plant.end = 500;
+  EXPECT_FALSE(copy.succeeds(plant));
+  copy.last_activity = day(90);
+  EXPECT_TRUE(copy.succeeds(plant)) << "both are running";
+}
+
 }  // namespace
 }  // namespace mainstay::backup

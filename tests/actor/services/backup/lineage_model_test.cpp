@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <list>
 
+#include "runtime/backup/archive/mark.hpp"
 #include "runtime/backup/archive/retention.hpp"
 #include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/last_actions.hpp"
@@ -20,6 +21,8 @@ class LineageTest : public PlantTest {
   struct Plan {
     ClusterId from, to;
     consensus::Index entry = 0;
+    backup::Position offered;
+    Orders known;  // that the repository had for `from`
   };
   struct Site {
     explicit Site(const sys::Clock& time) : host{time} {}
@@ -32,7 +35,8 @@ class LineageTest : public PlantTest {
     Orders orders;
     std::vector<consensus::Index> points;  // that were promised
     std::set<ClusterId> ancestors;
-    std::set<ClusterId> witnesses;  // ancestors that were running when it or an ancestor began
+    std::set<ClusterId> witnesses;      // ancestors that were running when it or an ancestor began
+    std::map<ClusterId, Orders> known;  // of each ancestor, when it was restored
     bool is_retired = false;
   };
 
@@ -64,7 +68,7 @@ class LineageTest : public PlantTest {
         const auto rebuilt = rebuild(plan->from, plan->entry, options).value();
         EXPECT_TRUE(rebuilt.import->finish(
             {plan->to, store::members({1, 2})}, [&](const record::StateReader& view) {
-              return backup::note_restore_point(view, plan->from, rebuilt.counters);
+              return backup::note_restore_point(view, plan->from, rebuilt.counters, plan->offered);
             }));
         return plan->entry;
       });
@@ -73,7 +77,9 @@ class LineageTest : public PlantTest {
     return site;
   }
   Plan plan_from(const Site& site) {
-    return {site.host.id(), ClusterId{{99, ++numbers}}, histories.at(site.host.id()).points.back()};
+    const History& history = histories.at(site.host.id());
+    return {site.host.id(), ClusterId{{99, ++numbers}}, history.points.back(),
+            backup::archived_position(place, site.host.id()), history.orders};
   }
   void add_orders(Site& site, int count = 1) {
     for (int i = 0; i < count; ++i)
@@ -110,6 +116,8 @@ class LineageTest : public PlantTest {
     if (!is_new || !site.plan) return history;
     history.ancestors = histories.at(site.plan->from).ancestors;
     history.ancestors.insert(site.plan->from);
+    history.known = histories.at(site.plan->from).known;
+    history.known[site.plan->from] = site.plan->known;
     history.witnesses = histories.at(site.plan->from).witnesses;
     for (Site& other : sites)
       if (history.ancestors.contains(other.host.id()) && is_protected(other))
@@ -151,7 +159,7 @@ class LineageTest : public PlantTest {
       bool is_gone = history.is_retired && histories.size() > 1;
       for (const auto& [other, heir] : histories)
         if (!heir.is_retired && heir.ancestors.contains(id) && !heir.witnesses.contains(id) &&
-            std::ranges::includes(heir.orders, history.orders))
+            std::ranges::includes(heir.known.at(id), history.orders))
           is_gone = true;
       if (!is_gone) left.push_back(id);
     }
@@ -222,6 +230,33 @@ TEST_F(LineageTest, AnOldSiteThatBootsStaysReplacedUntilItTakesAWrite) {
   EXPECT_TRUE(expires(old, 36));
   erase_files(backup::list_sets_of(place, plant.host.id())->sets.front().folder() + "/rows-");
   EXPECT_FALSE(expires(old, 36)) << "its successor cannot be restored";
+}
+
+TEST_F(LineageTest, ARestoreToAnEarlierTimeReplacesItsSourceButKeepsItsBackups) {
+  Site& old = sites.front();
+  const consensus::Index earlier = plan_from(old).entry;
+  add_orders(old);
+  halt(old);
+  Plan plan = plan_from(old);
+  plan.entry = earlier;
+  boot(add_site(plan));
+  EXPECT_TRUE(default_cluster() == plan.to);
+  EXPECT_FALSE(expires(old, 36));
+  retire(plan.from);
+  EXPECT_TRUE(expires(old, 36));
+}
+
+TEST_F(LineageTest, DeadLettersAndMailCountAsWrites) {
+  StoreCluster& host = sites.front().host;
+  halt(sites.front());
+  const auto last_write = [&host] { return backup::mark_of(*host.view().value(), {}).last_write; };
+  for (const char* name : {"hub-letters", "hub-mail-orders"}) {
+    const auto before = last_write();
+    host.run(record::declare_rows(name, "{}"));
+    EXPECT_EQ(last_write(), before);
+    host.run(record::single(record::put_action(name, "1", json::Value::object())));
+    EXPECT_GT(last_write(), before);
+  }
 }
 
 TEST_F(LineageTest, ATestRestoreDoesNotReplaceAnIdleCluster) {
