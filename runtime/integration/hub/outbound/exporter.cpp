@@ -16,6 +16,7 @@
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/record/filtered_changes.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::integration {
@@ -289,9 +290,12 @@ Result<Step> Exporter::follow() {
   {
     TRY_ASSIGN(const auto view, port_.view());
     const placement::RegionRole role = placement::region_role(*view);
+    const auto wants = [&](const std::string& collection) {
+      return role.take_over || std::find(read_.begin(), read_.end(), collection) != read_.end();
+    };
     // A commit is planned whole or not at all; its revision is the position behind it.
-    const auto scanned =
-        record::scan_changes(*view, cursor_.revision, 0, [&](const record::ChangeView& seen) {
+    const auto scanned = record::scan_changes_of(
+        wants, *view, cursor_.revision, 0, [&](const record::ChangeView& seen) {
           const bool begins = seen.position == 0;
           if (begins && (actions.size() >= commit_actions_max / 2 || looked_at >= changes_max))
             return false;
