@@ -11,9 +11,9 @@ HERE = pathlib.Path(__file__).resolve().parent / "src" / "mainstay"
 WORDS = [
     (r"\basync (def|with|for) ", r"\1 "),
     (r"\bawait ", ""),
-    (r"\bAsync(Client|Collection|Ledger|Transport|Stream)\b", lambda m: {
+    (r"\bAsync(ActorCalls|Client|Collection|Ledger|Transport|Stream)\b", lambda m: {
         "Transport": "SyncTransport", "Stream": "SyncStream"}.get(m[1], m[1])),
-    (r"_async_transport", "_sync_transport"),
+    (r"_async_(actors|transport)", r"_sync_\1"),
     (r"\bAsyncIterator\b", "Iterator"),
     (r"__aenter__", "__enter__"),
     (r"__aexit__", "__exit__"),
@@ -21,18 +21,20 @@ WORDS = [
 ]
 
 
-def made_from(source):
+def made_from(name):
+    source = (HERE / name).read_text(encoding="utf-8")
     _, _, body = source.partition('"""\n')  # without the words about itself
     for pattern, replacement in WORDS:
         body = re.sub(pattern, replacement, body)
-    return '"""The client for threads. Made from aio.py by make_sync.py: change that one."""\n' + body
+    return f'"""The client for threads. Made from {name} by make_sync.py: change that one."""\n' + body
 
 
 def main():
-    wanted = made_from((HERE / "aio.py").read_text(encoding="utf-8"))
-    if "--check" in sys.argv:
-        return 0 if (HERE / "client.py").read_text(encoding="utf-8") == wanted else 1
-    (HERE / "client.py").write_text(wanted, encoding="utf-8")
+    for source, target in (("aio.py", "client.py"), ("_async_actors.py", "_sync_actors.py")):
+        if "--check" not in sys.argv:
+            (HERE / target).write_text(made_from(source), encoding="utf-8")
+        elif (HERE / target).read_text(encoding="utf-8") != made_from(source):
+            return 1
     return 0
 
 

@@ -60,8 +60,9 @@ TEST_F(ServiceFilesTest, ABuiltInKindNeedsNoLibrary) {
 
 TEST_F(ServiceFilesTest, MistakesNameFileAndCause) {
   write("a.toml", "kind = \"nothing\"\n");
-  EXPECT_THAT(mistake(),
-              HasSubstr("a.toml: unknown service kind 'nothing'. Available kinds: backup, "));
+  EXPECT_THAT(
+      mistake(),
+      HasSubstr("a.toml: unknown service kind 'nothing'. Available kinds: actor, backup, "));
   write("a.toml", "kind = \"low-stock\"\n[settings]\nledgre = \"x\"\n");
   EXPECT_THAT(mistake(), HasSubstr("ledgre"));
   write("a.toml", "kind = \"x\"\nlibrary = \"missing.so\"\n");

@@ -9,6 +9,7 @@ from decimal import Decimal
 from typing import Iterator, Callable, Iterable, Mapping, Sequence, TypeVar
 
 from . import _calls, _feed, _json, errors
+from ._sync_actors import ActorCalls
 from ._sync_transport import SyncStream, SyncTransport
 from ._calls import UNSET, ChangePage, Page
 from ._context import find_context, token_now_in, trust
@@ -23,7 +24,7 @@ T = TypeVar("T")
 Where = Mapping[str, str]
 
 
-class Client:
+class Client(ActorCalls):
     """Talks to a cluster through any of its nodes. A call is repeated, at other nodes too, under
     the same operation id until its time-out (seconds), so a failover shows as delay. Use it from
     any number of threads."""
@@ -146,31 +147,6 @@ class Client:
         """Makes the outcome of a write final: afterwards it is "committed" or "refused", or "fenced"
         and will never happen. May be repeated."""
         return self._run(_calls.fence(operation), timeout)
-
-    # --- durable actors ---
-
-    def call(self, kind: str, key: str, method: str, body: JSON = None, *,
-                   operation: str | None = None, timeout: float | None = None) -> JSON:
-        """Runs one turn of an actor and returns its reply. Raises Conflict if the handler refuses
-        or fails. After OutcomeUnknown, repeat the call with the same `operation`. operation() and
-        fence() do not cover actors."""
-        return self._run(_calls.actor_call(kind, key, method, body, operation, {}), timeout)
-
-    def send(self, kind: str, key: str, method: str, body: JSON = None, *,
-                   operation: str | None = None, timeout: float | None = None) -> str:
-        """Stores a message for an actor, and returns its ID for call_result()."""
-        call = _calls.actor_call(kind, key, method, body, operation, {"Prefer": "respond-async"})
-        stored = self._run(call, timeout)
-        return str(stored["id"])
-
-    def call_result(self, kind: str, key: str, id: str, *,
-                          timeout: float | None = None) -> dict[str, JSON]:
-        """The `state` of a call or message, with its `reply` or `error`."""
-        return self._run(_calls.actor(kind, key, "calls", id), timeout)
-
-    def actor(self, kind: str, key: str, *, timeout: float | None = None) -> dict[str, JSON]:
-        """An actor's `state`, `timers`, `messages` and `dead_letters`."""
-        return self._run(_calls.actor(kind, key), timeout)
 
     # --- the change feed ---
 
