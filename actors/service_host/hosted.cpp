@@ -235,7 +235,7 @@ void Hosted::prepare(record::Command& command) const {
 Result<record::Outcome> Hosted::run(const record::Command& command) {
   if (auto rejection = rejection_of_malformed(command, *definition_)) return *std::move(rejection);
   TRY(instance_->check_open());
-  const auto is_fenced = [&](const Result<record::Outcome>& answer) {
+  const auto is_fenced = [this, &command](const Result<record::Outcome>& answer) {
     return answer && (placement::is_over(placement::services, *answer, command) ||
                       (tenure_.term != 0 && placement::is_term_over(*answer, command)));
   };

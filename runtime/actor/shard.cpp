@@ -95,9 +95,11 @@ bool Shard::has_work() const {
 
 std::optional<Shard::Submission> Shard::next() {
   for (std::uint64_t kind = 0; kind < chores_.size(); ++kind)
-    if (auto command = std::exchange(chores_[kind].command, {})) {
-      chores_[kind].is_in_flight = true;
-      return Submission{kind, *std::move(command)};
+    if (auto& chore = chores_[kind]; chore.command) {
+      Submission submission{kind, *std::move(chore.command)};
+      chore.command.reset();
+      chore.is_in_flight = true;
+      return submission;
     }
   if (!has_work()) return std::nullopt;
   const MonotonicTime now = clock_.monotonic();

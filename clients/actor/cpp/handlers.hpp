@@ -1,3 +1,4 @@
+// The handlers of this kind of actor, which the program and its test share.
 #pragma once
 
 #include "runtime/actor/actor.hpp"
