@@ -13,22 +13,28 @@ class ActorCalls:
     def _run(self, call: _calls.Call[T], timeout: float | None) -> T:
         raise NotImplementedError
 
-    def call(self, kind: str, key: str, method: str, body: JSON = None, *,
-                   operation: str | None = None, timeout: float | None = None) -> JSON:
+    def call(
+        self, kind: str, key: str, method: str, body: JSON = None, *,
+        operation: str | None = None, timeout: float | None = None
+    ) -> JSON:
         """Runs one turn of an actor and returns its reply. Raises Conflict if the handler refuses
         or fails. After OutcomeUnknown, repeat the call with the same `operation`. operation() and
         fence() do not cover actors."""
         return self._run(_calls.actor_call(kind, key, method, body, operation, {}), timeout)
 
-    def send(self, kind: str, key: str, method: str, body: JSON = None, *,
-                   operation: str | None = None, timeout: float | None = None) -> str:
+    def send(
+        self, kind: str, key: str, method: str, body: JSON = None, *,
+        operation: str | None = None, timeout: float | None = None
+    ) -> str:
         """Stores a message for an actor, and returns its ID for call_result()."""
         call = _calls.actor_call(kind, key, method, body, operation, {"Prefer": "respond-async"})
         stored = self._run(call, timeout)
         return str(stored["id"])
 
-    def call_result(self, kind: str, key: str, id: str, *,
-                          timeout: float | None = None) -> dict[str, JSON]:
+    def call_result(
+        self, kind: str, key: str, id: str, *,
+        timeout: float | None = None
+    ) -> dict[str, JSON]:
         """The `state` of a call or message, with its `reply` or `error`."""
         return self._run(_calls.actor(kind, key, "calls", id), timeout)
 
