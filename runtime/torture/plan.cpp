@@ -280,6 +280,7 @@ std::vector<Fault> make_plan(const PlanOptions& options) {
   SeededRandom random{options.seed}, programs{~options.seed};
   Deck deck{random, kinds_planned(options)};
   bool finalized = false;
+  std::uint64_t mix = options.seed;
   std::vector<Fault> plan;
   Millis at = warm_up;
   for (;;) {
@@ -296,6 +297,9 @@ std::vector<Fault> make_plan(const PlanOptions& options) {
     fault.lasts = draw_length(fault.kind, random);
     if (has_direction(fault.kind)) fault.deaf = random.between(0, 1) == 1;
     if (options.two_programs) fault.others = draw_others(fault, options.nodes, programs);
+    // Restarts of the whole cluster are too rare to reach every mix of programs by chance.
+    if (options.two_programs && fault.kind == FaultKind::kill_all)
+      fault.others = static_cast<std::uint32_t>(mix++ % (1U << options.nodes));
     fault.at = at;
     // Time for what it leaves behind to heal.
     at += fault.lasts + Millis{random.between(1500, 3500)};
