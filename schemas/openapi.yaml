@@ -563,6 +563,7 @@ paths:
     parameters:
       - $ref: "#/components/parameters/actor_kind"
       - $ref: "#/components/parameters/actor_key"
+      - $ref: "#/components/parameters/actor_key_in_query"
       - {name: method, in: path, required: true, schema: {type: string}, example: add, description: The name of the method.}
     post:
       operationId: callActor
@@ -607,6 +608,7 @@ paths:
     parameters:
       - $ref: "#/components/parameters/actor_kind"
       - $ref: "#/components/parameters/actor_key"
+      - $ref: "#/components/parameters/actor_key_in_query"
     get:
       operationId: getActor
       summary: Read an actor's state, timers, messages and dead letters
@@ -631,6 +633,7 @@ paths:
     parameters:
       - $ref: "#/components/parameters/actor_kind"
       - $ref: "#/components/parameters/actor_key"
+      - $ref: "#/components/parameters/actor_key_in_query"
       - {name: id, in: path, required: true, schema: {type: string}, example: call-1, description: The idempotency key of the call.}
     get:
       operationId: getActorCall
@@ -3208,6 +3211,7 @@ components:
         read /v1/region/changes. A token can be limited to specific collections. If auth.enabled is false, no token is required.
   parameters:
     actor_kind: {name: kind, in: path, required: true, schema: {type: string}, example: counter, description: The kind of the actor.}
+    actor_key_in_query: {name: key, in: query, schema: {type: string}, description: "The key of the actor, if the path has `-` for it."}
     actor_key:
       name: key
       in: path

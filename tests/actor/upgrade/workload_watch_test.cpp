@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/placement/rows.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/unit/api/fake_backend.hpp"
@@ -89,14 +91,23 @@ TEST_F(WorkloadWatchTest, AFailureWithoutABaselinePausesTheUpgradeOnce) {
 
 TEST_F(WorkloadWatchTest, AnAdapterThatStallsAfterItHasWorkedOnlyHoldsTheUpgrade) {
   tables = &placement::adapters;
-  backend.declare(tables->nodes);
+  for (const char* name : {tables->nodes, tables->placed, integration::hub::paths})
+    backend.declare(name);
+  placement::Placement placed;
+  placed.name = "audit", placed.node = 1, placed.boot = "b", placed.epoch = 1;
+  apply(record::single(record::put_action(tables->placed, "audit", to_value(*tables, placed))));
   report("running", 1);
   upgrade_node();
   report("running", 1);
   watch = {};
-  report("running", 200, "the ERP is down");
+  integration::PathRow path;
+  path.adapter = "audit", path.path = "source", path.trouble = "the ERP is down";
+  const record::Action trouble = put_path(path);
+  apply(record::single(trouble));
+  report("running", 200);
   EXPECT_EQ(watch.fault(plan), "");
   EXPECT_FALSE(watch.is_settled(plan));
+  apply(record::single(record::remove_action(trouble.collection, trouble.key)));
   report("running", 1);
   EXPECT_TRUE(watch.is_settled(plan));
 }

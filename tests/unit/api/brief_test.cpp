@@ -60,12 +60,13 @@ class BriefTest : public testing::Test, protected ApiFixture {
   std::string token_;
 };
 
-TEST_F(BriefTest, OnlyTheRoutesOfOneRecordAre) {
+TEST_F(BriefTest, OnlyTheRoutesOfOneRecordAndActorCallsAre) {
   for (const auto& route : router.routes()) {
     http::Request head;
     head.method = route.method;
     head.target = route.pattern + "?prefix=/records/";
-    EXPECT_EQ(is_brief(head), route.pattern == "/v1/collections/{collection}/records/{key}")
+    EXPECT_EQ(is_brief(head), route.pattern == "/v1/collections/{collection}/records/{key}" ||
+                                  route.pattern == "/v1/actors/{kind}/{key}/{method}")
         << route.pattern;
   }
 }

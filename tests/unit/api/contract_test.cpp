@@ -158,14 +158,18 @@ class ContractTest : public testing::Test {
     using ApiFixture::Fields;
     using ApiFixture::text_of;
 
-    static ApiOptions with_echoing_actors(ApiOptions given) {
+    static ApiOptions with_actors_and_alerts(ApiOptions given) {
       given.call_actor = [](const wire::ActorCall& call, MonotonicTime, bool, const auto& done) {
         done(wire::ActorReply{{}, call.body});
+      };
+      given.test_alerts = [](const auto& done) {
+        done(json::parse(
+            R"({"node":1,"channels":[{"channel":"mail","delivered":true,"problem":""}]})"));
       };
       return given;
     }
 
-    Node() : ApiFixture{with_echoing_actors(with_definitions())} {
+    Node() : ApiFixture{with_actors_and_alerts(with_definitions())} {
       backend.declare("orders", R"({"indexes":[{"name":"by-item","pointer":"/item"}]})");
       backend.declare("stock",
                       R"({"kind":"ledger","ledger":{"dimensions":["item","lot","location","unit"],)"
@@ -441,6 +445,7 @@ TEST_F(ContractTest, UnknownMembersAndMissingBodiesAreRefused) {
         check_answer(operation, none);
       }
       if (operation.path.ends_with("/records/{key}")) continue;  // any JSON is a value
+      if (operation.path.ends_with("/{method}")) continue;       // The actor judges its own body.
       example.value.set("nonsense", Value::number("1"));
       example.text = json::to_text(example.value);
       const auto answer = send(operation, example, operation.target());
@@ -454,6 +459,7 @@ TEST_F(ContractTest, UnknownMembersAndMissingBodiesAreRefused) {
 TEST_F(ContractTest, HeaderParametersAreRead) {
   for (const Operation& operation : operations())
     for (const std::string& name : operation.names_in("header")) {
+      if (name == "Prefer") continue;  // RFC 7240 requires unknown preferences to be ignored.
       const Example example = examples_of(operation).front();
       Node node;
       node.add_target_of(operation);

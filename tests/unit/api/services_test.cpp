@@ -84,9 +84,13 @@ TEST_F(ServicesTest, AllShardsPauseInOneTransaction) {
   for (const char* name : {"order", "order.1", "order.2"})
     row.candidates.push_back({name, "actor", "h", false, "", ""});
   put_row(backend, services.nodes, "3", to_value(services, row));
-  const record::Revision before = backend.revision();
+  backend.commands.clear();
   EXPECT_LT(ask(Method::post, "/v1/services/order/pause").status, 300);
-  EXPECT_EQ(backend.revision(), before + 1);
+  int placing = 0;  // Another command writes the audit entry.
+  for (const record::Command& command : backend.commands)
+    if (!command.actions.empty() && command.actions.front().collection == services.placed)
+      ++placing;
+  EXPECT_EQ(placing, 1);
   for (const auto& shard : row.candidates) EXPECT_TRUE(placed(shard.name).paused);
   EXPECT_EQ(ask(Method::post, "/v1/services/order.1/resume").status, 200);
   for (const auto& shard : row.candidates) EXPECT_FALSE(placed(shard.name).paused);

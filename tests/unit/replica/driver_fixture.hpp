@@ -73,7 +73,8 @@ class TestNode final : public Effects {
         for (; told_applied < applied.size(); ++told_applied)
           if (const auto& entry = applied[told_applied];
               entry.kind == consensus::EntryKind::version && follows_versions)
-            driver->set_version(wire::decode_version_change(entry.payload.view()).value().to);
+            if (const auto change = wire::decode_version_change(entry.payload.view()))
+              driver->set_version(change->to);
         driver->applied(applied.back().index, {}, work_left);
       }
       driver->run(1000);

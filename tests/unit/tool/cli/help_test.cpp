@@ -4,6 +4,7 @@
 #include <set>
 
 #include "runtime/tool/cli/examples.hpp"
+#include "tests/unit/api/hub_rows.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -125,6 +126,7 @@ using AliasTest = ToolTest;
 TEST_F(AliasTest, ADryRunChangesNothing) {
   EXPECT_EQ(ok({"put", "orders", "A-1", "1", "--dry-run"}), "would create orders/A-1\n");
   EXPECT_EQ(tool({"get", "orders", "A-1"}).code, 3);
+  api::fill_services(node_.backend);
   EXPECT_THAT(ok({"backup", "run", "backup", "--differential", "--dry-run"}),
               HasSubstr("a differential backup"));
 }

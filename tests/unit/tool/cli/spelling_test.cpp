@@ -18,7 +18,8 @@ TEST(Spelling, NamesTheNearCommandOrOption) {
       {{"flow", "status", "--endpont=a:1"}, "Did you mean '--endpoint'?"},
       {{"rollback"}, "unknown command 'rollback'. Did you mean 'upgrade rollback'?"},
       {{"show"},
-       "Did you mean 'collection show' or 'certs show' or 'retention show' or 'conflict show'?"},
+       "Did you mean 'collection show' or 'certs show' or 'retention show' or 'conflict show' or "
+       "'actor show'?"},
       {{"upgrade", "rolback"}, "Did you mean 'upgrade rollback'?"},
       {{"upgrade", "back", "--dryrun"}, "Did you mean '--dry-run'?"},
       {{"help", "backup", "lst"}, "Did you mean 'backup list'?"},
