@@ -86,10 +86,12 @@ Result<void> Workbook::select_best() {
     if (sheet.is_hidden) continue;
     TRY(select(sheet));
     auto rows = rows_of(parts_, sheet_, merged_, form_.cells);
-    auto opened = rows ? text::Table::open_sheet(*std::move(rows), table_) : Failure{rows.error()};
+    const bool has_rows = rows.has_value();
+    auto opened =
+        has_rows ? text::Table::open_sheet(*std::move(rows), table_) : Failure{rows.error()};
     if (!opened) {
       const std::string& message = opened.error().message;
-      if (!rows || !lacks_header(opened.error()))
+      if (!has_rows || !lacks_header(opened.error()))
         return fail(opened.error().code, fmt::format("sheet '{}': {}", sheet.name, message));
       if (!no_header || no_header->code == Errc::not_found) no_header = opened.error();
       continue;
