@@ -59,6 +59,8 @@ def event(needs="", sets="", clears="", ends="", weight=1):
     `needs` is a condition on the flags. `ends` names an outage, which the event needs and clears."""
     def register(action):
         name = action.__name__.replace("_", "-")
+        if name in KINDS:
+            raise ValueError(f"two events have the name {name}")
         KINDS[name] = Kind(name, action, f"{needs} {ends}".strip(), sets, clears, ends, weight)
         return action
     return register

@@ -23,7 +23,7 @@ def define_alerts(world, dice):
 
 
 @event("alerting !old-release !link-cut !peer-down !repository-away")
-def token_nears_expiry(world, _):
+def token_raises_an_alert(world, _):
     """The administrator revokes the token after the alert has arrived, and is told that the problem has ended."""
     name = f"scanner-{next(world.numbers)}"
     expires = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(world.clock.now() + 3 * DAY))
