@@ -201,7 +201,7 @@ void Notifier::serve(const Channel& channel, const Peers& peers) {
     }
     Millis wait = std::min(definition_->delay / 2, retry_wait_max);
     if (result.delivered) {
-      tracker_.record_sent(channel.name, outbox.notices, parts_.clock->wall());
+      tracker_.record_sent(outbox.channel, outbox.notices, parts_.clock->wall());
       wait = is_heartbeat ? std::min(definition_->delay, heartbeat_interval_max) : Millis{0};
     }
     outbox.next_attempt = now + std::max(wait, message_gap_min);
@@ -211,13 +211,14 @@ void Notifier::serve(const Channel& channel, const Peers& peers) {
     outbox.next_attempt = std::max(outbox.next_attempt, now + message_gap_min);
   if (now < outbox.next_attempt) return;
   outbox.notices = is_heartbeat ? std::vector<Notice>{}
-                                : tracker_.due(channel.name, *definition_, parts_.clock->wall());
+                                : tracker_.due(channel, *definition_, parts_.clock->wall());
   // If no channel works, a missing heartbeat is the only way left to tell somebody.
   if (is_heartbeat ? reaches_nobody() : outbox.notices.empty()) return;
   if (is_heartbeat && !is_settled() && settled_peers_reach_nobody(*definition_, peers)) return;
   const Message message = message_of(*definition_, outbox.notices);
   if (!is_heartbeat) log_info("alerts", "sending to {}: {}", channel.name, title_of(message));
   outbox.delivery = parts_.send(channel, message, stop_.get_token());
+  outbox.channel = channel;
   outbox.status.sending = true;
 }
 

@@ -64,6 +64,7 @@ class Notifier {
   struct Outbox {
     std::future<Delivery> delivery;  // It is valid while `notices` are being sent.
     std::vector<Notice> notices;
+    Channel channel;  // The definition may change during the delivery.
     MonotonicTime next_attempt;
     doctor::ChannelStatus status;
   };

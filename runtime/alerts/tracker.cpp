@@ -36,6 +36,13 @@ std::string id_of(const doctor::Problem& problem) {
   return tls::sha256_hex(identity).substr(0, 16);
 }
 
+// The status reports carry only a hash, because a URL often contains a key.
+std::string receiver_of(const Channel& channel) {
+  std::string addresses = channel.url;
+  for (const std::string& to : channel.to) addresses.append("\n").append(to);
+  return tls::sha256_hex(addresses).substr(0, 8);
+}
+
 Millis delay_of(const doctor::Problem& problem, const Definition& definition) {
   const bool is_maintenance = problem.code == "version-mix" || problem.code == "forgotten-drain";
   if (is_maintenance) return definition.delay * 60;
@@ -158,10 +165,11 @@ void Tracker::observe(const Reading& reading, const Definition& definition) {
   });
 }
 
-std::vector<Notice> Tracker::due(const std::string& channel, const Definition& definition,
+std::vector<Notice> Tracker::due(const Channel& channel, const Definition& definition,
                                  WallTime now) const {
   std::vector<Notice> notices;
   bool is_due = false;
+  const std::string receiver = receiver_of(channel);
   for (const auto& entry : alerts_) {
     const Alert& alert = entry.second;
     const auto add = [&](Notice::Status status, Millis waited, Millis wait) {
@@ -173,15 +181,17 @@ std::vector<Notice> Tracker::due(const std::string& channel, const Definition& d
                              ? problem
                              : bare_problem(problem.code, is_critical(problem), problem.subject)});
     };
-    const auto sent = alert.sent.find(channel);
+    const auto sent = alert.sent.find(channel.name);
     const Millis delay = delay_of(alert.problem, definition);
     if (sent == alert.sent.end() || sent->second.resolved) {
       if (alert.present)
         add(Notice::Status::firing, alert.lasted, delay);
-      else if (alert.gone_for && is_owed(alert.sent, channel))
+      else if (alert.gone_for && is_owed(alert.sent, channel.name))
         add(Notice::Status::resolved, *alert.gone_for, definition.delay);
     } else if (alert.gone_for) {
       add(Notice::Status::resolved, *alert.gone_for, definition.delay);
+    } else if (alert.present && sent->second.receiver != receiver) {
+      add(Notice::Status::firing, alert.lasted, delay);
     } else if (alert.present && alert.lasted >= delay && is_critical(alert.problem)) {
       add(Notice::Status::reminder, age_of(sent->second.time_ms, now), definition.repeat);
     }
@@ -196,7 +206,7 @@ std::vector<Notice> Tracker::due(const std::string& channel, const Definition& d
   return notices;
 }
 
-void Tracker::record_sent(const std::string& channel, const std::vector<Notice>& notices,
+void Tracker::record_sent(const Channel& channel, const std::vector<Notice>& notices,
                           WallTime now) {
   for (const Notice& notice : notices) {
     const auto [at, is_new] = alerts_.try_emplace(notice.id);
@@ -205,9 +215,9 @@ void Tracker::record_sent(const std::string& channel, const std::vector<Notice>&
       alert.problem = notice.problem;
       alert.summary = notice.summary;
     }
-    Sent& sent = alert.sent[channel];
+    Sent& sent = alert.sent[channel.name];
     sent = {std::max(sys::millis_of(now), sent.time_ms + 1),
-            notice.status == Notice::Status::resolved};
+            notice.status == Notice::Status::resolved, receiver_of(channel)};
   }
 }
 
@@ -220,8 +230,10 @@ json::Value Tracker::shared() const {
       if (channel.starts_with(owed_prefix) &&
           !(alert.gone_for && is_owed(alert.sent, channel.substr(1))))
         continue;
-      channels.push_back(to_json(doctor::Params{
-          {"channel", channel}, {"time_ms", sent.time_ms}, {"resolved", sent.resolved}}));
+      channels.push_back(to_json(doctor::Params{{"channel", channel},
+                                                {"time_ms", sent.time_ms},
+                                                {"resolved", sent.resolved},
+                                                {"receiver", sent.receiver}}));
     }
     if (channels.empty()) continue;
     items.push_back(to_json(doctor::Params{{"id", id},
@@ -242,7 +254,8 @@ std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition
     if (is_ignored(text_of(item, "code"), definition)) continue;
     for (const json::Value& entry : items_at(item, "sent")) {
       const std::string channel = text_of(entry, "channel");
-      const Sent sent{number_at(entry, "time_ms"), flag_at(entry, "resolved")};
+      const Sent sent{number_at(entry, "time_ms"), flag_at(entry, "resolved"),
+                      text_of(entry, "receiver")};
       if (!is_kept(channel, sent, definition, now)) continue;
       const auto [at, is_new] = alerts_.try_emplace(text_of(item, "id"));
       Alert& alert = at->second;

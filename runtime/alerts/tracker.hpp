@@ -28,9 +28,8 @@ class Tracker {
  public:
   void observe(const Reading& reading, const Definition& definition);
   // Empty if no message is due. Otherwise, it includes the notices that would follow shortly.
-  std::vector<Notice> due(const std::string& channel, const Definition& definition,
-                          WallTime now) const;
-  void record_sent(const std::string& channel, const std::vector<Notice>& notices, WallTime now);
+  std::vector<Notice> due(const Channel& channel, const Definition& definition, WallTime now) const;
+  void record_sent(const Channel& channel, const std::vector<Notice>& notices, WallTime now);
 
   json::Value shared() const;
   // Takes another node's shared(). Returns the channels that have received something new.
@@ -42,6 +41,7 @@ class Tracker {
   struct Sent {
     std::uint64_t time_ms = 0;
     bool resolved = false;
+    std::string receiver;  // A hash of the addresses that the channel had then.
   };
   struct Alert {
     doctor::Problem problem;

@@ -154,6 +154,31 @@ TEST_F(Notifiers, ARollingRestartNeitherSendsNorForgets) {
   EXPECT_EQ(run(90), Texts{"-token-expiring"});
 }
 
+TEST_F(Notifiers, AChangedReceiverHearsOfTheOpenAlertsOnce) {
+  announce_token();
+  for (const auto& order : {std::vector<std::uint64_t>{1, 2, 3}, {3, 2, 1}}) {
+    for (const std::uint64_t id : order)
+      own_files.emplace(id, std::make_shared<const Definition>(definition));
+    definition.channels[0].url += "/hidden";
+    Texts all;
+    for (const std::uint64_t id : order) {
+      own_files.erase(id);
+      for (const std::string& text : run(30)) all.push_back(text);
+    }
+    EXPECT_EQ(all, Texts{"+token-expiring"});
+  }
+  EXPECT_EQ(nodes.at(1)->status().find("hidden"), std::string::npos);
+  definition.channels[0].to = {"night@example.org"};
+  EXPECT_EQ(run(2), Texts{"+token-expiring"});
+  definition.channels[0].to = {"day@example.org"};  // The last delivery is not recorded yet.
+  EXPECT_EQ(run(30), Texts{"+token-expiring"});
+  definition.channels[0].secret = "rotated";
+  start(1);
+  EXPECT_EQ(run(200), Texts{});
+  tokens.clear();
+  EXPECT_EQ(run(90), Texts{"-token-expiring"});
+}
+
 TEST_F(Notifiers, ANodeThatKeepsCrashingIsReportedOnce) {
   std::size_t messages = 0;
   for (int round = 0; round < 30; ++round) {
