@@ -127,15 +127,28 @@ bool is_ours(const Call& call, const NewToken& made) {
   return found && found->record && !found->record->tombstone;
 }
 
+// Names are not unique, so the caller needs the ID of the token that `revision` created.
+Error lost_secret_error(const Call& call, record::Revision revision) {
+  std::string id;
+  if (const auto view = call.backend().view())
+    (*view)->scan_records(tokens, "", "", [&](std::string_view key, const record::Record& row) {
+      if (!row.tombstone && row.created_revision == revision) id = key;
+      return id.empty();
+    });
+  return {
+      Errc::conflict,
+      "an earlier attempt of this request created a token, and its secret cannot be shown again. " +
+          (id.empty() ? "Revoke that token if `mainstay token list` still shows it"
+                      : "Revoke that token with `mainstay token revoke " + id + "`") +
+          ". Then create a new one, without reusing the Idempotency-Key (--operation). If the "
+          "cluster is slow, allow a longer deadline"};
+}
+
 Response made_response(const Call& call, const NewToken& made, const record::Outcome& outcome,
                        const std::string& operation) {
   // The secret went with the first answer and is kept nowhere.
   if (outcome.replayed && !is_ours(call, made))
-    return failure_response(
-        Error{Errc::conflict,
-              "a token was already created with this Idempotency-Key, and its secret cannot be "
-              "shown again. Revoke that token and create a new one with a different key"},
-        operation, call.instance());
+    return failure_response(lost_secret_error(call, outcome.revision), operation, call.instance());
   Response response = http::json_response(
       201, "{\"id\":\"" + made.id + "\",\"token\":\"" + made.text + "\"," +
                token_members(made.record) + ",\"operation\":" + json_string(operation) +

@@ -6,6 +6,7 @@ import argparse
 import json
 import os
 import pathlib
+import re
 import signal
 import socket
 import subprocess
@@ -57,6 +58,14 @@ class DataTest(ToolTest):
             [str(self.cluster.tool), "token", "create", "app", "--deadline", "50s", "--endpoint", endpoints], env=PLAIN_ENVIRONMENT))
         self.addCleanup(tool.kill)
         self.assertRegex(self.enterContext(slow.accept()[0]).recv(65536), rb"Mainstay-Deadline-Ms: 2\d{4}\r")
+
+    def test_a_token_whose_secret_was_lost_is_named(self):
+        tool = self.cluster.run_tool
+        create = ("token", "create", "app", "--json", "--deadline", "50s", "--operation")
+        ids = {key: json.loads(tool(*create, key))["id"] for key in ("before", "lost", "after")}
+        tool(*re.search("`mainstay (token revoke .*)`", tool(*create, "lost", check=False).stderr)[1].split())
+        self.assertEqual({json.loads(line)["id"] for line in tool("token", "list", "--json").splitlines()}, {ids["before"], ids["after"]})
+        self.assertIn("if `mainstay token list` still shows it", tool(*create, "lost", check=False).stderr)
 
     def test_an_import_that_is_killed_goes_on_and_doubles_nothing(self):
         self.cluster.run_tool("collection", "declare", "stock",
