@@ -19,16 +19,20 @@ struct ServiceLettersRequest {
   std::string service;
   ListRequest list;
   ReadNeed need;
+  Result<void> sees_changes;  // Failed changes can come from any collection.
 };
 
 Result<ServiceLettersRequest> service_letters_request_of(const Call& call) {
-  TRY(need_flows(call.principal, {dead_letters::collection}));
+  const auto sees_changes = need_flows(call.principal, {dead_letters::collection});
+  // Access to a kind of actor includes its failed messages, as in GET /v1/actors/KIND/KEY.
+  if (!sees_changes && !call.principal.need_collection(call.request.captures.at(0)))
+    return Failure{sees_changes.error()};
   TRY_ASSIGN(const std::string service, placed_name_of(call.request, placement::services));
   TRY_ASSIGN(const ListRequest list, plain_list_of(call.request));
   if (!list.after.empty() && !dead_letters::is_id(list.after))
     return fail(Errc::invalid_argument,
                 "the parameter 'after' must be the ID of a dead letter, such as 4711-0");
-  return ServiceLettersRequest{service, list, list.need};
+  return ServiceLettersRequest{service, list, list.need, sees_changes};
 }
 
 // The value is given as text, because it can be nested too deeply to become a field.
@@ -42,11 +46,13 @@ json::Value service_letter_value(const record::StateReader& view, dead_letters::
 
 Result<http::Response> service_letters_page(const record::StateReader& view,
                                             const ServiceLettersRequest& asked) {
+  if (!asked.sees_changes && !view.find_collection(mail::collection_of(asked.service)))
+    return Failure{asked.sees_changes.error()};
   TRY(check_placed(view, placement::services, asked.service));
   Page page{"letters", asked.list.limit};
   std::string last;
   dead_letters::scan(view, asked.service, asked.list.after, [&](dead_letters::Letter letter) {
-    if (!page.take_row()) return false;
+    if (!asked.sees_changes || !page.take_row()) return false;
     last = letter.id();
     json::append_text(page.begin_item(), service_letter_value(view, std::move(letter)));
     return true;

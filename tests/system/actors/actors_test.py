@@ -50,13 +50,13 @@ class ActorsTest(unittest.TestCase):
         self.addCleanup(scratch.remove, self.place)
         self.services = self.place / "services"
 
-    def start(self, nodes, *settings, backups=False, **definition):
+    def start(self, nodes, *settings, backups=False, token=None, **definition):
         deploy(self.services, *settings, **definition)
-        self.cluster = Cluster(self.place / "cluster", nodes, OPTIONS.build, {"services.directory": str(self.services)})
+        self.cluster = Cluster(self.place / "cluster", nodes, OPTIONS.build, {"services.directory": str(self.services)}, token=token)
         self.addCleanup(self.cluster.stop)
         self.backups = Backups(self.place / "backups", self.cluster) if backups else None
         self.cluster.start()
-        self.client = self.enterContext(mainstay.Client(self.cluster.endpoints, timeout=60))
+        self.client = self.enterContext(mainstay.Client(self.cluster.endpoints, token=token, timeout=60))
 
     def http(self, method, path, body=None, node=1, **headers):
         client = self.cluster.client([node], timeout=30)
@@ -76,6 +76,19 @@ class ActorsTest(unittest.TestCase):
 
     def wait_logged(self, text):
         wait_until(lambda: any(text in log.read_text(errors="replace") for log in self.place.rglob("*.log")), 60, f"the log says {text}")
+
+    def test_a_restricted_token_lists_only_the_dead_letters_of_its_actors(self):
+        self.start(1, backups=True, token="bootstrap-token")
+        self.client.send("probe", "A", "misbehave", {"how": "crash"})
+        letter, = wait_until(lambda: self.client.actor("probe", "A")["dead_letters"], 60, "the message has failed")
+        tool = self.cluster.run_tool
+        own, other = [tool("token", "create", grant, "--role", "writer", "--collection", grant).strip() for grant in ("probe", "backup")]
+        self.cluster.token = own
+        self.assertEqual(json.loads(tool("service", "dead-letters", "probe", "--json")), letter)
+        self.assertEqual(tool("service", "discard", "probe", letter["id"], check=False).returncode, 7)
+        self.cluster.token = other
+        for service in ("probe", "backup"):
+            self.assertEqual(tool("service", "dead-letters", service, check=False).returncode, 7)
 
     def test_calls_messages_timers_and_changes_work_through_every_node(self):
         self.start(3, FOLLOW, shards=3)
