@@ -68,6 +68,23 @@ auto read_list(const Fetch& fetch, const std::string& path, std::string_view mem
   }
 }
 
+// The rows of a standby or of an outdated node grow old while the adapter works elsewhere.
+void collect_adapters(const Fetch& fetch, Evidence& evidence) {
+  const auto with_reconciliations = [&](const json::Value& row) {
+    AdapterSeen adapter = adapter_of(row);
+    adapter.reconciliations =
+        read_list(fetch, "/v1/adapters/" + http::percent_encode(adapter.name) + "/reconciliations",
+                  "reconciliations", reconciliation_of, evidence.unseen);
+    if (const std::string state = text_of(row, "state"); state == "standby" || state == "unknown") {
+      adapter.oldest_pending = 0;
+      for (ReconciliationSeen& seen : adapter.reconciliations) seen.every_ms = 0;
+    }
+    return adapter;
+  };
+  evidence.adapters =
+      read_list(fetch, "/v1/adapters", "adapters", with_reconciliations, evidence.unseen);
+}
+
 void collect_backups(const Fetch& fetch, Evidence& evidence) {
   const std::size_t failures = evidence.unseen.size();
   evidence.backups = read_list(fetch, "/v1/backups", "backups", backup_of, evidence.unseen);
@@ -107,11 +124,7 @@ void collect_region(const Fetch& fetch, Evidence& evidence) {
 void collect_stored_state(const Fetch& fetch, Evidence& evidence) {
   std::vector<Unseen>& unseen = evidence.unseen;
   evidence.collections = read_list(fetch, "/v1/collections", "collections", collection_of, unseen);
-  evidence.adapters = read_list(fetch, "/v1/adapters", "adapters", adapter_of, unseen);
-  for (AdapterSeen& adapter : evidence.adapters)
-    adapter.reconciliations =
-        read_list(fetch, "/v1/adapters/" + http::percent_encode(adapter.name) + "/reconciliations",
-                  "reconciliations", reconciliation_of, unseen);
+  collect_adapters(fetch, evidence);
   evidence.services = read_list(fetch, "/v1/services", "services", service_of, unseen);
   collect_backups(fetch, evidence);
   collect_region(fetch, evidence);

@@ -17,6 +17,8 @@ constexpr std::int64_t effect_seconds_max = 600;
 constexpr std::int64_t doubt_seconds_max = 24 * 3600;
 // A reconciliation that missed so many of its times does not run.
 constexpr std::uint64_t runs_missed_max = 3;
+// Three heartbeats can take hours, and the adapter's state is "failing" from the first error on.
+constexpr std::uint64_t failing_path_age_ms_max = 60'000;
 
 std::int64_t seconds_since(const Evidence& evidence, std::int64_t unix_seconds) {
   return std::chrono::duration_cast<std::chrono::seconds>(evidence.now.time_since_epoch()).count() -
@@ -107,10 +109,14 @@ std::string because(const std::string& trouble) {
   return trouble.empty() ? "" : ": " + trouble;
 }
 
+bool is_failing_path(const PathSeen& path) {
+  return !path.trouble.empty() && !path.left_alone && path.age_ms > failing_path_age_ms_max;
+}
+
 void heartbeat_overdue(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters)
     for (const PathSeen& path : adapter.paths)
-      if (path.overdue && !adapter.paused)
+      if ((path.overdue || is_failing_path(path)) && !adapter.paused)
         found.add(
             subject_of(adapter),
             fmt::format("{}: the last heartbeat (test message) that arrived is {} s old, but a "
@@ -123,6 +129,7 @@ void heartbeat_overdue(const Evidence& evidence, Found& found) {
              {"path", path.name},
              {"age_seconds", path.age_ms / 1000},
              {"every_seconds", path.every_ms / 1000},
+             {"early_warning", !path.overdue},
              {"detail", path.trouble}});
 }
 
@@ -248,8 +255,8 @@ constexpr std::array flows_table{
               "the external system has outdated data", lane_stuck},
     Condition{
         "heartbeat-overdue", Severity::warning,
-        "an adapter sends heartbeats (test messages) to check its data flow, and three in a row "
-        "did not arrive",
+        "an adapter has missed three heartbeats (test messages) in a row, or cannot read its "
+        "source",
         "real messages probably do not arrive either, although the adapter appears to be running",
         heartbeat_overdue},
     Condition{"counterpart-left-alone", Severity::warning,

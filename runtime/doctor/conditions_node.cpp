@@ -24,6 +24,8 @@ constexpr std::uint64_t restarts_max = 3;
 constexpr double late_ticks_share_max = 0.25;
 constexpr std::int64_t seconds_a_day = 24 * 3600;
 constexpr std::int64_t certificate_days_min = 30;
+// The same limit as in the Prometheus alert, because a new CA must reach every client.
+constexpr std::int64_t ca_days_min = 90;
 
 std::string name_of(const NodeSeen& node) {
   return node.id ? "node " + to_string(node.id) : node.address;
@@ -211,17 +213,20 @@ void certificate_expiring(const Evidence& evidence, Found& found) {
   const std::int64_t now = seconds_of(evidence.now);
   for (const Certificate& certificate : certificates_of(evidence))
     if (certificate.expires > now &&
-        certificate.expires - now < certificate_days_min * seconds_a_day)
-      found.add(certificate.subject,
-                fmt::format("{} expires in {} {}, at {}", certificate.what,
-                            (certificate.expires - now) / seconds_a_day,
-                            (certificate.expires - now) / seconds_a_day == 1 ? "day" : "days",
-                            time_text(certificate.expires)),
-                certificate.renew,
-                {{"node", certificate.node},
-                 {"certificate", certificate.kind},
-                 {"expires", time_value(certificate.expires)},
-                 {"days", (certificate.expires - now) / seconds_a_day}});
+        certificate.expires - now <
+            (certificate.kind == "ca" ? ca_days_min : certificate_days_min) * seconds_a_day)
+      found.add(
+          certificate.subject,
+          fmt::format("{} expires in {} {}, at {}", certificate.what,
+                      (certificate.expires - now) / seconds_a_day,
+                      (certificate.expires - now) / seconds_a_day == 1 ? "day" : "days",
+                      time_text(certificate.expires)),
+          certificate.renew,
+          {{"node", certificate.node},
+           {"certificate", certificate.kind},
+           {"expires", time_value(certificate.expires)},
+           {"days", (certificate.expires - now) / seconds_a_day},
+           {"early_warning", certificate.expires - now >= certificate_days_min * seconds_a_day}});
 }
 
 void queue_saturated(const Evidence& evidence, Found& found) {
@@ -412,7 +417,8 @@ constexpr std::array node_table{
               scrub_damage},
     Condition{"certificate-expired", Severity::critical, "a certificate has expired",
               "other nodes or clients cannot connect to this node", certificate_expired},
-    Condition{"certificate-expiring", Severity::warning, "a certificate expires within 30 days",
+    Condition{"certificate-expiring", Severity::warning,
+              "a certificate expires within 30 days, or the CA within 90",
               "after the certificate expires, other nodes or clients cannot connect to this node",
               certificate_expiring},
     Condition{

@@ -7,6 +7,9 @@
 
 #include <gmock/gmock.h>
 
+#include "runtime/base/json_members.hpp"
+#include "runtime/doctor/findings.hpp"
+
 namespace mainstay::doctor {
 namespace {
 
@@ -25,6 +28,54 @@ TEST(CollectStoredState, FollowsPagesAndNotesWhatItCannotRead) {
   ASSERT_EQ(evidence.unseen.size(), 1U);
   EXPECT_TRUE(evidence.unseen[0].forbidden);
   EXPECT_FALSE(evidence.reported) << "an unread list proves no service missing";
+}
+
+// Each finding's name is followed by "?" if it leaves the exit code at 0, and otherwise by "!".
+std::string verdicts_of(const Evidence& evidence, std::span<const Condition> table) {
+  std::string verdicts;
+  for (const Condition& condition : table)
+    for (const Finding& finding : find_problems(evidence, {&condition}))
+      verdicts.append(condition.name)
+          .append(flag_at(to_json(finding.params), "early_warning") ? "?" : "!");
+  return verdicts;
+}
+
+TEST(CollectStoredState, TheAgeOfCopiedRowsBlamesNoAdapter) {
+  for (const std::string state : {"running", "standby", "unknown"}) {
+    Evidence evidence;
+    evidence.now = WallTime{} + std::chrono::days{3};
+    collect_stored_state(
+        [&state](const std::string&) {
+          return json::parse(R"({"adapters":[{"adapter":"erp","state":")" + state + R"(",
+            "out":{"pending":1,"oldest_pending":"1970-01-02T00:00:00Z"}}],
+            "reconciliations":[{"every_ms":1000,"last_run":"1970-01-02T00:00:00Z"}]})");
+        },
+        evidence);
+    EXPECT_EQ(verdicts_of(evidence, flow_conditions()),
+              state == "running" ? "lane-stuck!reconciliation-old!" : "");
+  }
+}
+
+TEST(EarlyWarnings, AFailingSourceIsFoundBeforeItsRareHeartbeatsAreOverdue) {
+  Evidence evidence;
+  PathSeen& path = evidence.adapters.emplace_back().paths.emplace_back();
+  path = {"source", 61'000, 3'600'000, false, false, ""};
+  EXPECT_EQ(verdicts_of(evidence, flow_conditions()), "");
+  path.trouble = "refused";
+  EXPECT_EQ(verdicts_of(evidence, flow_conditions()), "heartbeat-overdue?");
+  path.overdue = true;
+  EXPECT_EQ(verdicts_of(evidence, flow_conditions()), "heartbeat-overdue!");
+}
+
+TEST(EarlyWarnings, TheCaIsReportedAsEarlyAsByPrometheus) {
+  Evidence evidence;
+  NodeSeen& node = evidence.nodes.emplace_back();
+  node.view.emplace();
+  for (const auto& [days, verdict] :
+       {std::pair{91, ""}, {89, "certificate-expiring?"}, {29, "certificate-expiring!"}}) {
+    node.metrics["mainstay_ca_certificate_expires_timestamp_seconds"] = days * 86'400.0;
+    EXPECT_EQ(verdicts_of(evidence, node_conditions()), verdict);
+  }
 }
 
 // A metric that is not exchanged would read as 0, and its condition would never be found by a node.
