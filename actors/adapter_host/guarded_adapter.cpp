@@ -7,6 +7,7 @@
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
 
 namespace mainstay::adapter_host {
@@ -22,6 +23,7 @@ class GuardedAdapter final : public integration::Adapter,
                              public integration::KeepsTruncated,
                              public integration::KeepsTotals,
                              public integration::SkipsUnreadable,
+                             public integration::TestsLookups,
                              public integration::ExchangesFiles {
  public:
   explicit GuardedAdapter(std::unique_ptr<integration::Adapter> inner) : inner_{std::move(inner)} {}
@@ -30,6 +32,10 @@ class GuardedAdapter final : public integration::Adapter,
   void take_numbers(integration::Numbers& numbers) override {
     if (auto* numbered = dynamic_cast<integration::Numbered*>(inner_.get()))
       numbered->take_numbers(numbers);
+  }
+  void take_applied(const integration::FindApplied& find) override {
+    if (auto* tester = dynamic_cast<integration::TestsLookups*>(inner_.get()))
+      tester->take_applied(find);
   }
   integration::ExchangeFiles* exchange_files() override { return exchange_files_of(*inner_); }
   std::string unreadable() const override {
@@ -41,8 +47,8 @@ class GuardedAdapter final : public integration::Adapter,
       keeper->keep_truncated(messages);
   }
   void take_mappings(const integration::MappingsByType& mappings) override {
-    if (auto* keeper = dynamic_cast<integration::KeepsTotals*>(inner_.get()))
-      keeper->take_mappings(mappings);
+    if (auto* reader = dynamic_cast<integration::KeepsTotals*>(inner_.get()))
+      reader->take_mappings(mappings);
   }
   std::string with_totals_of(const std::string& saved, const std::string& asked) const override {
     const auto* keeper = dynamic_cast<const integration::KeepsTotals*>(inner_.get());

@@ -10,20 +10,28 @@
 
 namespace mainstay::adapters {
 
-bool may_be_no_route(const http::Reply& reply) {
+bool names_gateway(const http::Reply& reply) {
   constexpr std::size_t looked_at_bytes_max = 1'024;
   // Kong, APISIX, Apigee and Azure API Management respond in JSON, and have no code for this case.
   constexpr std::array phrases{"no route", "route not found", "applicationnotfound",
                                R"("statuscode": 404, "message": "resource not found")"};
-  if (reply.status != 404 && reply.status != 410) return false;
+  constexpr std::array page_phrases{"gateway", "default backend", "requested route",
+                                    "<center>nginx", "<center>openresty"};
   const std::string text = lower(trimmed(reply.body, " \t\r\n").substr(0, looked_at_bytes_max));
   // Envoy sends no body, and adds this header to the responses that it only passes on.
   if (text.empty())
     return reply.headers.find("Server").value_or("").ends_with("envoy") &&
            !reply.headers.find("X-Envoy-Upstream-Service-Time");
-  if (!json::check(reply.body)) return text != "not found";
-  return std::ranges::any_of(
-      phrases, [&text](const char* phrase) { return text.find(phrase) != std::string::npos; });
+  const auto has = [&text](const char* phrase) { return text.find(phrase) != std::string::npos; };
+  const bool is_data = json::check(reply.body) || text.starts_with("<?xml");
+  return std::ranges::any_of(phrases, has) || (!is_data && std::ranges::any_of(page_phrases, has));
+}
+
+bool may_be_no_route(const http::Reply& reply) {
+  if (reply.status != 404 && reply.status != 410) return false;
+  const std::string_view text = trimmed(reply.body, " \t\r\n");
+  return names_gateway(reply) ||
+         (!text.empty() && !json::check(text) && lower(text) != "not found");
 }
 
 bool is_redirect(const http::Reply& reply) {

@@ -11,6 +11,9 @@ namespace mainstay::adapters {
 // moment.
 bool may_be_no_route(const http::Reply& reply);
 
+// Whether a response has the wording with which common gateways report a missing route.
+bool names_gateway(const http::Reply& reply);
+
 bool is_redirect(const http::Reply& reply);
 
 // "status 404". For a redirect, it includes the target without its query, which may hold a token.

@@ -279,20 +279,25 @@ EffectResult HttpAdapter::apply(const Effect& effect) {
     return EffectResult::failed(
         Verdict::refused,
         "the adapter definition has no [[settings.out]] table for the type '" + effect.type + "'");
-  EffectResult result = send_operation(*calls_, *out, effect);
-  if (result.verdict == Verdict::done && !out->lookup.empty())
-    if (auto call = lookup_call(*out, effect)) known_lookups_[effect.type] = *std::move(call);
-  return result;
+  if (out->lookup.empty()) return send_operation(*calls_, *out, effect);
+  return send_operation(*calls_, *out, effect, evidence_[effect.type]);
+}
+
+void HttpAdapter::take_applied(const integration::FindApplied& find) {
+  if (options_.idempotent) return;
+  for (const HttpOut& out : options_.out) evidence_[out.type].find_applied = find;
 }
 
 Result<std::optional<Value>> HttpAdapter::lookup(const Effect& effect) {
   const HttpOut* out = table_of(options_.out, effect.type);
   if (out == nullptr) return std::optional<Value>{};
-  std::optional<http::Call> known = known_lookups_[effect.type];
-  for (const HttpPoll& poll : options_.polls)
-    if (!known && poll.body.is(Type::null) && poll.path.find('{') == std::string::npos)
-      known = http::Call{.target = poll.path};
-  return look_up_operation(*calls_, *out, effect, known);
+  LookupEvidence& evidence = evidence_[effect.type];
+  for (const auto* lists : {&options_.polls, &options_.observes})
+    for (const HttpPoll& list : *lists)
+      if (evidence.list_path.empty() && list.body.is(Type::null) &&
+          list.path.find('{') == std::string::npos)
+        evidence.list_path = list.path;
+  return look_up_operation(*calls_, *out, effect, evidence);
 }
 
 // Whoever refuses the question has been reached, as with an effect.

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/adapters/http/absence.hpp"
 #include "actors/adapters/http/http_calls.hpp"
 #include "actors/adapters/http/pages.hpp"
 #include "actors/adapters/http/webhook.hpp"
@@ -54,7 +55,7 @@ struct HttpAdapterOptions {
   bool idempotent = false;
 };
 
-class HttpAdapter final : public integration::Adapter {
+class HttpAdapter final : public integration::Adapter, public integration::TestsLookups {
  public:
   // `clock` must outlive this.
   HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock);
@@ -66,6 +67,7 @@ class HttpAdapter final : public integration::Adapter {
   Result<void> acknowledge(const std::string& position) override;
   integration::EffectResult apply(const integration::Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
+  void take_applied(const integration::FindApplied& find) override;
   Result<void> probe() override;
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max) override;
@@ -90,8 +92,7 @@ class HttpAdapter final : public integration::Adapter {
   std::map<std::string, HttpPages> news_;
   std::optional<HttpPages> past_;
   std::optional<HttpPages> observed_;
-  // By type, the lookup of the latest operation that was applied.
-  std::map<std::string, std::optional<http::Call>> known_lookups_;
+  std::map<std::string, LookupEvidence> evidence_;  // by type
   std::unique_ptr<Webhook> webhook_;
   const std::string boot_;  // of this adapter: numbers of webhooks are only worth something in it
 

@@ -5,7 +5,9 @@
 #include "actors/adapters/http/gateways.hpp"
 #include "actors/adapters/http/proof.hpp"
 #include "actors/adapters/http/templates.hpp"
+#include "runtime/base/ascii.hpp"
 #include "runtime/http/target.hpp"
+#include "runtime/integration/hub/adapter_warnings.hpp"
 
 namespace mainstay::adapters {
 
@@ -120,6 +122,26 @@ Result<http::Call> operation_call(HttpCalls& calls, const HttpOut& out, const Ef
   return call;
 }
 
+// Whether a response has a field with which many APIs report a failure. It may also be mere data.
+bool hints_at_failure(const Value& body) {
+  if (body.is(Type::array)) return std::ranges::any_of(body.items(), hints_at_failure);
+  return body.is(Type::object) &&
+         std::ranges::any_of(body.members(), [](const json::Member& field) {
+           const std::string name = lower(field.first);
+           const Value& value = field.second;
+           if (value.is(Type::boolean)) return name == "success" && !value.as_boolean();
+           if (!value.is(Type::string) && !value.is(Type::number))
+             return (name == "result" || name == "results") && hints_at_failure(value);
+           const std::string text = lower(value.text());
+           if (name == "error") return !text.empty() && text != "0";
+           const bool is_error_code =
+               json::is_number(text) &&
+               (text[0] == '-' || (text.size() >= 3 && (text[0] == '4' || text[0] == '5')));
+           return (name == "status" || name == "code" || name == "result") &&
+                  (is_error_code || text == "error" || text.starts_with("fail"));
+         });
+}
+
 EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
   auto call = operation_call(calls, out, effect);
   if (!call) {
@@ -140,48 +162,6 @@ EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& ef
   return result;
 }
 
-// Whether requests reach the external system now, so that a 404 page is its own.
-bool is_routed(HttpCalls& calls, const HttpOut& out, bool is_suspect,
-               const std::optional<http::Call>& known_lookup) {
-  if (known_lookup && is_suspect) {
-    const bool has_filter =
-        out.lookup.find('?') != std::string::npos || !out.lookup_body.is(Type::null);
-    const auto reply = calls.call(*known_lookup);
-    // A list shows that the lookup is a search, which would report absence with an empty list.
-    if (reply && check_answer(*reply, calls.place().answers, ""))
-      return !has_filter || !reply->body.starts_with('[');
-  }
-  if (calls.place().probe.empty()) return false;
-  const auto reply = calls.call({.target = calls.place().probe});
-  if (reply && !is_suspect) return reply->status != 404 && reply->status < 500;
-  return reply && reply->status < 300 && !is_page(reply->body);
-}
-
-// Returns the response to a lookup, or nothing if its status proves that the object is absent.
-Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& out,
-                                              const http::Call& call,
-                                              const std::optional<http::Call>& known_lookup) {
-  for (bool has_route = false;; has_route = true) {
-    TRY_ASSIGN(http::Reply reply, calls.call(call));
-    const Said said = what_it_says(reply.body, calls.place().answers);
-    if ((reply.status != 404 && reply.status != 410) || said == Said::missing || said == Said::busy)
-      return std::optional{std::move(reply)};
-    const bool is_search = !out.lookup_items.empty();
-    const Value body = json::parse(reply.body).value_or(Value{});
-    const bool is_own = is_search
-                            ? json::find(body, out.lookup_items) != nullptr
-                            : has_route || (calls.place().probe.empty() && !may_be_no_route(reply));
-    if (is_own) return std::optional<http::Reply>{};
-    if (is_search || !is_routed(calls, out, may_be_no_route(reply), known_lookup))
-      return fail(Errc::unavailable,
-                  name_of(call) + ": " + status_text(reply) +
-                      " may come from a gateway, so the outcome stays unknown. If the external "
-                      "system itself reports absence in this way, " +
-                      (is_search ? "add a 'missing' rule" : "set 'probe' to a path of its API") +
-                      ". The response was: " + quoted(reply.body, calls.place().answers));
-  }
-}
-
 }  // namespace
 
 Result<http::Call> lookup_call(const HttpOut& out, const Effect& effect) {
@@ -195,13 +175,41 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
   return calls.together([&] { return send_in_time(calls, out, effect); });
 }
 
+EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& effect,
+                            LookupEvidence& evidence) {
+  const bool had_form = !evidence.absent_form.empty();
+  EffectResult result = calls.together([&] {
+    learn_absence(calls, out, effect, evidence);
+    return send_in_time(calls, out, effect);
+  });
+  if (result.verdict == Verdict::done) {
+    // The operation is not repeated, because the external system may still be working on it.
+    const Value* body = result.receipt.find("body");
+    if (body != nullptr && out.answers.success.empty() && hints_at_failure(*body) &&
+        !look_up_operation(calls, out, effect, evidence).value_or(std::nullopt))
+      result.receipt.set(
+          std::string{integration::receipt_warning},
+          Value::string(
+              "the response looks like a failure, and the lookup did not find the operation. Check "
+              "the external system, enter any missing data there, and discard this dead letter. "
+              "Add a 'success' rule to decide such cases. The response was: " +
+              json::to_text(*body)));
+    else
+      evidence.applied = effect;
+  }
+  // A gateway may have rejected both requests.
+  if (!had_form && (result.verdict == Verdict::conflict || result.verdict == Verdict::refused))
+    evidence.absent_form.clear();
+  return result;
+}
+
 Result<std::optional<Value>> look_up_operation(HttpCalls& calls, const HttpOut& out,
                                                const Effect& effect,
-                                               const std::optional<http::Call>& known_lookup) {
+                                               const LookupEvidence& evidence) {
   const Answers& answers = calls.place().answers;
   TRY_ASSIGN(const http::Call call, lookup_call(out, effect));
   const std::string name = name_of(call);
-  TRY_ASSIGN(const auto found, ask_lookup(calls, out, call, known_lookup));
+  TRY_ASSIGN(const auto found, ask_lookup(calls, out, effect, evidence));
   if (!found) return std::optional<Value>{};
   const http::Reply& reply = *found;
   if (auto checked = check_answer(reply, answers, name); !checked) {

@@ -10,13 +10,17 @@ namespace mainstay::adapters {
 // As Adapter::apply. All requests together take at most one call timeout.
 integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
                                          const integration::Effect& effect);
+// The same for a type with a lookup, which may be called before and after the operation.
+integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
+                                         const integration::Effect& effect,
+                                         LookupEvidence& evidence);
 
 // Errors: unsupported if the type has no lookup; invalid_argument.
 Result<http::Call> lookup_call(const HttpOut& out, const integration::Effect& effect);
 
-// As Adapter::lookup. `known_lookup` asks for something that is known to exist.
+// As Adapter::lookup.
 Result<std::optional<json::Value>> look_up_operation(HttpCalls& calls, const HttpOut& out,
                                                      const integration::Effect& effect,
-                                                     const std::optional<http::Call>& known_lookup);
+                                                     const LookupEvidence& evidence);
 
 }  // namespace mainstay::adapters

@@ -5,10 +5,12 @@
 
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/regions.hpp"
 
 namespace mainstay::integration {
@@ -23,6 +25,31 @@ constexpr std::size_t batch_max = 32;
 constexpr Millis batch_time{500};
 constexpr std::size_t released_max = 50;  // letters, in one step
 constexpr Millis idle_pause{500};
+
+// The external system may have archived old operations. Similar keys usually have a similar age, so
+// the search starts with the longest common prefix.
+std::optional<Effect> applied_near(const record::StateReader& view, const std::string& adapter,
+                                   const Effect& effect) {
+  constexpr std::size_t rows_max = 100;  // for each prefix
+  std::optional<EffectRow> latest;
+  for (std::string prefix = effect_key(adapter, effect.key);
+       !latest && prefix.size() > adapter.size(); prefix.pop_back()) {
+    std::size_t rows = 0;
+    const auto visit = [&](std::string_view key, const Value& value, const record::Record&) {
+      if (!key.starts_with(prefix)) return false;
+      auto row = effect_row(value);
+      if (row && row->type == effect.type && row->key != effect.key &&
+          text_of(row->receipt, receipt_warning).empty() &&
+          (!latest || row->finished > latest->finished))
+        latest = *std::move(row);
+      return ++rows < rows_max;
+    };
+    scan_by(view, hub::effects, "state", std::string{to_string(EffectState::acknowledged)}, prefix,
+            visit, prefix);
+  }
+  if (!latest) return std::nullopt;
+  return Effect{latest->key, latest->type, latest->subject, latest->document};
+}
 
 }  // namespace
 
@@ -45,7 +72,14 @@ Lane::Lane(const AdapterDefinition& definition, Tenure tenure, std::size_t numbe
       backoff_{definition.effects.backoff_min, definition.effects.backoff_max, random},
       breaker_{definition.effects.breaker_failures, definition.effects.breaker_pause},
       rate_{static_cast<double>(definition.effects.rate_per_second) /
-            static_cast<double>(definition.effects.lanes)} {}
+            static_cast<double>(definition.effects.lanes)} {
+  if (auto* tester = dynamic_cast<TestsLookups*>(&adapter_))
+    tester->take_applied(
+        [&port, name = tenure_.adapter](const Effect& effect) -> Result<std::optional<Effect>> {
+          TRY_ASSIGN(const auto view, port.view());
+          return applied_near(*view, name, effect);
+        });
+}
 
 bool Lane::is_ours(const std::string& subject) const {
   return xxh3_128(subject)[1] % definition_.effects.lanes == number_;

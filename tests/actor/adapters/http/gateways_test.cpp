@@ -35,7 +35,7 @@ class GatewayTest : public HttpAdapterTest {
   }};
 };
 
-TEST_F(GatewayTest, OnlyAnEmptyListOrARuleEndsASearch) {
+TEST_F(GatewayTest, WithoutEvidenceOnlyAnEmptyListOrARuleEndsASearch) {
   const auto adapter = sender(R"("lookup":"/a?k={key}","lookup_items":"/value")",
                               R"("answers":{"missing":{"/code":7}},)");
   EXPECT_EQ(look_up(*adapter, {page_}), "unknown");
@@ -49,7 +49,7 @@ TEST_F(GatewayTest, APageProvesAbsenceOnlyWhileTheSystemResponds) {
   EXPECT_EQ(look_up(*adapter, {http::json_response(404, "{}")}), "absent");
   EXPECT_EQ(look_up(*adapter, {http::json_response(404, R"({"message":"no Route"})")}), "unknown");
   script_ = {ok("{}")};
-  EXPECT_EQ(adapter->apply(effect_).verdict, Verdict::done);
+  EXPECT_EQ(adapter->apply({"earlier", "a", "k", json::Value::object()}).verdict, Verdict::done);
   const auto probing = sender(by_key_, R"("probe":"/health",)");
   EXPECT_EQ(look_up(*probing, {http::json_response(404, "{}")}), "unknown");
   EXPECT_EQ(look_up(*probing, {page_, ok("<html>Welcome"), page_}), "unknown");

@@ -1,0 +1,147 @@
+// A gateway without a route responds with 404 to every lookup, in any format. So the best evidence
+// is that the same lookup still finds an applied operation. The next best is that another request
+// reaches the API, and then that the response is like the one before the operation was sent. The
+// wording decides alone only if there is no other evidence.
+#include "actors/adapters/http/absence.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "actors/adapters/http/gateways.hpp"
+#include "actors/adapters/http/operations.hpp"
+#include "actors/adapters/http/proof.hpp"
+#include "runtime/base/ascii.hpp"
+
+namespace mainstay::adapters {
+
+namespace {
+
+using integration::Effect;
+
+bool is_not_found(const http::Reply& reply) {
+  return reply.status == 404 || reply.status == 410;
+}
+
+// Traefik has the same text as every application that is written in Go.
+bool looks_like_gateway(const http::Reply& reply) {
+  return names_gateway(reply) || is_page(reply.body) ||
+         reply.body.starts_with("404 page not found");
+}
+
+// The status and the words of a response, without times, IDs and the operation's key.
+std::string form_of_reply(const http::Reply& reply, const Effect& effect) {
+  constexpr std::size_t compared_bytes_max = 1'024;
+  const std::string_view body = reply.body;
+  std::string form = std::to_string(reply.status);
+  for (std::size_t at = 0; at < body.size() && form.size() < compared_bytes_max;) {
+    const std::size_t end = std::min(body.find_first_of(" \t\r\n\"'<>", at), body.size());
+    const std::string_view word = body.substr(at, end - at);
+    if (std::ranges::none_of(word, is_digit) && word.find(effect.key) == std::string_view::npos)
+      form += word;
+    at = end + 1;
+  }
+  return form;
+}
+
+// Whether the external system reports a key that nobody has used in another way than `reply`.
+Result<bool> reports_absence_otherwise(HttpCalls& calls, const HttpOut& out, const Effect& effect,
+                                       const http::Reply& reply) {
+  const Fillings real = as_text(fillings_of(effect));
+  const Fillings unused = [&real](std::string_view name) -> Result<std::optional<Filling>> {
+    TRY_ASSIGN(auto filling, real(name));
+    if (filling && name != "type") filling = Filling{filling->text + "0987"};
+    return filling;
+  };
+  const auto call = query_call(out.lookup, out.lookup_body, unused);
+  if (!call) return false;
+  TRY_ASSIGN(const http::Reply other, calls.call(*call));
+  if (is_not_found(other)) return looks_like_gateway(reply) && !looks_like_gateway(other);
+  return other.status == 200 && !was_applied(out, effect, other.body).value_or(true);
+}
+
+// Returns nothing if no operation is known to be applied.
+Result<std::optional<bool>> finds_applied(HttpCalls& calls, const HttpOut& out,
+                                          const Effect& effect, const LookupEvidence& evidence) {
+  std::optional<Effect> stored;
+  if (evidence.find_applied) {
+    TRY_ASSIGN(stored, evidence.find_applied(effect));
+  }
+  std::optional<bool> found;
+  for (const std::optional<Effect>& applied : {evidence.applied, stored}) {
+    if (!applied || applied->key == effect.key || found == true) continue;
+    const auto call = lookup_call(out, *applied);
+    if (!call) continue;
+    TRY_ASSIGN(const http::Reply reply, calls.call(*call));
+    found = static_cast<bool>(check_answer(reply, calls.place().answers, ""));
+  }
+  return found;
+}
+
+Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effect,
+                       const http::Reply& reply, const LookupEvidence& evidence) {
+  TRY_ASSIGN(const std::optional<bool> found, finds_applied(calls, out, effect, evidence));
+  if (found == true) return true;
+  const bool is_as_before = evidence.absent_form == form_of_reply(reply, effect);
+  const bool has_changed = found.has_value() || (!evidence.absent_form.empty() && !is_as_before);
+  const bool is_familiar = is_as_before && !has_changed && !names_gateway(reply);
+  // Most searches report absence with an empty list.
+  if (!out.lookup_items.empty() && !is_familiar) return false;
+  const bool is_suspect = looks_like_gateway(reply) && !is_familiar;
+  const std::string& probe = calls.place().probe;
+  const std::string& path = probe.empty() ? evidence.list_path : probe;
+  if (path.empty()) return !has_changed && !is_suspect;
+  // The applied operation may have been archived, or the gateway may have lost only this route.
+  if (has_changed && (probe.empty() ? is_suspect : names_gateway(reply))) return false;
+  TRY_ASSIGN(const http::Reply other, calls.call({.target = path}));
+  if (is_suspect) return other.status < 300 && !is_page(other.body);
+  return !is_not_found(other) && other.status < 500;
+}
+
+}  // namespace
+
+void learn_absence(HttpCalls& calls, const HttpOut& out, const Effect& effect,
+                   LookupEvidence& evidence) {
+  // Retries do not ask, so that a slow lookup cannot use up the time of every attempt.
+  if (effect.attempt > 1 || !evidence.find_applied || evidence.applied ||
+      !evidence.absent_form.empty())
+    return;
+  const auto call = lookup_call(out, effect);
+  if (!call) return;
+  evidence.applied = evidence.find_applied(effect).value_or(std::nullopt);
+  if (evidence.applied) return;
+  const auto reply = calls.call(*call);
+  if (reply && (reply->status == 200 || is_not_found(*reply)))
+    evidence.absent_form = form_of_reply(*reply, effect);
+}
+
+Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& out,
+                                              const Effect& effect,
+                                              const LookupEvidence& evidence) {
+  const Answers& answers = calls.place().answers;
+  const bool is_search = !out.lookup_items.empty();
+  TRY_ASSIGN(const http::Call call, lookup_call(out, effect));
+  // The lookup is repeated after the checks, because the route may have returned just before them.
+  for (bool is_checked = false;; is_checked = true) {
+    TRY_ASSIGN(http::Reply reply, calls.call(call));
+    const Said said = what_it_says(reply.body, answers);
+    if (!is_not_found(reply) || said == Said::missing || said == Said::busy)
+      return std::optional{std::move(reply)};
+    const json::Value body = json::parse(reply.body).value_or(json::Value{});
+    if (is_checked || (is_search && json::find(body, out.lookup_items) != nullptr))
+      return std::optional<http::Reply>{};
+    TRY_ASSIGN(const bool has_route, is_routed(calls, out, effect, reply, evidence));
+    if (has_route) {
+      TRY_ASSIGN(const bool differs, reports_absence_otherwise(calls, out, effect, reply));
+      if (!differs) continue;
+    }
+    return fail(Errc::unavailable,
+                name_of(call) + ": " + status_text(reply) +
+                    " may come from a gateway, so the outcome stays unknown. If the external "
+                    "system itself reports absence in this way, " +
+                    (is_search ? "add a 'missing' rule" : "set 'probe' to a path of its API") +
+                    ". The response was: " + quoted(reply.body, answers));
+  }
+}
+
+}  // namespace mainstay::adapters

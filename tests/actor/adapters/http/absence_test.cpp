@@ -1,0 +1,94 @@
+#include "actors/adapters/http/absence.hpp"
+
+#include "tests/actor/adapters/http/http_fixture.hpp"
+
+namespace mainstay::adapters {
+namespace {
+
+// The system has the operation "old". It loses every other one, and the gateway responds with 502.
+class AbsenceTest : public HttpAdapterTest {
+ protected:
+  static integration::Effect operation(const char* key) {
+    return {key, "a", key, json::Value::object()};
+  }
+  std::unique_ptr<integration::Adapter> worker(const std::string& lookup, bool has_history) {
+    auto adapter = make(erp_, R"("out":[{"type":"a","path":"/a",)" + lookup + "}]");
+    dynamic_cast<integration::TestsLookups&>(*adapter).take_applied(
+        [has_history](const integration::Effect&) -> Result<std::optional<integration::Effect>> {
+          return has_history ? std::optional{operation("old")} : std::nullopt;
+        });
+    return adapter;
+  }
+  bool is_absent(integration::Adapter& adapter, const char* gateway) {
+    gateway_ = gateway;
+    const auto found = adapter.lookup(operation("new"));
+    gateway_ = nullptr;
+    return found && !*found;
+  }
+
+  const char* const search_ = R"("lookup":"/a?k={key}","lookup_items":"/v")";
+  std::atomic<const char*> own_ = "", gateway_ = nullptr;
+  std::atomic<bool> has_empty_lists_ = false;
+  Counterpart erp_{[this](const http::Request& request) {
+    if (const char* body = gateway_) return http::json_response(404, body);
+    if (request.method == http::Method::post) return http::json_response(502, "");
+    if (request.target.ends_with("old")) return http::json_response(200, R"({"v":[{"k":"old"}]})");
+    if (has_empty_lists_ && !request.target.ends_with("new"))
+      return http::json_response(200, R"({"v":[]})");
+    return http::json_response(404, own_.load());
+  }};
+};
+
+TEST_F(AbsenceTest, TheSystemIsToldFromAGatewayWithoutSettings) {
+  const auto bodies = {"",
+                       "No such shipment",
+                       "404 page not found",
+                       R"({"message":"Unknown"})",
+                       R"({"message":"Not Found"})",
+                       "<error>None</error>",
+                       "<html>Sorry</html>"};
+  for (const char* lookup : {R"("lookup":"/a/{key}")", R"("lookup":"/a?k={key}")", search_})
+    for (const char* own : bodies) {
+      SCOPED_TRACE(std::string{lookup} + own);
+      own_ = own;
+      const auto first = worker(lookup, false), restarted = worker(lookup, true);
+      ASSERT_EQ(first->apply(operation("new")).verdict, integration::Verdict::unknown);
+      for (const char* gateway : bodies) {
+        EXPECT_FALSE(is_absent(*restarted, gateway)) << gateway;
+        EXPECT_FALSE(gateway != own && is_absent(*first, gateway)) << gateway;
+      }
+      EXPECT_TRUE(is_absent(*first, nullptr));
+      EXPECT_TRUE(is_absent(*restarted, nullptr));
+    }
+}
+
+TEST_F(AbsenceTest, ASearchThatHasEmptyListsNeverMeansAbsenceBy404) {
+  has_empty_lists_ = true;
+  EXPECT_FALSE(is_absent(*worker(search_, true), nullptr));
+}
+
+TEST_F(AbsenceTest, NothingIsLearnedDuringAnOutage) {
+  const auto adapter = worker(search_, false);
+  gateway_ = "{}";
+  EXPECT_NE(adapter->apply(operation("new")).verdict, integration::Verdict::done);
+  EXPECT_FALSE(is_absent(*adapter, "{}"));
+}
+
+TEST_F(HttpAdapterTest, ADoubtfulSuccessIsReportedUnlessTheLookupConfirmsIt) {
+  for (const char* body : {R"({"status":"error"})", R"({"Error":"bad"})", R"([{"success":false}])",
+                           R"({"code":500})", R"({"results":[{"status":400}]})"}) {
+    const Counterpart erp{[body](const http::Request& request) {
+      if (request.method == http::Method::post) return http::json_response(200, body);
+      return http::json_response(request.target.ends_with("kept") ? 200 : 404, "{}");
+    }};
+    const auto adapter = make(erp, R"("out":[{"type":"a","path":"/a","lookup":"/a/{key}"}])");
+    for (const std::string key : {"kept", "dropped"}) {
+      const auto result = adapter->apply({key, "a", key, json::Value::object()});
+      EXPECT_EQ(result.verdict, integration::Verdict::done);
+      EXPECT_EQ(result.receipt.find("mainstay_warning") != nullptr, key == "dropped") << body;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace mainstay::adapters
