@@ -47,7 +47,7 @@ class GuardedAdapter final : public integration::Adapter,
       keeper->keep_truncated(messages);
   }
   void take_mappings(const integration::MappingsByType& mappings) override {
-    if (auto* reader = dynamic_cast<integration::KeepsTotals*>(inner_.get()))
+    if (auto* reader = dynamic_cast<integration::ReadsMappings*>(inner_.get()))
       reader->take_mappings(mappings);
   }
   std::string with_totals_of(const std::string& saved, const std::string& asked) const override {

@@ -21,17 +21,19 @@ constexpr std::size_t report_label_bytes_max = 200;
 // Each list is in lower case, with longer words before the words that they contain.
 const Words subtotal_words{"subtotal", "sub-total", "sub total", "zwischensumme",
                            "小计",     "小計",      "汇总",      "集計"};
-const Words sum_words{"grand total", "gesamtergebnis", "合计", "总计", "合計", "總計"};
+const Words sum_words{"grand total", "gesamtergebnis", "gesamtsumme", "合计数量", "合计金额",
+                      "合计",        "共计",           "总计",        "合計",     "總計"};
 // These also occur in the names of products and companies.
 const Words weak_sum_words{"totals", "total", "summe", "ergebnis", "gesamt"};
 const Words signature_words{
-    "制表",        "制单",        "填表",       "填报",        "编制",       "审核",
-    "复核",        "审批",        "批准",       "核准",        "经办",       "负责人",
-    "主管",        "仓管",        "保管",       "盘点人",      "签字",       "签名",
-    "打印",        "备注",        "说明",       "注",          "製表",       "審核",
-    "prepared by", "approved by", "checked by", "reviewed by", "created by", "counted by",
-    "printed",     "signed",      "signature",  "note",        "erstellt",   "geprüft",
-    "freigegeben", "unterschrift"};
+    "制表",        "制单",         "填表",       "填报",        "编制",       "审核",
+    "复核",        "审批",         "批准",       "核准",        "经办",       "负责人",
+    "主管",        "仓管",         "保管",       "盘点人",      "签字",       "签名",
+    "打印",        "备注",         "说明",       "注",          "製表",       "審核",
+    "prepared by", "approved by",  "checked by", "reviewed by", "created by", "counted by",
+    "printed",     "signed",       "signature",  "note",        "erstellt",   "geprüft",
+    "freigegeben", "unterschrift", "发货",       "收货",        "领料",       "检验",
+    "received by", "issued by"};
 
 // Lower case, with plain punctuation, and without the spaces that spread a label such as "小 计".
 std::string plain_label(std::string_view field) {
@@ -98,6 +100,15 @@ bool has_amount(const std::vector<std::string>& fields) {
                      [](const std::string& field) { return amount_in(field).has_value(); });
 }
 
+// A row that has nothing but the mark for the end of a form, or the label of an empty total.
+bool is_closing_row(const std::vector<std::string>& fields, std::size_t label) {
+  if (fields.size() < 2 || std::count(fields.begin(), fields.end(), "") + 1 != std::ssize(fields))
+    return false;
+  const std::string text = plain_label(fields[label]);
+  return beside_word(text, {"以下空白"}) == "" || beside_word(text, sum_words) == "" ||
+         beside_word(text, subtotal_words) == "";
+}
+
 }  // namespace
 
 ReportRows::ReportRows(std::size_t columns, bool has_groups)
@@ -155,20 +166,22 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
   if (!group) group = beside_word(text, sum_words);
   const bool is_clear = group.has_value();
   if (!group) group = beside_word(text, weak_sum_words);
+  if (!group && is_totals_label(fields[label])) group = std::string_view{};
   if (!group) return {};
   const std::uint64_t summed = records_summed(fields);
   const bool gap = has_gap(fields), stands_out = gap || label == 0;
   const bool is_named = group->empty() ? stands_out : names_group(*group);
-  const bool is_labelled =
-      is_named || (is_clear && (gap || group->empty())) || (has_subtotals_ && gap);
+  const bool is_labelled = is_named || (is_clear && (gap || group->empty())) ||
+                           (has_subtotals_ && gap && (summed > 1 || !text.starts_with("total ")));
   // Any record can repeat the amount of the one record above it.
   const bool is_confirmed =
       has_subtotals_ || says_subtotal ||
       (group->empty() ? summed > 1 && (gap || is_clear) : gap || (summed > 1 && stands_out));
   if (summed != 0 && is_labelled && is_confirmed) return {true};
   const bool is_suspect =
-      summed != 0 ? is_clear || is_named || (stands_out && (summed > 1 || has_subtotals_))
-                  : (is_clear && stands_out) || (is_named && gap);
+      summed != 0
+          ? is_clear || is_named || (stands_out && (summed > 1 || has_subtotals_))
+          : (is_clear && stands_out) || (is_named && (gap || (stands_out && !group->empty())));
   if (!is_suspect && !(gap && label == 0)) return {};
   return {false, "looks like a row of totals ('" + fields[label] + "'), but " +
                      (summed == 0 ? "its numbers are not the sums of the rows above"
@@ -199,7 +212,7 @@ RowVerdict ReportRows::judge_signature(const Fields& fields, bool is_set_apart) 
   const bool lacks_amounts = !has_amount(fields) && has_amount(previous_);
   const bool gap = has_gap(fields);
   if (values == 0 && signatures != 0 && (gap || lacks_amounts || signatures > 1)) return {true};
-  if (!lacks_amounts || (values != 0 && signatures == 0)) return {};
+  if ((!lacks_amounts && !(gap && is_set_apart)) || (values != 0 && signatures == 0)) return {};
   return {false, "looks like a signature line or a note ('" + fields[*first] +
                      "'), but it could also be a record"};
 }
@@ -237,6 +250,8 @@ RowVerdict ReportRows::judge(const TableRow& row) {
   }
   if (texts == 1 && has_amount(fields))
     verdict = judge_totals(fields, label);
+  else if (texts == 1 && is_closing_row(fields, label))
+    verdict.is_skipped = true;
   else if (texts > 1 && has_gap(fields) && names_subtotal(fields.front()))
     verdict.doubt =
         "looks like a row of totals ('" + fields.front() + "'), but it also has other text";

@@ -132,6 +132,11 @@ Result<void> Table::look_at_sheet() {
   TRY(take_header(rows[header.last], header.names));
   for (const std::size_t note : note_columns(cells, header, form_))
     if (const auto place = column(header.names[note])) notes_.push_back(*place);
+  for (std::size_t i = 0; i <= header.last; ++i) {
+    Cells& top = top_rows_.emplace_back();
+    for (const std::uint32_t place : sheet_->places)
+      top.push_back(place < cells[i].size() ? cells[i][place] : "");
+  }
   notes_end_ = rows.back().number;
   rows.erase(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(header.last) + 1);
   return {};
@@ -198,8 +203,8 @@ Result<std::optional<TableRow>> Table::read_sheet() {
       if (row.fault.empty() && fault.empty())
         fault = fmt::format("line {}: {} {}", row.line, cell_place(*cells, cell), cell.fault);
       if (is_ignored && has_name) row.ignored.push_back(at);
-      // If a mapping reads the column after all, it must not get a plausible value.
-      if (is_ignored && !cell.text.starts_with('#')) cell.text = "#VALUE!";
+      // The file adapter rejects this text if a mapping reads the column after all.
+      if (is_ignored) cell.text = "#VALUE!";
     }
     if (!has_name) continue;
     row.fields[at] = std::move(cell.text);

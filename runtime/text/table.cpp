@@ -101,6 +101,12 @@ Result<void> Table::look() {
   notes_end_ = shape.notes_end;
   form_.separator = shape.separator;
   form_.columns = std::move(shape.columns);
+  for (std::string_view top = std::string_view{text_}.substr(at_, shape.end); !top.empty();) {
+    auto row = scan_row(top, true, RowForm{form_.separator, form_.quote, form_.keep_spaces});
+    if (!row) break;
+    top.remove_prefix(row->end);
+    if (!is_empty(row->fields)) top_rows_.push_back(std::move(row->fields));
+  }
   at_ += shape.end;
   line_ += shape.lines;
   header_line_ = shape.header_line;
@@ -201,6 +207,11 @@ Result<std::optional<TableRow>> Table::next() {
     // A row with only a note is returned, because callers number the rows.
     if (header || (is_empty(row->fields) && row->ignored_fault.empty())) continue;
     mark_notes(*row);
+    // Each page of a report repeats its top. A single field could also be the key of a record.
+    if (form_.header_line == 0 &&
+        std::find(top_rows_.begin(), top_rows_.end(), row->fields) != top_rows_.end() &&
+        std::count(row->fields.begin(), row->fields.end(), "") + 1 < std::ssize(row->fields))
+      row->is_note = true;
     return std::optional<TableRow>{std::move(row)};
   }
 }

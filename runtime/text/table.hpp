@@ -121,6 +121,8 @@ class Table {
   std::uint64_t line_ = 1;
   std::uint64_t header_line_ = 0;  // 0: none
   std::string header_text_;
+  std::vector<std::vector<std::string>>
+      top_rows_;                    // The levels of the header, and the rows above it.
   std::vector<std::size_t> notes_;  // The columns that hold a note and no data.
   std::uint64_t notes_end_ = 0;     // The last line for which that was checked.
   bool ended_ = false;

@@ -1,13 +1,16 @@
 #include "actors/adapters/file/file_adapter.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <set>
+#include <span>
 
 #include "actors/adapters/file/xlsx.hpp"
 #include "actors/adapters/folder/folder_place.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/config/values.hpp"
+#include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::adapters {
 
@@ -23,6 +26,32 @@ using json::Type;
 using json::Value;
 
 constexpr std::size_t observed_max = 1'000;  // in one page
+
+// The errors in columns that `columns` does not list arrive as #VALUE!. They matter only if they
+// are used.
+Result<void> check_error_cells(const Value& document, const FileForm& form,
+                               const integration::Mapping& mapping) {
+  const std::vector<std::string>& listed = form.csv.columns;
+  if (form.format != FileFormat::xlsx || listed.empty()) return {};
+  const Value* list = document.find("rows");
+  const bool has_rows = list != nullptr && list->is(Type::array);
+  const auto rows =
+      has_rows ? std::span<const Value>{list->items()} : std::span<const Value>{&document, 1};
+  std::function<bool(const Value&)> is_read;
+  for (const Value& row : rows)
+    for (const auto& [column, cell] : row.members()) {
+      if (cell.text() != "#VALUE!" ||
+          std::find(listed.begin(), listed.end(), column) != listed.end())
+        continue;
+      if (!is_read) is_read = integration::values_read_by(mapping, document);
+      if (is_read(cell) || is_read(row) || is_read(document) || (has_rows && is_read(*list)))
+        return fail(Errc::invalid_argument,
+                    "the mapping uses the column '" + column +
+                        "', whose cell contains an error or an invalid value. Correct the cell and "
+                        "save the workbook again");
+    }
+  return {};
+}
 
 std::string_view content_type_of(FileFormat format) {
   switch (format) {
@@ -252,6 +281,8 @@ Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
                 "the adapter definition has no [[settings.in]] table with the type '" +
                     message.type + "' and a file name pattern that matches '" + message.id + "'");
   TRY_ASSIGN(Value document, read_part(message.body, in->form));
+  if (const auto mapping = mappings_.find(message.type); mapping != mappings_.end())
+    TRY(check_error_cells(document, in->form, *mapping->second));
   std::vector<Value> documents;
   documents.push_back(std::move(document));
   return documents;

@@ -13,6 +13,7 @@
 #include "actors/adapters/folder/folder_source.hpp"
 #include "actors/adapters/folder/guarded_folder.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
 #include "runtime/sys/clock.hpp"
 
@@ -51,12 +52,14 @@ struct FileAdapterOptions {
 
 class FileAdapter final : public integration::Adapter,
                           public integration::Numbered,
+                          public integration::ReadsMappings,
                           public integration::ExchangesFiles {
  public:
   // `clock` must outlive this.
   FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock, FileAdapterOptions options);
 
   void take_numbers(integration::Numbers& numbers) override { folder_->remember_in(numbers); }
+  void take_mappings(const integration::MappingsByType& mappings) override { mappings_ = mappings; }
   integration::ExchangeFiles* exchange_files() override { return &files_; }
   integration::AdapterTraits traits() const override;
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max) override {
@@ -91,6 +94,7 @@ class FileAdapter final : public integration::Adapter,
   FolderSource source_;
   FolderFiles files_;
   ArrivalOrder export_order_;
+  integration::MappingsByType mappings_;
 
   std::string missing_;  // columns, as they were told of
 

@@ -9,6 +9,7 @@
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/integration/mapping/compiler.hpp"
 #include "runtime/integration/mapping/names.hpp"
+#include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::integration {
 
@@ -360,6 +361,15 @@ class Compiled final : public Mapping {
     return distinct(content_.effects, &Output::type);
   }
 
+  Coverage covered(const Scope& scope) const {
+    Coverage coverage;
+    if (content_.when) content_.when->cover(scope, coverage);
+    if (content_.trace) content_.trace->cover(scope, coverage);
+    for (const Output& output : content_.records) cover(output, scope, coverage);
+    for (const Output& output : content_.effects) cover(output, scope, coverage);
+    return coverage;
+  }
+
  private:
   static std::vector<std::string> distinct(const std::vector<Output>& outputs,
                                            std::string Output::*field) {
@@ -393,11 +403,7 @@ class Compiled final : public Mapping {
   }
 
   Result<std::vector<std::string>> unread(const Scope& scope) const {
-    Coverage coverage;
-    if (content_.when) content_.when->cover(scope, coverage);
-    if (content_.trace) content_.trace->cover(scope, coverage);
-    for (const Output& output : content_.records) cover(output, scope, coverage);
-    for (const Output& output : content_.effects) cover(output, scope, coverage);
+    Coverage coverage = covered(scope);
     return Unread{content_, coverage}.of(scope.root);
   }
 
@@ -500,6 +506,15 @@ class Compiled final : public Mapping {
 Result<std::shared_ptr<const Mapping>> Mapping::parse(const Value& text) {
   TRY_ASSIGN(Content content, Reader{}.read(text));
   return std::make_shared<const Compiled>(std::move(content));
+}
+
+std::function<bool(const Value&)> values_read_by(const Mapping& mapping, const Value& document) {
+  const auto* compiled = dynamic_cast<const Compiled*>(&mapping);
+  if (compiled == nullptr) return [](const Value&) { return true; };
+  Budget budget;
+  const MapContext context;
+  return [coverage = compiled->covered({document, context, budget, &document})](
+             const Value& value) { return coverage.has(&value); };
 }
 
 }  // namespace mainstay::integration

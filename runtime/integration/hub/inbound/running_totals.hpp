@@ -1,4 +1,5 @@
-// An optional interface for an adapter that turns readings into running totals.
+// Optional interfaces for an adapter that inspects its mappings, or turns readings into running
+// totals.
 #pragma once
 
 #include <map>
@@ -11,12 +12,16 @@ namespace mainstay::integration {
 
 using MappingsByType = std::map<std::string, std::shared_ptr<const Mapping>>;
 
-class KeepsTotals {
+class ReadsMappings {
  public:
-  virtual ~KeepsTotals() = default;
-
-  // Called before the first fetch. The mappings show to which record a reading is credited.
+  virtual ~ReadsMappings() = default;
+  // Called before the first fetch.
   virtual void take_mappings(const MappingsByType& mappings) = 0;
+};
+
+// The mappings show to which record a reading is credited.
+class KeepsTotals : public ReadsMappings {
+ public:
   // Returns the position to save when an operator replaces `saved` with `asked`. It keeps the
   // totals, which would otherwise be counted again.
   virtual std::string with_totals_of(const std::string& saved, const std::string& asked) const = 0;

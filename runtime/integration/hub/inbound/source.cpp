@@ -48,8 +48,9 @@ Source::Source(const AdapterDefinition& definition, Tenure tenure, Adapter& adap
               {hub::states, tenure_.adapter + "/", ""},
               {hub::removals, "", ""}}},
       backoff_{failure_pause_min, failure_pause_max, random} {
-  if (auto* keeper = dynamic_cast<KeepsTotals*>(&adapter_); keeper != nullptr && definition_.source)
-    keeper->take_mappings(definition_.source->types);
+  if (auto* reader = dynamic_cast<ReadsMappings*>(&adapter_);
+      reader != nullptr && definition_.source)
+    reader->take_mappings(definition_.source->types);
 }
 
 Result<void> Source::load() {

@@ -113,6 +113,26 @@ TEST_F(LayoutsTest, PartNamesMayHaveBackslashes) {
   EXPECT_THAT(results_of(workbook::zip_of(parts)), Each("A=1 "));
 }
 
+TEST_F(LayoutsTest, AnErrorInAnUnlistedColumnIsRejectedIfTheMappingUsesIt) {
+  lists_columns_ = true;
+  const auto adapter =
+      adapter_for(book_of("sku,qty,bin\nA,1,<c t='e'><v>#N/A</v></c>\nB,2,#N/A").bytes());
+  const auto messages = adapter->fetch("", 9).value().messages;
+  const auto verdict = [&](const std::string& rules) {
+    const auto text = json_of(
+        R"({"mapping":"m","version":1,"records":[{"collection":"c","key":"/sku",)" + rules + "}]}");
+    dynamic_cast<integration::ReadsMappings&>(*adapter).take_mappings(
+        {{"t", integration::Mapping::parse(text).value()}});
+    EXPECT_TRUE(adapter->decode(messages.at(1))) << "typed text is no error";
+    const auto decoded = adapter->decode(messages.at(0));
+    return decoded ? "" : decoded.error().message;
+  };
+  EXPECT_EQ(verdict(R"("value":{"n":"/qty"})"), "");
+  for (const char* rules : {R"("value":{"n":"/bin"})", R"("value":".")",
+                            R"("value":{"n":"/qty"},"when":{"value":"/bin","equals":"X"})"})
+    EXPECT_THAT(verdict(rules), HasSubstr("column 'bin'")) << rules;
+}
+
 TEST_F(LayoutsTest, OnlyListedColumnsAreChecked) {
   const std::string error = "<c t='e'><v>#VALUE!</v></c>";
   const std::string remark = "sku,qty,,\nA,1,check,\nB,2,,", twice = "sku,x,qty,x\nA,a,1,b\nB,,2,";
@@ -188,6 +208,25 @@ TEST_F(LayoutsTest, AnAmbiguousRowIsNamed) {
     EXPECT_THAT(all_results(std::string{"sku,name,qty\nP,x,1\nQ,y,2\n"} + row),
                 Each(AllOf(HasSubstr("P=1 Q=2 !line 4"), HasSubstr("looks like"))))
         << row;
+}
+
+TEST_F(LayoutsTest, ClosingRowsAreNoRecords) {
+  for (const char* row : {"以下空白,,", "合计,,", "合计数量,,3", "共计,,3", "Sum,,3",
+                          "Gesamtsumme,,3", "发货人：张三,,收货人：李四"})
+    EXPECT_THAT(all_results(std::string{"sku,name,qty\nP,x,1\nQ,y,2\n"} + row), Each("P=1 Q=2 "))
+        << row;
+  for (const char* csv :
+       {"sku,name,qty\nP,x,few\nQ,y,few\n\nPrepared by,Li,", "sku,qty\nA1,2\nA2,4\nA Total,5",
+        "sku,name,qty\nP,x,5\nSubtotal,,5\nQ,y,0\nTotal Lubricants,,0"})
+    EXPECT_THAT(all_results(csv), Each(HasSubstr("looks like"))) << csv;
+}
+
+TEST_F(LayoutsTest, ARepeatedHeaderWithTwoLevelsIsSkipped) {
+  const std::string top = "sku,Open,,Close,\n,Qty,Value,Qty,Value\n";
+  const std::string csv = top + "A,1,2,3,4\n" + top + "B,5,6,7,8";
+  quantity_ = "Close Qty";
+  EXPECT_THAT(all_results(csv), Each("A=3 B=7 "));
+  EXPECT_THAT(all_results(csv, {"A1:A2", "B1:C1", "A4:A5", "B4:C4"}), Each("A=3 B=7 "));
 }
 
 TEST_F(LayoutsTest, AReleasedReadPositionLosesNoRowAfterASubtotal) {
