@@ -26,6 +26,8 @@ Value window_value(const Window& window) {
                                {"since", Value::string(window.newest_since)}});
   if (window.unset != 0) value.set("unset", Value::string(std::to_string(window.unset)));
   if (!window.witness.empty()) value.set("witness", texts_value(window.witness));
+  if (!window.lowest_set.empty())
+    value.set("lowest_set", texts_value({window.lowest_set, std::to_string(window.at_lowest_set)}));
   if (const auto& behind = window.behind)
     value.set("behind",
               texts_value({behind->lowest, behind->highest, std::to_string(behind->at_highest)}));
@@ -38,6 +40,10 @@ Window window_in(const Value& value) {
                 count_in(text_of(value, "unset")), texts_in(value.find("witness"))};
   if (const auto behind = texts_in(value.find("behind")); behind.size() == 3)
     window.behind = Behind{behind[0], behind[1], count_in(behind[2])};
+  if (const auto lowest = texts_in(value.find("lowest_set")); lowest.size() == 2) {
+    window.lowest_set = lowest[0];
+    window.at_lowest_set = count_in(lowest[1]);
+  }
   return window;
 }
 

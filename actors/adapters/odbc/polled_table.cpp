@@ -312,6 +312,13 @@ Result<Behind> PolledTable::behind(const std::string& start) const {
   return behind;
 }
 
+Result<std::string> PolledTable::lowest_positive() const {
+  const std::string name = qualified(relation_.dialect(), column_);
+  TRY_ASSIGN(const Row row, relation_.aggregate({{"min(" + name + ")", column_}},
+                                                relation_.filter().compare(column_, ">", "0")));
+  return row.at(0).value_or("");
+}
+
 Result<std::uint64_t> PolledTable::count(std::string_view sign, const std::string& value) const {
   TRY_ASSIGN(const Row row, relation_.aggregate({{"count(*)", column_of("", "bigint")}},
                                                 relation_.filter().compare(column_, sign, value)));

@@ -49,6 +49,7 @@ class PolledTable {
   Result<Survey> survey() const;  // without `behind`
   Result<Behind> behind(const std::string& start) const;
   Result<std::uint64_t> count(std::string_view sign, const std::string& value) const;
+  Result<std::string> lowest_positive() const;  // "" if there is none
   // The version followed by the key of its row. Empty unless exactly one row has this version.
   Result<std::vector<std::string>> witness(const std::string& version) const;
   // Whether that row now has a lower version, or its version was given to another row.

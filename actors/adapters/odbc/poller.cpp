@@ -32,6 +32,26 @@ bool reads_unset(const Window& window, const Window& next) {
   return next.unset != 0 && (next.unset <= unset_rows_max || next.unset != window.unset);
 }
 
+// Version 0 is either a placeholder or the first value of a counter that has wrapped. Only in the
+// second case do other low versions follow, so the table is judged by those.
+Result<Finding> examine_above_zero(const Poll& poll, const PolledTable& table, Window window,
+                                   Survey survey, Window& next) {
+  if (poll.mode != PollMode::version || survey.behind.lowest != "0" || !window.behind ||
+      (window.behind->lowest == "0" && window.lowest_set.empty()))
+    return examine(poll, window, survey);
+  TRY_ASSIGN(next.lowest_set, table.lowest_positive());
+  if (next.lowest_set.empty()) return examine(poll, window, survey);
+  TRY_ASSIGN(next.at_lowest_set, table.count("=", next.lowest_set));
+  if (!window.lowest_set.empty()) window.behind->lowest = window.lowest_set;
+  const bool is_issued_again =
+      next.lowest_set == window.behind->lowest &&
+      next.at_lowest_set > std::max<std::uint64_t>(window.at_lowest_set, 1);
+  if (!is_issued_again) survey.behind.lowest = next.lowest_set;
+  // Within the window, late commits may still add lower versions.
+  if (!is_before(poll, next.lowest_set, window.start)) next.lowest_set = window.start;
+  return examine(poll, window, survey);
+}
+
 Result<Filter> past_rows(const Poll& poll, const PolledTable& table,
                          const integration::Range& range) {
   const bool by_status = poll.mode == PollMode::status;
@@ -83,12 +103,12 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
   Window& window = position.window;
   TRY_ASSIGN(Survey survey, table.survey());
   TRY_ASSIGN(survey.behind, table.behind(window.start));
-  Finding finding = examine(poll, window, survey);
+  Window next = next_window(poll, window, survey);
+  TRY_ASSIGN(Finding finding, examine_above_zero(poll, table, window, survey, next));
   if (finding.action == Finding::Action::stop) {
     position.stopped = finding.why;
     return {};
   }
-  Window next = next_window(poll, window, survey);
   next.behind = survey.behind;
   if (next.start != window.start) {
     TRY_ASSIGN(next.behind, table.behind(next.start));

@@ -37,4 +37,23 @@ inline bool always_leaves_row(std::string_view statement) {
   return has("on duplicate key") && !has("select") && !has("ignore");
 }
 
+// Whether a count of zero means that the table was already as the statement wants it. That is not
+// so if the statement takes its values from a table, where it may have found nothing.
+inline bool is_idempotent(std::string_view statement) {
+  std::string text;
+  for (const char c : from_keyword(statement)) {
+    if (std::string_view{" \t\r\n()"}.find(c) == std::string_view::npos)
+      text += c;
+    else if (!text.ends_with(' '))
+      text += ' ';
+  }
+  if (text.find(';') != std::string::npos) return false;
+  if (text.starts_with("delete")) return true;
+  if (!text.starts_with("insert") && !text.starts_with("merge")) return false;
+  const std::size_t guard = std::min({text.find(" on conflict "), text.find(" where not exists "),
+                                      text.find(" when not matched ")});
+  const std::size_t source = text.find(" from ");
+  return guard != std::string::npos && (source > guard || source == text.find(" from dual "));
+}
+
 }  // namespace mainstay::adapters::odbc

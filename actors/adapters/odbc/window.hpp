@@ -27,6 +27,9 @@ struct Window {
   std::string newest_since;      // and the database's time when it was first seen
   std::uint64_t unset = 0;       // the number of rows below lowest_real_value()
   std::vector<std::string> witness = {};  // of the newest version: see PolledTable::witness()
+  // If the lowest version is 0: the next lowest, and the number of its rows.
+  std::string lowest_set = {};
+  std::uint64_t at_lowest_set = 0;
 };
 
 // What the database says at the beginning of a pass.

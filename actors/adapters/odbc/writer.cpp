@@ -379,6 +379,7 @@ Result<void> Writer::check_row_count(const Rows& result) {
   if (has_rows || write_.allow_no_rows == true || !counts_rows(write_.statement) ||
       always_leaves_row(write_.statement))
     return {};
+  if (!write_.allow_no_rows.has_value() && is_idempotent(write_.statement)) return {};
   // Definitions without the setting may rely on the success of anything but a plain UPDATE.
   const bool is_plain_update =
       result.affected == 0 && lower(trimmed(write_.statement, " \t\r\n")).starts_with("update");
@@ -508,8 +509,9 @@ EffectResult Writer::apply(MonotonicTime deadline) {
       result.verdict = Verdict::transient;
     return result;
   }
-  // A call may already have committed its work. Its markers make a late COMMIT safe.
-  if (sys::monotonic_now() > deadline && !needs_two_markers())
+  // A late COMMIT is safe, because another attempt waits for the lock or the marker, and then finds
+  // the proof. On Oracle, the user may lack the right to take the lock.
+  if (sys::monotonic_now() > deadline && dialect_->name == "oracle" && write_.marker_table.empty())
     return failed({Errc::deadline_exceeded,
                    "the adapter rolled the operation back, because it took longer than the setting "
                    "'call_timeout' allows"});

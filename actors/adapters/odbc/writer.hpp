@@ -19,7 +19,7 @@ class Writer {
   Writer(const std::string& adapter, const Write& write, const integration::Effect& effect,
          Connection& connection);
 
-  // No COMMIT is sent after `deadline`, because the hub may then assume that none will come.
+  // A COMMIT is sent after `deadline` only if the database keeps other attempts waiting.
   integration::EffectResult apply(MonotonicTime deadline);
   Result<std::optional<json::Value>> lookup();
 

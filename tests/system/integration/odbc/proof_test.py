@@ -4,6 +4,7 @@ import json
 import pathlib
 import re
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 
 from tests.system.flows.hub_view import HubView
@@ -33,7 +34,7 @@ class Cases(Database):
         return self.writer(marker_table="markers", **write)
 
     def test_a_statement_that_changes_no_row_is_reported_or_refused(self):
-        for key, statement in enumerate(("insert into heads select ? from heads", "delete from heads where no = ? returning no",
+        for key, statement in enumerate(("insert into heads select ? from heads", "insert into heads select ? from heads returning no",
                                          "/* cancel */ update heads set no = ?")):
             write = {"statement": statement, "parameters": ["/no"]}
             self.assert_verdict("refused", apply(self.marking(allow_no_rows=False, **write), f"a{key}"), "changed no row")
@@ -42,6 +43,31 @@ class Cases(Database):
             self.assertNotIn(WARNING, apply(self.marking(allow_no_rows=True, **write), f"b{key}")["receipt"])
         for statement in ("insert into heads values (?) returning no", "delete from heads where no = ?"):
             self.assertNotIn(WARNING, apply(self.marking(statement=statement, parameters=["/no"]), statement)["receipt"])
+
+    def test_an_idempotent_statement_may_change_no_row(self):
+        self.sql("insert into heads values ('SO-1')")
+        for statement in ("delete from heads where no <> ?", "delete from heads where no <> ? returning no", self.upsert,
+                          "INSERT INTO heads SELECT ? WHERE NOT\n EXISTS(SELECT 1 FROM heads)"):
+            self.assertNotIn(WARNING, apply(self.marking(statement=statement, parameters=["/no"]), statement)["receipt"])
+        strict = self.marking(statement="delete from heads where no <> ? returning no", parameters=["/no"], allow_no_rows=False)
+        self.assert_verdict("refused", apply(strict), "changed no row")
+        from_table = "insert into heads select no from heads where not exists (select 1 from heads where no = ?)"
+        self.assertIn(WARNING, apply(self.marking(statement=from_table, parameters=["/no"]))["receipt"])
+
+    def test_version_zero_is_a_placeholder_unless_the_counter_continues_from_it(self):
+        self.sql("create table parts (id int primary key, v int not null default 0)")
+        for lowest in (1, 7):
+            self.sql(f"insert into parts values (1, {lowest}), (2, 50), (3, 100)")
+            reader = self.reader(version_column="v", overlap=5)
+            reader.keys()
+            for key in "45":
+                self.sql(f"insert into parts (id) values ({key})")
+                self.assertEqual([key], reader.keys())
+            self.sql("insert into parts values (6, 1)")
+            with self.assertRaisesRegex(Exception, "counter was reset"):
+                reader.keys()
+                reader.keys()
+            self.sql("delete from parts")
 
     def test_a_renamed_adapter_finds_its_markers(self):
         write = [{"type": "order", "table": "heads", "columns": {"no": "/no"}, "marker_table": "markers"}]
@@ -92,6 +118,7 @@ class Cases(Database):
 
 class OnMariaDb(Cases, unittest.TestCase):
     Server, user = functools.partial(MariaDb, "Europe/Berlin"), "hub@'127.0.0.1'"
+    upsert = "insert into heads values (?) on duplicate key update no = no"
     placeholders = [(kind, "0000-00-00") for kind in ("datetime", "timestamp", "date")]
 
     def test_an_error_with_the_state_of_a_warning_is_an_error(self):
@@ -172,6 +199,7 @@ class OnMariaDb(Cases, unittest.TestCase):
 
 class OnPostgres(Cases, unittest.TestCase):
     Server, user, placeholders = Postgres, "hub", [("timestamptz", "-infinity")]
+    upsert = "insert into heads values (?) on conflict do nothing"
 
     def test_a_trigger_that_drops_a_row_is_told_from_one_that_moves_it(self):
         self.sql("create table items (unit text); create table moved (unit text);"
@@ -183,6 +211,15 @@ class OnPostgres(Cases, unittest.TestCase):
         self.assertIn(WARNING, apply(adapter, lines=[{"unit": "C62"}])["receipt"])
         self.assertNotIn(WARNING, apply(self.marking(allow_no_rows=True, **ORDER), "b", no="b", lines=[{"unit": "C62"}])["receipt"])
         self.assertEqual([("C62",)] * 2, self.sql("select * from moved"))
+
+    def test_an_order_that_outlasts_the_call_timeout_is_written_once(self):
+        self.sql("create table items (unit text, slow text default pg_sleep(0.3)::text)")
+        adapters = [self.adapter(1000, statement_timeout="30s", write=[{"type": "order", "marker_table": "markers", **ORDER}])
+                    for _ in range(2)]
+        with ThreadPoolExecutor() as pool:
+            for result in pool.map(lambda adapter: apply(adapter, lines=[{"unit": "C62"}] * 5), adapters):
+                self.assert_verdict("done", result)
+        self.assertEqual([(5,)], self.sql("select count(*) from items"))
 
     def test_an_enum_can_be_pending_while_it_is_null(self):
         self.sql("create type state as enum ('new', 'sent'); create table parts (id int, state state);"
@@ -217,7 +254,7 @@ class OnPostgres(Cases, unittest.TestCase):
         polls = "".join(f'[[settings.poll]]\ntype = "{name}"\ntable = "{name}"\nkey = "id"\nversion_column = "id"\n' for name in "ab")
         (directory / "wms.toml").write_text(
             f'kind = "odbc"\n[settings]\nconnection = "{self.server.odbc(self.database)}"\n{polls}'
-            '[[settings.write]]\ntype = "order"\nstatement = "delete from heads"\nmarker_table = "markers"\n'
+            '[[settings.write]]\ntype = "order"\nstatement = "insert into heads select no from heads"\nmarker_table = "markers"\n'
             '[source]\npoll = "200ms"\ntypes = {a = "in.json", b = "in.json"}\n[[export]]\ncollection = "parts"\nmapping = "out.json"\n',
             encoding="utf-8")
         (directory / "wms.toml").rename(adapters / "wms.toml")
