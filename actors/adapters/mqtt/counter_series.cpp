@@ -186,7 +186,8 @@ bool CounterSeries::inherit(const std::string& counter, const CounterReading& re
                             bool had_order) {
   Count& count = counts_[counter];
   const Decimal inherited = had_order ? count.value : count.inherited;
-  if (reading.is_own || inherited <= Decimal{} || reading.value < count.value) return false;
+  if (reading.is_own || has_final_counts_ || inherited <= Decimal{} || reading.value < count.value)
+    return false;
   const Count* then = earlier_count(counter);
   const Decimal total = then == nullptr ? Decimal{} : decimal_sum(then->value, then->offset);
   const bool is_restored = then != nullptr && then->value == reading.value;
@@ -264,6 +265,7 @@ std::optional<CounterJump> CounterSeries::step(const std::string& counter,
   const Decimal& value = reading.value;
   Count& count = counts_.try_emplace(counter, Count{value, {}, {}, false}).first->second;
   if (value == count.value) return std::nullopt;
+  has_final_counts_ = false;
   const bool is_inherited = !count.inherited.is_zero();
   if (is_inherited && count.carried && ends_inheritance(counter, reading)) {
     count = {value, resumed_offset(counter, value), {}, false};
@@ -302,9 +304,22 @@ std::optional<CounterJump> CounterSeries::step(const std::string& counter,
 std::vector<CounterJump> CounterSeries::advance(const std::string& context,
                                                 const CounterReadings& readings,
                                                 const std::string& order) {
+  const bool is_new_order =
+      context != context_ && !order.empty() && order != no_order && order != order_in(context_);
+  const Counts before = is_new_order ? counts_ : Counts{};
   if (context != context_) enter(context, readings, order);
   const bool is_dropout = ends_dropout(readings);
   std::vector<CounterJump> jumps;
+  for (const auto& [counter, count] : before) {
+    const auto reading = readings.find(counter);
+    if (reading == readings.end() || reading->second.value == count.value) continue;
+    const Decimal& value = reading->second.value;
+    if (is_uncleared(counter))
+      jumps.push_back({CounterJump::Kind::uncleared, counter, count.value, value});
+    else if (!reading->second.is_own && value >= dropout_value_min &&
+             earlier_count(counter) == nullptr)
+      has_final_counts_ = true;
+  }
   for (const auto& [counter, reading] : readings)
     if (auto jump = step(counter, reading, is_dropout)) jumps.push_back(*std::move(jump));
   return jumps;
@@ -353,6 +368,7 @@ json::Value CounterSeries::to_json() const {
   json::Value earlier = json::Value::object();
   for (const auto& [context, counts] : earlier_) earlier.set(context, counts_to_json(counts));
   if (!earlier_.empty()) value.set("earlier", std::move(earlier));
+  if (has_final_counts_) value.set("final", json::Value::boolean(true));
   // One text keeps the position small: the orders of the earlier contexts, then the current one.
   std::string orders;
   for (const auto& [context, counts] : earlier_) orders.append(order_in(context)).append(",");
@@ -384,6 +400,7 @@ std::optional<CounterSeries> CounterSeries::parse(const json::Value& value) {
     orders.erase(0, order.size() + 1);
     if (!order.empty()) series.orders_.emplace(context, order);
   }
+  series.has_final_counts_ = value.find("final") != nullptr;
   return series;
 }
 

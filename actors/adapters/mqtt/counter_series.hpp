@@ -113,6 +113,8 @@ class CounterSeries {
   std::vector<std::pair<std::string, Counts>> earlier_;  // the last contexts, oldest first
   std::map<std::string, std::string> orders_;            // by context
   std::uint64_t returns_ = 0;
+  // An order arrived together with its count, and no counter has moved within an order since.
+  bool has_final_counts_ = false;
 };
 
 }  // namespace mainstay::adapters::mqtt

@@ -405,6 +405,8 @@ TEST_F(OrderChangeTest, EveryPieceCountsOnceInAnyOrderOfEvents) {
       {"g500 mstop g501 mrun g503", "A503"},
       {"g500 oB g0 g9 mslow oA g0 g5", "A505B9"},
       {"g500 oB g0 g9 oA g500 g505", "A505B9"},
+      {"oB,g500,s2 oC,g510,s2 oD,g510 oE,g600", "A0B502C512D512E602"},
+      {"oB,g30 g500 oC g0 g3", "A0B500C3"},
       {"g500 oB g503 oC,g600 oA g601", "A501B3C97"}};
   for (const auto& [script, expected] : scripts)
     for (const bool fails_over : {false, true}) {
