@@ -92,7 +92,11 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
          barrier_code(update));
     return false;
   }
-  if (decision.is_disputed && plan.dispute.empty() && may_be_news(update.incoming) &&
+  // A full resync of a polled table reads the rows as they are now.
+  const bool is_new_state =
+      update.is_current && !plan.was_read && is_state_version(update.incoming.message.version);
+  if (decision.is_disputed && plan.dispute.empty() &&
+      (is_new_state || may_be_news(update.incoming)) &&
       decide_reread(
           view, {update.incoming, plan.inbox, update.mapped, update.mapped.value, plan.was_read})
               .outcome == Outcome::apply) {

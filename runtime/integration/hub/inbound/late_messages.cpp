@@ -199,10 +199,13 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
                                     ". The hub applied the update, because this hour repeats when "
                                     "daylight saving time ends"};
   // A backfill and a replay are expected to bring old data.
-  if (incoming.asked_for || incoming.letter)
-    return {LateOutcome::skip, lateness_of(update) + ", so the hub skipped this update",
-            !incoming.asked_for};
-  LateDecision decision = decide_by_series(view, update);
+  LateDecision decision =
+      incoming.asked_for || incoming.letter
+          ? LateDecision{LateOutcome::skip,
+                         lateness_of(update) + ", so the hub skipped this update",
+                         !incoming.asked_for}
+          : decide_by_series(view, update);
+  if (incoming.letter || (incoming.asked_for && !update.is_current)) return decision;
   decision.is_disputed =
       update.stored &&
       (may_repeat || (update.is_current && !is_older_version(update, *update.stored))) &&

@@ -73,6 +73,18 @@ TEST_F(SkippedUpdateTest, ALowerSequenceIsReportedOnlyIfItMayBeCurrent) {
   EXPECT_EQ(take("A", "draft", "2025-10-20T00:00:00Z"), "cancelled!");
 }
 
+TEST_F(SkippedUpdateTest, ASweepReportsACurrentStateWithALowerSequence) {
+  take("A", "confirmed", "9");
+  RawMessage& row = counterpart.messages.back();
+  row.body = order_message("A", "8", "cancelled").body;
+  row.version = state_version(row.body);
+  CommandRow sweep;
+  sweep.adapter = "erp", sweep.id = "1", sweep.command = "sweep";
+  sweep.at = time_text(cluster.wall());
+  cluster.put(hub::commands, "erp/1", json::to_text(to_value(sweep)));
+  EXPECT_EQ(outcome(), "confirmed!");
+}
+
 TEST_F(SkippedUpdateTest, APollThatBringsOnlyDuplicatesWaitsForItsInterval) {
   definition.kind = "http";
   take("A", "confirmed");
