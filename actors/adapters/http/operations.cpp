@@ -122,16 +122,21 @@ Result<http::Call> operation_call(HttpCalls& calls, const HttpOut& out, const Ef
   return call;
 }
 
-// Whether a response has a field with which many APIs report a failure. It may also be mere data.
-bool hints_at_failure(const Value& body) {
-  if (body.is(Type::array)) return std::ranges::any_of(body.items(), hints_at_failure);
+// Whether a response has a field with which many APIs report a failure. It may also be mere data,
+// as it is if it only repeats a field of the document that was sent.
+bool hints_at_failure(const Value& body, const Value& sent) {
+  if (body.is(Type::array))
+    return std::ranges::any_of(body.items(),
+                               [&sent](const Value& item) { return hints_at_failure(item, sent); });
   return body.is(Type::object) &&
-         std::ranges::any_of(body.members(), [](const json::Member& field) {
+         std::ranges::any_of(body.members(), [&sent](const json::Member& field) {
            const std::string name = lower(field.first);
            const Value& value = field.second;
+           const Value* own = sent.find(field.first);
+           if (own != nullptr && json::to_text(*own) == json::to_text(value)) return false;
            if (value.is(Type::boolean)) return name == "success" && !value.as_boolean();
            if (!value.is(Type::string) && !value.is(Type::number))
-             return (name == "result" || name == "results") && hints_at_failure(value);
+             return (name == "result" || name == "results") && hints_at_failure(value, sent);
            const std::string text = lower(value.text());
            if (name == "error") return !text.empty() && text != "0";
            const bool is_error_code =
@@ -185,7 +190,8 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
   if (result.verdict == Verdict::done) {
     // The operation is not repeated, because the external system may still be working on it.
     const Value* body = result.receipt.find("body");
-    if (body != nullptr && out.answers.success.empty() && hints_at_failure(*body) &&
+    if (body != nullptr && out.answers.success.empty() &&
+        hints_at_failure(*body, effect.document) &&
         !look_up_operation(calls, out, effect, evidence).value_or(std::nullopt))
       result.receipt.set(
           std::string{integration::receipt_warning},

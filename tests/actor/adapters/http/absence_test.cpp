@@ -90,5 +90,17 @@ TEST_F(HttpAdapterTest, ADoubtfulSuccessIsReportedUnlessTheLookupConfirmsIt) {
   }
 }
 
+TEST_F(HttpAdapterTest, AnEchoOfTheDocumentIsNoSignOfFailure) {
+  const char* const body = R"({"code":"4711"})";
+  const Counterpart erp{[body](const http::Request& request) {
+    if (request.method == http::Method::post) return http::json_response(202, body);
+    return http::json_response(404, "{}");
+  }};
+  const auto adapter = make(erp, R"("out":[{"type":"a","path":"/a","lookup":"/a/{key}"}])");
+  const auto result = adapter->apply({"new", "a", "new", json::parse(body).value()});
+  EXPECT_EQ(result.verdict, integration::Verdict::done);
+  EXPECT_EQ(result.receipt.find("mainstay_warning"), nullptr);
+}
+
 }  // namespace
 }  // namespace mainstay::adapters
