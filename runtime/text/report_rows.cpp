@@ -32,8 +32,8 @@ const Words signature_words{
     "打印",        "备注",         "说明",       "注",          "製表",       "審核",
     "prepared by", "approved by",  "checked by", "reviewed by", "created by", "counted by",
     "printed",     "signed",       "signature",  "note",        "erstellt",   "geprüft",
-    "freigegeben", "unterschrift", "发货",       "收货",        "领料",       "检验",
-    "received by", "issued by"};
+    "freigegeben", "unterschrift", "发货人",     "收货人",      "领料人",     "检验员",
+    "检验人",      "received by",  "issued by"};
 
 // Lower case, with plain punctuation, and without the spaces that spread a label such as "小 计".
 std::string plain_label(std::string_view field) {
