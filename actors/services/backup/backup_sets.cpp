@@ -1,4 +1,5 @@
 // The part of the backup service that decides on full and differential backups, and orders them.
+#include <chrono>
 #include <utility>
 
 #include "actors/kit/deadline.hpp"
@@ -114,7 +115,11 @@ std::optional<Backup::Order> Backup::next_order() {
   if (order_) return std::nullopt;
   if (!log_trouble_.text.empty()) answer_new_set("failed", log_trouble_.text);
   const store::RecordStore& records = self_.store().records();
-  const bool is_ready = goes_on_ && !new_set_ && records.version() == records.newest_row_version();
+  // Two backups of the same data in the same second would have the same name.
+  const bool is_too_soon =
+      base_ && base_->taken_at == std::chrono::floor<std::chrono::seconds>(self_.wall());
+  const bool is_ready =
+      goes_on_ && !new_set_ && !is_too_soon && records.version() == records.newest_row_version();
   if (const auto asked = request()) {
     if (asked->new_repository && asked->operation != accepted_by_) return std::nullopt;
     const bool increment = asked->what == "increment";

@@ -23,6 +23,21 @@ class DifferentialTest : public PlantTest {
   }
 };
 
+TEST_F(DifferentialTest, ASecondBackupWaitsUntilItsNameCanDiffer) {
+  start();
+  wait(3);
+  request("full");
+  run_for(Millis{1'000});  // The wall clock stands still.
+  ASSERT_THAT(told("request"), HasSubstr(R"("state":"done")"));
+  const std::string first = told("full");
+  request("full");
+  run_for(Millis{1'000});
+  EXPECT_EQ(told("full"), first);
+  wait(2);
+  EXPECT_NE(told("full"), first);
+  EXPECT_THAT(told("request"), HasSubstr(R"("state":"done")"));
+}
+
 TEST_F(DifferentialTest, OnlyChangedRowsAreReadUntilTheServiceRestarts) {
   start();
   wait(3);
