@@ -32,6 +32,8 @@ constexpr Millis drill_call_max{600'000};
 constexpr std::chrono::minutes unarchived_max{15};
 // After a stop of the cluster, the backup service needs a moment to catch up.
 constexpr Millis catch_up_time{120'000};
+// Nodes look for changed definitions every second.
+constexpr Millis key_wait_time{30'000};
 
 // The rows of the backup services that save this cluster in the repository.
 std::map<std::string, Value> savers_of(const std::string& repository,
@@ -180,7 +182,7 @@ void Drill::watch_hand() {
 bool Drill::is_due(WallTime now) {
   if (kit::now_of(self_) < not_before_) return false;
   // A drill and its key are added together, and the backup service may load its definition later.
-  if (kit::now_of(self_) < started_ + catch_up_time && lacks_key(settings_, self_)) return false;
+  if (kit::now_of(self_) < started_ + key_wait_time && lacks_key(settings_, self_)) return false;
   if (report_.find("last") == nullptr)
     if (const auto saved = saved_in(name_of(settings_.place), self_)) return *saved != 0;
   // A drill that a wrong clock dated in the future would look recent until then.

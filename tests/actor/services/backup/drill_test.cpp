@@ -77,9 +77,9 @@ TEST_F(DrillTest, ANewDrillWaitsBrieflyForItsKey) {
   const std::string other = key_file + ".new";
   ASSERT_TRUE(backup::write_key_file(other, backup::SecretKey::generate()));
   drill = run_service<Drill>("drill", "night", {{"identity", json::Value::string(other)}});
-  pass(Millis{60'000});
+  pass(Millis{25'000});
   EXPECT_EQ(last(), json::Value::object());
-  pass(Millis{70'000});
+  pass(Millis{15'000});
   EXPECT_THAT(text_of(last(), "problem"), HasSubstr("different key"));
 }
 
