@@ -11,6 +11,8 @@ namespace mainstay::torture {
 namespace {
 
 constexpr Millis replaced_within{30'000};
+// A node with services or actors keeps its whole log for this long after it starts.
+constexpr Millis log_held_for{60'000};
 // Together they are larger than the recent entries that a leader can send from its memory.
 constexpr int ballast_records = 20;
 constexpr std::size_t ballast_bytes = 250'000;
@@ -34,7 +36,7 @@ bool Nemesis::cut_logs() {
                   fmt::format("\"{}\"", std::string(ballast_bytes, 'x')), key};
     if (!courier_.ask_quietly(put, replaced_within).good()) return false;
   }
-  return wait_until(replaced_within, [this] {
+  return wait_until(log_held_for + replaced_within, [this] {
     for (std::uint32_t node = 1; node <= lab_.nodes(); ++node)
       if (metric_of(node, "mainstay_log_first_index") <= 1) return interrupted_.load();
     return true;
