@@ -269,6 +269,8 @@ class TogetherTest(unittest.TestCase):
         self.assertLess(delays[MOVES * 99 // 100], 1.0 * SLOWNESS)
 
     def test_7_all_three_have_the_same_stock_and_every_reconciliation_passes(self):
+        # Only open orders are reconciled with the WMS, and all others have been shipped.
+        self.person.model("sale.sale", "write", [self.person.find("sale.sale", ("reference", "=", "PO-3"))], {"state": "confirmed"})
         self.wait_drained()
         stock = self.warehouse.levels()
         in_hub = {(row["item"], row["location"]): Decimal(row["quantity"]) for row in self.hub.balances() if Decimal(row["quantity"])
