@@ -5,6 +5,7 @@ import tomllib
 import unittest
 
 NOTES = pathlib.Path("release/notes")
+WORDS_MAX = 1150
 CHANGES = """# Changes
 
 ## 0.5.10, not yet released
@@ -42,6 +43,7 @@ class NotesTest(unittest.TestCase):
         notes = script["notes_of"](release, script["CHANGES"].read_text(encoding="utf-8"))
         self.assertGreater(len(notes.splitlines()), 1)
         self.assertNotIn("](", notes)
+        self.assertLessEqual(len(notes.split()), WORDS_MAX, "leave out topics, or move upgrade steps to docs/upgrade.md")
 
 
 if __name__ == "__main__":
