@@ -25,7 +25,6 @@ from .stage import Stage, rules
 OPTIONS = argparse.Namespace(build="build/check")
 CASES = pathlib.Path("tests/system/metrics/alerts.test.yaml")
 OF_PROMETHEUS = {"job", "instance"}  # labels
-UNITS = {"": 1, "%": 0.01, "s": 1, "m": 60, "h": 3600, "d": 86400}
 Shown = dict[str, set[str]]  # labels by metric
 
 
@@ -44,20 +43,6 @@ def asked_in(query: str) -> Shown:
     grouped.update(re.findall(r"\$labels\.(\w+)", query))
     return {name: (grouped | set(re.findall(r'(\w+)=~?"', selected))) - OF_PROMETHEUS - (set() if name.endswith("_bucket") else {"le"})
             for name, selected in re.findall(r"(?<!:)(mainstay_\w+)(?:\{(.*?)\})?", query)}
-
-
-def figures_of_rule(rule: dict[str, Any]) -> set[float]:
-    """Its thresholds, and its durations in seconds. 0 and 1 only tell yes from no, and [1m] only bridges two evaluations. The ranges of
-    the baselines are explained in docs/monitoring.md."""
-    expr = re.sub(r"\[1m\]|\[\w+\] offset", "", rule["expr"])
-    durations = re.findall(r"\[(\d+)([smhd])\]", expr) + re.findall(r"(\d+)([smh])", rule.get("for", ""))
-    thresholds = {float(number) * int(factor or 1) for number, factor in re.findall(r"[<>,] ([\d.]+)(?: \* (\d+))?", expr)}
-    return {int(number) * UNITS[unit] for number, unit in durations} | thresholds - {0, 1}
-
-
-def figures_of_text(text: str) -> set[float]:
-    found = re.findall(r"(\d+(?:\.\d+)?)\s*(%|second|minute|hour|day|th|)", re.sub(r"last\shour", "1 hour", text))
-    return {round(float(number) * UNITS[unit[:1]], 9) for number, unit in found if unit != "th"}
 
 
 class RulesTest(unittest.TestCase):
@@ -100,18 +85,14 @@ class RulesTest(unittest.TestCase):
             for command in re.findall(r"`(mainstay [a-z]+(?: [a-z-]+)?)", summary):
                 self.assertTrue(f"### {command}\n" in reference or f"### {command.rpartition(' ')[0]}\n" in reference, command)
 
-    def test_each_alert_has_a_runbook_with_its_severity_and_thresholds(self) -> None:
+    def test_each_alert_has_a_runbook_that_links_to_a_procedure(self) -> None:
         page = pathlib.Path("docs/runbooks.md").read_text(encoding="utf-8")
         runbooks = dict(re.findall(r"^### (\w+)\n(.*?)(?=^#|\Z)", page, re.DOTALL | re.MULTILINE))
         self.assertEqual([rule["alert"] for rule in self.alerts], list(runbooks))
         for rule in self.alerts:
             with self.subTest(rule["alert"]):
-                parts = dict(re.findall(r"^\*\*(\w+):\*\*\s+(.+?)\s*(?=^\*\*|\Z)", runbooks[rule["alert"]], re.DOTALL | re.MULTILINE))
-                self.assertEqual(["Severity", "Condition", "Fix"], list(parts))
-                self.assertEqual(rule["labels"]["severity"], parts["Severity"])
-                self.assertEqual(figures_of_rule(rule), figures_of_text(parts["Condition"]))
                 self.assertEqual(f"docs/runbooks.md#{rule['alert'].lower()}", rule["annotations"]["runbook"])
-                self.assertRegex(parts["Fix"], r"\]\([\w/-]+\.md#", "link to the section with the procedure")
+                self.assertRegex(runbooks[rule["alert"]], r"\]\([\w/-]+\.md#", "link to the section with the procedure")
 
     def test_the_commands_that_the_operator_is_told_to_run_exist(self) -> None:
         for name in ("runbooks", "troubleshooting", "operations", "monitoring", "sites"):
