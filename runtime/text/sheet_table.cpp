@@ -209,6 +209,7 @@ Result<std::optional<TableRow>> Table::read_sheet() {
     if (!has_name) continue;
     row.fields[at] = std::move(cell.text);
     row.is_number[at] = cell.is_number;
+    if (cell.is_merged_with_above) row.merged.push_back(at);
   }
   if (form_.keep_text) row.text = table_line(row.fields, form_.separator, "", form_.quote);
   return std::optional<TableRow>{std::move(row)};

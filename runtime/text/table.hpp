@@ -47,6 +47,9 @@ struct TableRow {
   std::vector<std::size_t> ignored = {};  // The fields that hold a note or an ignored error.
   std::string ignored_fault = {};         // The row's fault without that setting, if it differs.
   bool is_note = false;                   // All other fields are empty.
+
+  // With any settings: the fields that repeat a merged cell of an earlier row.
+  std::vector<std::size_t> merged = {};
 };
 
 // A cell of a sheet that is not empty.

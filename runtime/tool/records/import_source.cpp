@@ -123,6 +123,13 @@ std::string notice_about(const text::Table& table, const text::TableRow& row) {
          "2024-01-31, convert the column to dates in the spreadsheet";
 }
 
+bool repeats_merged_cell(const text::Table& table, const text::TableRow& row,
+                         std::string_view column) {
+  if (row.merged.empty()) return false;
+  const auto at = table.column(column);
+  return at && std::find(row.merged.begin(), row.merged.end(), *at) != row.merged.end();
+}
+
 // The fields of a row whose key is a label such as "Total", with the key first. Otherwise none.
 std::vector<std::string> labelled_fields(const json::Value& row, const std::string& key_name) {
   if (!text::is_totals_label(text_of(row, key_name))) return {};
@@ -395,6 +402,9 @@ Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
       notice_ = "the column '" + options_.time_column +
                 "' is not imported, because an entry gets the time at which it is posted";
     line.number = row->line;
+    // Rows that share their ID too are one entry, which the ledger posts once.
+    line.repeats_quantity = options_.ledger && repeats_merged_cell(table, *row, "quantity") &&
+                            !repeats_merged_cell(table, *row, options_.key);
     judge(*row, line);
     const auto object = object_of(std::move(*row));
     (object ? line.text : line.fault) = object ? json::to_text(*object) : object.error().message;
@@ -439,6 +449,11 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) const {
   if (!line.verdict.doubt.empty())
     return fail(Errc::invalid_argument,
                 "this row " + line.verdict.doubt + ". To import it, use --keep-totals");
+  if (line.repeats_quantity)
+    return fail(Errc::invalid_argument,
+                "the quantity is merged with the row above, so it would be posted twice. The first "
+                "of the merged rows posts the whole quantity. Delete this row, or unmerge the cell "
+                "and give this row its own quantity");
   std::string left_out;  // Another choice of columns is another operation.
   for (const auto* columns : {&unused_columns_, &line.ignored_columns})
     for (const std::string& column : *columns) {

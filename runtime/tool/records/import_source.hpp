@@ -83,6 +83,7 @@ class ImportSource {
     std::string ignored_fault = {};
     std::vector<std::string> ignored_columns = {};
     bool has_cell_fault = false;
+    bool repeats_quantity = false;  // Of another ledger entry, through a merged cell.
   };
   using Reader = std::variant<text::Documents, text::Table>;
   ImportSource(ImportOptions options, Reader reader)

@@ -166,6 +166,28 @@ TEST_F(LayoutsTest, NotesBesideTheTableAreIgnored) {
   EXPECT_THAT(values_.back(), HasSubstr("bent"));
 }
 
+TEST_F(LayoutsTest, AMergedQuantityIsPostedToALedgerOnce) {
+  const auto book = book_of("id,quantity,lot\nA,5,7\nB,,8\nC,2,\nD,3,9\n,,9",
+                            {"B2:B3", "C3:C4", "A5:A6", "B5:B6"});
+  Texts positions;
+  const auto faults = [&](bool is_ledger) {
+    tool::ImportOptions options;
+    options.file = "-";
+    options.key = "id";
+    options.ledger = is_ledger;
+    input_ = std::istringstream{book.bytes()};
+    auto source = tool::ImportSource::open(options, input_).value();
+    Texts all;
+    while (const auto item = source.next().value()) all.push_back(item->fault);
+    positions.push_back(source.position().last);
+    return all;
+  };
+  EXPECT_THAT(faults(true),
+              testing::ElementsAre("", HasSubstr("line 3: the quantity is merged"), "", "", ""));
+  EXPECT_EQ(faults(false), Texts(5));
+  EXPECT_EQ(positions[0], positions[1]) << "The rejection must not invalidate a saved position.";
+}
+
 TEST_F(LayoutsTest, RepeatedNamesOfALowerLevelGetTheNameOfTheirGroup) {
   const std::string rows = "\nA,1,2,3,4\nB,5,6,7,8";
   quantity_ = "期末 数量";
