@@ -1739,6 +1739,17 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: endZoneIsolation
+      summary: End a node's isolation early
+      description: Send this request to each node of the zone. The node starts to reconnect within a second.
+      tags: [cluster]
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Problem"}
 
   /v1/nodes/{node}/drain:
     parameters:

@@ -1,5 +1,6 @@
 // The part of Links that isolates a zone for a drill. Only the nodes of that zone know of the
-// isolation, and each of them ends it by its own timer.
+// isolation, and each of them ends it by its own timer. A request for zero seconds shortens
+// this node's isolation.
 #include <algorithm>
 
 #include <caf/all.hpp>
@@ -19,6 +20,13 @@ constexpr Millis isolation_silent_for{1'000};
 }  // namespace
 
 void Links::on_isolate_zone(const IsolateZone& request) {
+  // Zero is not forwarded, because release 0.6 would take it for the start of a drill.
+  if (request.seconds == 0) {
+    // The links have dropped frames, so the isolation must last until they are closed.
+    if (options_.zone != request.zone || isolated_for() <= isolation_silent_for) return;
+    isolated_until_ = kit::now_of(*this) + isolation_silent_for;
+    return after(isolation_silent_for, [this] { end_isolation(); });
+  }
   for (auto& [node, link] : links_)
     if (link->report.state == LinkState::up && link->hello.zone == request.zone)
       send_body(*link, first_group, Incarnation{}, wire::Isolate{request.seconds});
@@ -39,6 +47,9 @@ void Links::isolate(std::uint32_t seconds) {
 }
 
 void Links::end_isolation() {
+  // The timer of a drill that was ended early still fires.
+  if (isolated_until_ == MonotonicTime{} || isolated_for() > Millis{0}) return;
+  isolated_until_ = {};
   log_info(component, "zone drill: this node reconnects to the other zones");
   for (auto& [node, link] : links_) {
     if (!dials(node) || link->is_open()) continue;

@@ -80,6 +80,7 @@ constexpr Access table[] = {
     {Method::get, "/v1/nodes", Role::reader},
     {Method::get, "/v1/zones", Role::reader},
     {Method::post, "/v1/zones/{zone}/isolation", Role::admin},
+    {Method::remove, "/v1/zones/{zone}/isolation", Role::admin},
     {Method::post, "/v1/nodes/{node}/drain", Role::operating},
     {Method::remove, "/v1/nodes/{node}/drain", Role::operating},
     {Method::get, "/v1/services", Role::reader},

@@ -196,6 +196,23 @@ void start_isolation(const CallPtr& call) {
                          reserve);
 }
 
+// The audit entry comes last, because an isolated node cannot write.
+void end_isolation(const CallPtr& call) {
+  if (auto query = check_query(call->request, {}); !query) return call->refuse(query.error());
+  const std::string& zone = call->request.captures.at(0);
+  if (call->backend().cluster().zone != zone)
+    return call->refuse(
+        Error{Errc::conflict,
+              fmt::format("this node is not in zone {}. Send the request to each node of that zone",
+                          zone)});
+  if (auto ended = call->backend().isolate_zone(zone, 0); !ended)
+    return call->refuse(ended.error());
+  write_audit(call, {"end zone isolation", zone, "asked", {}}, [call] {
+    call->answer(
+        http::json_response(200, R"({"result":"this node reconnects to the other zones"})"));
+  });
+}
+
 }  // namespace
 
 doctor::Param rtt_param(std::uint64_t rtt_us) {
@@ -206,6 +223,7 @@ doctor::Param rtt_param(std::uint64_t rtt_us) {
 void add_zone_routes(Routes& routes) {
   routes.add(http::Method::get, "/v1/zones", list_zones);
   routes.add(http::Method::post, "/v1/zones/{zone}/isolation", start_isolation);
+  routes.add(http::Method::remove, "/v1/zones/{zone}/isolation", end_isolation);
 }
 
 }  // namespace mainstay::api

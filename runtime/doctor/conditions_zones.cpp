@@ -71,7 +71,8 @@ void zone_isolated(const Evidence& evidence, Found& found) {
     const std::uint64_t seconds = (seen.isolated_ms + 999) / 1000;
     found.add("zone " + seen.zone.name,
               fmt::format("`mainstay drill zone` isolates this zone for another {} s", seconds),
-              "wait for the drill to end. To end it early, restart the nodes of the zone",
+              "wait for the drill to end. To end it early, stop the command or restart the nodes "
+              "of the zone",
               {{"zone", seen.zone.name}, {"seconds", seconds}});
   }
 }

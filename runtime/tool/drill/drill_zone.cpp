@@ -1,7 +1,9 @@
 // drill zone: isolates a zone of the running cluster, keeps writing, and verifies every write.
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -11,6 +13,7 @@
 #include "runtime/http/target.hpp"
 #include "runtime/tool/cluster/sparing.hpp"
 #include "runtime/tool/drill/drill.hpp"
+#include "runtime/tool/held_signals.hpp"
 
 namespace mainstay::tool {
 
@@ -20,6 +23,9 @@ namespace {
 constexpr std::uint32_t zone_drill_seconds_min = 5;
 constexpr Millis zone_write_every{50};
 constexpr Millis zone_attempt_max{1'000};
+// A request to end the isolation must not overtake the message that starts it.
+constexpr Millis zone_start_arrives_within{1'000};
+constexpr Millis zone_end_attempt_max{5'000};
 constexpr Millis zone_rejoin_max{120'000};
 constexpr std::size_t writes_before_isolation = 10;
 constexpr std::size_t deletes_per_transaction = 100;
@@ -30,10 +36,13 @@ struct ZoneDrillOptions {
   DrillOptions report;
 };
 
+std::string isolation_target(const std::string& zone) {
+  return "/v1/zones/" + http::percent_encode(zone) + "/isolation";
+}
+
 Result<json::Value> ask_for_isolation(Run& run, const ZoneDrillOptions& options, bool is_dry_run) {
   const http::Call call{http::Method::post,
-                        "/v1/zones/" + http::percent_encode(options.zone) + "/isolation" +
-                            (is_dry_run ? "?dry_run=true" : ""),
+                        isolation_target(options.zone) + (is_dry_run ? "?dry_run=true" : ""),
                         {{"Content-Type", "application/json"}},
                         Bytes{fmt::format(R"({{"seconds":{}}})", options.seconds)}};
   TRY_ASSIGN(const http::Reply reply,
@@ -53,29 +62,37 @@ class ZoneDrill {
   Result<void> start() {
     TRY_ASSIGN(const Look seen, look_at_cluster(run_));
     if (seen.newest() != nullptr) leader_before_ = seen.newest()->leader;
-    for (const NodeStatus& node : seen.nodes)
+    for (const NodeStatus& node : seen.nodes) {
+      addresses_[std::to_string(node.id.value)] = node.address;
       if (node.ready && node.view->zone != options_.zone)
         if (const auto endpoint = config::parse_endpoint(node.address))
           survivors_.push_back(*endpoint);
+    }
     // Behind a load balancer, the tool may be unable to reach single nodes.
     if (survivors_.empty()) survivors_ = session_.endpoints();
-    auto started = [this]() -> Result<json::Value> {
+    auto started = [this]() -> Result<void> {
       while (written_ < writes_before_isolation) TRY(write_next());
-      return ask_for_isolation(run_, options_, false);
+      if (is_ended()) return interruption();
+      TRY_ASSIGN(const json::Value answer, ask_for_isolation(run_, options_, false));
+      for (const json::Value& node : items_at(answer, "nodes")) isolated_.push_back(node.text());
+      return {};
     }();
     if (started) return {};
     remove_records();
     return Failure{std::move(started).error()};
   }
 
-  Drilled finish() {
+  // Errors: unavailable: a signal has stopped the drill.
+  Result<Drilled> finish() {
     tell_notice(run_, fmt::format("zone {} is isolated for {} s", options_.zone, options_.seconds));
-    tell_notice(run_,
-                "stopping this command does not end the isolation. To end it early, restart the "
-                "nodes of the zone");
     write_during_isolation();
     const MonotonicTime ended = now();
     const Result<void> rejoined = wait_for_rejoin();
+    if (is_ended()) {
+      end_isolation();
+      remove_records();
+      return interruption();
+    }
     if (rejoined) rejoin_time_ = now() - ended;
     const Result<void> verified = verify_writes();
     Drilled drilled;
@@ -106,6 +123,28 @@ class ZoneDrill {
  private:
   MonotonicTime now() const { return run_.world.clock.monotonic(); }
 
+  static Failure interruption() {
+    return fail(Errc::unavailable, "the drill was interrupted by a signal");
+  }
+
+  // The other zones cannot reach the isolated nodes, so each of them is asked directly.
+  void end_isolation() {
+    tell_notice(run_, "ending the isolation of zone " + options_.zone);
+    run_.world.pause(zone_start_arrives_within);
+    const http::Call call{http::Method::remove, isolation_target(options_.zone)};
+    for (const std::string& node : isolated_) {
+      const auto ended = [&]() -> Result<http::Reply> {
+        TRY_ASSIGN(const config::Endpoint endpoint, config::parse_endpoint(addresses_[node]));
+        return session_.ask_node(endpoint, call, zone_end_attempt_max);
+      }();
+      if (!ended)
+        tell_notice(run_,
+                    fmt::format("node {} may stay isolated until the {} s have passed ({}). To "
+                                "end its isolation now, restart it",
+                                node, options_.seconds, ended.error().message));
+    }
+  }
+
   // Tries the remaining nodes in turn, as a client does.
   Result<void> write_next() {
     const std::string key = fmt::format("{}{:06}", prefix_, ++written_);
@@ -115,7 +154,8 @@ class ZoneDrill {
                           Bytes{json::to_text(json::Value::object({{"probe", text(key)}}))}};
     const MonotonicTime began = now();
     Result<http::Reply> reply = session_.ask_node(survivors_[at_], call, zone_attempt_max);
-    for (Millis paused{0}; !reply && std::max(began + paused, now()) < began + run_.deadline;
+    for (Millis paused{0};
+         !reply && !is_ended() && std::max(began + paused, now()) < began + run_.deadline;
          paused += zone_write_every) {
       run_.world.pause(zone_write_every);
       at_ = (at_ + 1) % survivors_.size();
@@ -129,7 +169,8 @@ class ZoneDrill {
 
   void write_during_isolation() {
     const MonotonicTime began = now(), end = began + std::chrono::seconds{options_.seconds};
-    for (Millis paused{0}; std::max(began + paused, now()) < end; paused += zone_write_every) {
+    for (Millis paused{0}; !is_ended() && std::max(began + paused, now()) < end;
+         paused += zone_write_every) {
       if (const auto done = write_next(); !done) {
         ++failed_;
         last_failure_ = done.error().message;
@@ -158,6 +199,7 @@ class ZoneDrill {
   Result<void> wait_for_rejoin() {
     TRY_ASSIGN(const bool is_back,
                poll_until(run_, zone_rejoin_max, [this](Millis) -> Result<bool> {
+                 if (is_ended()) return interruption();
                  const auto survey = run_.get("/v1/zones");
                  return survey &&
                         std::ranges::any_of(items_at(*survey, "zones"), [this](const auto& zone) {
@@ -228,9 +270,11 @@ class ZoneDrill {
   Run& run_;
   const ZoneDrillOptions& options_;
   client::Session& session_;
-  const std::string prefix_;                 // Of the keys of the test records.
-  std::vector<config::Endpoint> survivors_;  // The nodes outside the zone.
-  std::size_t at_ = 0;                       // The survivor that gets the next request.
+  const std::string prefix_;                      // Of the keys of the test records.
+  std::vector<config::Endpoint> survivors_;       // The nodes outside the zone.
+  std::size_t at_ = 0;                            // The survivor that gets the next request.
+  std::map<std::string, std::string> addresses_;  // By node ID.
+  std::vector<std::string> isolated_;             // The IDs of the zone's nodes.
   std::set<std::string> acknowledged_;
   std::vector<std::string> stored_;
   std::size_t written_ = 0;
@@ -254,8 +298,10 @@ Result<int> drill_zone(Run& run, ZoneDrillOptions options) {
   TRY_ASSIGN(client::Session * session, run.session());
   const WallTime at = run.world.clock.wall();
   ZoneDrill drill{run, options, *session};
+  std::optional<HeldSignals> signals{std::in_place};
   TRY(drill.start());
-  const Drilled drilled = drill.finish();
+  TRY_ASSIGN(const Drilled drilled, drill.finish());
+  signals.reset();
   return end_drill(run, options.report, "zone", at, drilled, drill.summary());
 }
 

@@ -4,8 +4,11 @@
 """
 import argparse
 import json
+import os
 import pathlib
 import re
+import signal
+import subprocess
 import unittest
 from contextlib import closing
 
@@ -87,6 +90,24 @@ class ZonesTest(unittest.TestCase):
         self.assertEqual((figures["failed_writes"], figures["lost_writes"]), (0, 0))
         self.assertIn(figures["leader_during"], (1, 3))
         self.assertEqual(self.get("/v1/collections/drill-probes/records").json()["records"], [])
+        self.wait_for(leader=2, service=3)
+
+    def test_a_stopped_drill_ends_its_isolation(self):
+        self.wait_for(leader=2, service=3)
+        environment = {**os.environ, "MAINSTAY_ENDPOINTS": ",".join(self.cluster.endpoints), "MAINSTAY_TOKEN": self.cluster.token,
+                       **({"MAINSTAY_CA": str(self.cluster.ca)} if self.cluster.ca else {})}
+
+        def start():
+            process = subprocess.Popen([self.cluster.tool, "drill", "zone", "east", "--seconds", "600"], env=environment,
+                                       stderr=subprocess.PIPE, text=True)
+            self.addCleanup(process.__exit__, None, None, None)
+            self.addCleanup(process.kill)
+            return any("is isolated for" in line for line in process.stderr) and process
+        drill = wait_until(start, SECONDS, "the drill starts")
+        wait_until(lambda: self.get("/v1/nodes").json()["leader"] in (1, 3), SECONDS, "another zone leads")
+        drill.terminate()
+        self.assertEqual(drill.wait(SECONDS), -signal.SIGTERM)
+        self.assertNotIn("may stay isolated", drill.stderr.read())
         self.wait_for(leader=2, service=3)
 
 

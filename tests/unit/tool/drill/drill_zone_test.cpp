@@ -1,4 +1,6 @@
 // drill zone against fake nodes. tests/system/zones runs it against real ones.
+#include <csignal>
+
 #include "tests/unit/doctor/three_nodes.hpp"
 #include "tests/unit/tool/three_voters.hpp"
 
@@ -31,7 +33,6 @@ TEST_F(ZoneDrillTest, ItPassesAndDeletesItsRecords) {
   const Ran ran = drill([this] { disconnect_third(); });
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
   EXPECT_THAT(ran.out, HasSubstr(R"("failed_writes":0,"lost_writes":0)"));
-  EXPECT_THAT(ran.err, HasSubstr("stopping this command does not end the isolation"));
   EXPECT_THAT(node_.backend.isolations, testing::ElementsAre(testing::Pair("third", 5U)));
   EXPECT_THAT(stored(), testing::Not(HasSubstr("zone-")));
 }
@@ -60,6 +61,21 @@ TEST_F(ZoneDrillTest, ALostWriteFailsTheDrill) {
   });
   EXPECT_EQ(ran.code, 1);
   EXPECT_THAT(ran.out, HasSubstr(R"("lost_writes":1)"));
+}
+
+TEST_F(ZoneDrillTest, AStoppedDrillNamesANodeThatStaysIsolated) {
+  const auto before = std::signal(SIGTERM, [](int) {});
+  bool is_stopped = false;
+  const Ran ran = drill([&] {
+    if (std::exchange(is_stopped, true)) return;
+    view(3).zone = "elsewhere";  // The node then rejects the request.
+    std::raise(SIGTERM);
+  });
+  std::signal(SIGTERM, before);
+  EXPECT_NE(ran.code, 0);
+  EXPECT_THAT(ran.err, HasSubstr("node 3 may stay isolated"));
+  EXPECT_THAT(ran.err, HasSubstr("this node is not in zone third"));
+  EXPECT_THAT(stored(), testing::Not(HasSubstr("zone-")));
 }
 
 TEST_F(ZoneDrillTest, APlanAndAnUnsafeDrillChangeNothing) {

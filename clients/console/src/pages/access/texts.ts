@@ -129,6 +129,7 @@ export const chineseActions: Record<string, string> = {
   'end drain of node': '结束排空',
   "change the cluster's version": '变更集群版本',
   'isolate zone': '隔离可用区',
+  'end zone isolation': '结束可用区隔离',
   'add region': '添加地域',
   'remove region': '解除地域配对',
   'move home': '迁移写入权',
