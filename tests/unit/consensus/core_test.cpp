@@ -81,9 +81,9 @@ TEST(CoreTest, ReadsAtLeaderAndFollower) {
   }
 }
 
-TEST(CoreTest, SlowFollowerCatchesUpThroughASnapshot) {
+void expect_catch_up_through_snapshot(std::size_t recent_bytes_max) {
   Cluster cluster{3};
-  cluster[1].options.recent_bytes_max = 0;
+  cluster[1].options.recent_bytes_max = recent_bytes_max;
   cluster.restart(1);
   cluster.elect(1);
   cluster.isolate(3);
@@ -102,6 +102,14 @@ TEST(CoreTest, SlowFollowerCatchesUpThroughASnapshot) {
   EXPECT_EQ(cluster[3].status().applied, cluster[1].status().applied);
   EXPECT_EQ(cluster[3].applied.size(),
             1U + cluster[3].status().applied - 15);  // before the cut, and after the snapshot
+}
+
+TEST(CoreTest, SlowFollowerCatchesUpThroughASnapshot) {
+  expect_catch_up_through_snapshot(0);
+}
+
+TEST(CoreTest, DiscardedEntriesAreNotSentFromMemory) {
+  expect_catch_up_through_snapshot(1'000'000);
 }
 
 TEST(CoreTest, TransferMovesLeadershipWithoutATimeout) {
