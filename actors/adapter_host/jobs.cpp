@@ -11,6 +11,7 @@
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
+#include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/reconcile/reconcile.hpp"
 #include "runtime/record/author.hpp"
 
@@ -112,7 +113,8 @@ class ExportJob final : public Job {
   ExportJob(const JobParts& parts, bool is_idempotent)
       : parts_{parts},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
-        exporter_{*parts_.definition, parts.tenure, port_, is_idempotent},
+        exporter_{*parts_.definition, parts.tenure, port_, is_idempotent,
+                  [this] { return may_shrink(); }},
         metrics_{*parts.registry, parts.definition->name} {}
   Result<Step> step() override { return exporter_.step(); }
   void show() override { metrics_.show(exporter_); }
@@ -120,6 +122,10 @@ class ExportJob final : public Job {
   bool follows_records() const override { return true; }
 
  private:
+  bool may_shrink() const {
+    return parts_.cluster->standing().cluster_version >= integration::purge_version;
+  }
+
   const JobParts parts_;
   cluster::NodePort port_;
   integration::Exporter exporter_;

@@ -50,11 +50,12 @@ std::vector<std::string> collections_read(const AdapterDefinition& definition) {
 }  // namespace
 
 Exporter::Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
-                   bool is_idempotent)
+                   bool is_idempotent, std::function<bool()> may_shrink)
     : definition_{definition},
       tenure_{std::move(tenure)},
       port_{port},
       is_blind_{is_idempotent && !compares_content(definition)},
+      may_shrink_{std::move(may_shrink)},
       read_{collections_read(definition)},
       letters_{tenure_.adapter, {hub::letters}} {}
 
@@ -293,7 +294,7 @@ Result<Step> Exporter::step() {
 
 Result<Step> Exporter::shrink() {
   record::Command command;
-  {
+  if (!may_shrink_ || may_shrink_()) {
     TRY_ASSIGN(const auto view, port_.view());
     command = shrink_some(*view, tenure_.adapter, port_.wall(), shrink_cursor_);
   }

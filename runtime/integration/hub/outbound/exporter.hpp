@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -32,8 +33,9 @@ struct ExporterCounts {
 class Exporter {
  public:
   // All must outlive it. REQUIRES: the definition has exports. `is_idempotent`: of its adapter.
+  // `may_shrink` tells whether the cluster version allows shrinking.
   Exporter(const AdapterDefinition& definition, Tenure tenure, cluster::Port& port,
-           bool is_idempotent = false);
+           bool is_idempotent = false, std::function<bool()> may_shrink = {});
 
   // Errors: as of Source::step.
   Result<Step> step();
@@ -94,6 +96,7 @@ class Exporter {
   const Tenure tenure_;
   cluster::Port& port_;
   const bool is_blind_;  // see revisions.hpp
+  const std::function<bool()> may_shrink_;
   ExporterCounts counts_;
   bool loaded_ = false;
   ExportPosition cursor_;                // everything up to here is planned and committed
