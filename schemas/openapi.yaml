@@ -5260,6 +5260,7 @@ components:
       required: [operations, next]
       properties:
         operations: {type: array, items: {$ref: "#/components/schemas/OutboundOperation"}}
+        paused: {type: boolean, description: Present while the adapter is paused. New changes enter the list only after it resumes.}
         next: {$ref: "#/components/schemas/Next"}
     TracedRecord:
       type: object

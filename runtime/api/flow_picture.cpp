@@ -6,6 +6,7 @@
 #include "runtime/api/steering.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::api {
 
@@ -109,7 +110,10 @@ Result<http::Response> outbound_operations_page(const record::StateReader& view,
         return true;
       },
       asked.page.after.empty() ? "" : prefix + asked.page.after);
-  return std::move(page).finish(json_string(last));
+  http::Response response = std::move(page).finish(json_string(last));
+  if (placement::find_placement(view, placement::adapters, asked.adapter).paused)
+    response.body = Bytes{std::string{R"({"paused":true,)"}.append(response.body.view().substr(1))};
+  return response;
 }
 
 }  // namespace

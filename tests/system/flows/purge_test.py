@@ -132,7 +132,9 @@ class ManualTest(unittest.TestCase):
         site.tool("put", "customers", "C-17", "{}")
         purge = ("purge", "customers", "--key", "C-17", "--archive", self.place, "--note", "ticket 7")
         self.assertRaisesRegex(Refused, "`mainstay flow pause crm`", site.tool, *purge)
+        self.assertNotIn("paused", site.ask("/v1/adapters/crm/operations"))
         site.tool("flow", "pause", "crm")
+        self.assertTrue(site.ask("/v1/adapters/crm/operations")["paused"])
         site.tool(*purge)
         self.assertIn("ticket 7", site.tool("history", "hub-purged", "customers/C-17", "--authors"))
 

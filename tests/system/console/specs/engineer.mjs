@@ -89,6 +89,7 @@ test('engineer: a waiting operation is downloaded, and a purge does not wait for
   await until(async () => (await status()) === 'done');
   await lab.tool('flow', 'pause', 'depot');
   await until(async () => (await stateOf('depot')) === 'paused');
+  await see(page, '暂停期间的变更');
   await lab.tool('purge', 'shop_orders', '--key', 'W-1', '--archive', `${settings.socket}-archive`);
   assert.equal(await status(), 'done');
   await lab.tool('flow', 'resume', 'depot');

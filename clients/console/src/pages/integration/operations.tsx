@@ -22,7 +22,7 @@ interface Operation {
 
 const tones: Record<string, Tone> = { waiting: 'neutral', sent: 'busy' };
 
-function OperationTable({ adapter, operations }: { adapter: string; operations: Operation[] }) {
+function OperationTable({ adapter, operations, paused }: { adapter: string; operations: Operation[]; paused?: boolean }) {
   const cause = useCause();
   const t = useTexts();
   return (
@@ -30,7 +30,7 @@ function OperationTable({ adapter, operations }: { adapter: string; operations: 
       label={t.operations}
       rows={operations}
       rowKey={({ key }) => key}
-      empty={<Empty title={t.noOperations(adapter)}>{t.noOperationsHelp}</Empty>}
+      empty={paused ? <Empty title={t.queuePaused} /> : <Empty title={t.noOperations(adapter)}>{t.noOperationsHelp}</Empty>}
       columns={[
         {
           title: t.document,
@@ -79,7 +79,7 @@ function Queue({ flows }: { flows: Flow[] }) {
   const flow = flows.find((each) => each.adapter === adapter);
   const paging = usePaging();
   const path = url`v1/adapters/${adapter}/operations` + query({ limit: 50, after: paging.after });
-  const loaded = useApi<{ operations: Operation[]; next: string | null }>(path, { every: 3000, local: true });
+  const loaded = useApi<{ operations: Operation[]; paused?: boolean; next: string | null }>(path, { every: 3000, local: true });
   const labelOf = ({ adapter: name, out }: Flow) => (out?.pending ? `${name} · ${t.waitingCount(out.pending, out.complete)}` : name);
   return (
     <>
@@ -99,9 +99,9 @@ function Queue({ flows }: { flows: Flow[] }) {
       )}
       <Card title={t.operations} note={t.operationsNote} of={loaded} actions={<OperationDownload adapter={adapter} />}>
         <Load of={loaded}>
-          {({ operations, next }) => (
+          {({ operations, paused, next }) => (
             <>
-              <OperationTable adapter={adapter} operations={operations} />
+              <OperationTable adapter={adapter} operations={operations} paused={paused} />
               <Pager paging={paging} next={next} />
             </>
           )}
