@@ -76,6 +76,7 @@ class Recall final : public Question {
     const std::string job = job_node(order["order"].text()), made = lot_node(order["lot"].text());
     link(job, made);
     note_item(made, order["item"].text());
+    note_item(job, order["item"].text());
     order["inputs"].items([&](Raw input) { link(lot_node(input["lot"].text()), job); });
   }
 
@@ -83,6 +84,8 @@ class Recall final : public Question {
   void take_report(std::string_view, Raw report) {
     const std::string job = job_node(report["order"].text()), made = lot_node(report["lot"].text());
     link(job, made);
+    if (const auto items = items_of_.find(job); items != items_of_.end())
+      for (const std::string& item : items->second) note_item(made, item);
     report["consumed"].items(
         [&](Raw input) { link(lot_node(input["lot"].text()), job.empty() ? made : job); });
   }

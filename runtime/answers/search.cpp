@@ -50,9 +50,9 @@ class Search final : public Question {
       });
       then([this] {
         std::ranges::stable_sort(hits_, {}, &Hit::match);
-        // A purge remembers keys, but not indexed values such as a customer's reference.
-        if (hits_.empty() || hits_.front().match == Match::prefix)
-          for (const std::string& collection : indexed_) check_purged(collection);
+        // Purged records may share an indexed value, or be all that a system had.
+        if (hits_.empty() || hits_.front().match != Match::key)
+          for (const std::string& collection : searched_) check_purged(collection);
         return true;
       });
       then_each(hits_, [this](const Hit& hit) { list(hit); });
@@ -68,6 +68,7 @@ class Search final : public Question {
   };
 
   void plan(const std::string& collection) {
+    searched_.push_back(collection);
     then([this, collection] {
       after_.clear();
       walked_ = 0;
@@ -134,7 +135,6 @@ class Search final : public Question {
   void search_indexes(const std::string& collection) {
     const auto row = view().find_collection(collection);
     if (!row || row->indexes.empty()) return;
-    indexed_.push_back(collection);
     json::Array values;
     for (const std::string& number : spellings_) {
       values.push_back(string_value(number));
@@ -179,7 +179,7 @@ class Search final : public Question {
   std::set<std::string> spellings_;
   const std::size_t limit_;
   std::vector<Hit> hits_;
-  std::vector<std::string> indexed_;  // The searched collections that have an index.
+  std::vector<std::string> searched_;
   // These belong to the collection that is being searched.
   std::vector<Hit> found_;
   std::string after_;

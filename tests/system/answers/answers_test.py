@@ -186,6 +186,12 @@ class Answers(unittest.TestCase):
         self.move("A", "CUSTOMER", 1, lot="L2", shipment="S1")
         self.assertEqual(gaps(self.client.recall("L1")), {})
 
+    def test_a_reported_lot_has_the_item_of_its_production_order(self):
+        self.put("production_orders", "1", order="J1", status="firm", item="F-02", quantity="1", unit="EA")
+        self.put("production_reports", "1", report="1", order="J1", good="1", unit="EA", lot="L1")
+        self.ship("S1", "1")
+        self.assertEqual(gaps(self.client.recall("L1")), {"shipments_without_lot": ["S1"]})
+
     def test_answers_are_partial_from_a_purge_until_the_import_of_its_archive(self):
         for number in "12":
             self.order(f"SO-{number}", status="closed", customer_reference=f"PO {number}")
@@ -193,13 +199,13 @@ class Answers(unittest.TestCase):
         archive = self.cluster.directory / "archive"
 
         def partial():
-            answers = (self.client.orders(), self.client.recall("L1"), *map(self.client.search, ("SO-1", "PO 1", "PO 2")))
+            answers = (self.client.orders(), self.client.recall("L1"), *map(self.client.search, ("SO-1", "PO 1", "C-100", "SO-2")))
             return ["purged" in gaps(answer) for answer in answers]
         self.cluster.run_tool("purge", "orders", "--key", "erp/SO-1", "--archive", archive)
-        self.assertEqual(partial(), [True, True, True, True, False])
+        self.assertEqual(partial(), [True] * 5 + [False])
         for name in ("shipments", "orders"):
             self.cluster.run_tool("import", name, archive / f"{name}.ndjson")
-        self.assertEqual(partial(), [False] * 5)
+        self.assertEqual(partial(), [False] * 6)
 
     def test_search_access_and_the_manual(self):
         self.put("items", "erp/F-02", item="F-02", unit="EA")
