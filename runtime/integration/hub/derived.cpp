@@ -15,6 +15,7 @@
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/author.hpp"
 
 namespace mainstay::integration {
 
@@ -183,6 +184,8 @@ Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
                                     const Followers::Records& followers,
                                     Followers::Records::const_iterator& next) {
   record::Command command;
+  // Whichever exporter comes first writes these, so its name would mislead.
+  command.author = record::encode_author({record::AuthorKind::service, "derived fields"});
   command.checks.push_back(check_of(tenure));
   std::size_t bytes = 0;
   TRY_ASSIGN(const auto view, port.view());

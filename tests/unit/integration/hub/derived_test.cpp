@@ -7,6 +7,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/record/author.hpp"
 #include "tests/harness/growth.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
@@ -75,6 +76,15 @@ struct DerivedTest : HubLabTest {
     export_all();
   }
 };
+
+TEST_F(DerivedTest, NoAdapterIsTheAuthor) {
+  cluster.version = record::authors_version;
+  order("erp/M-1");
+  report("1", "3");
+  export_all();
+  EXPECT_EQ(cluster.state.find_record("production_orders", "erp/M-1").value().author.view(),
+            record::encode_author({record::AuthorKind::service, "derived fields"}).view());
+}
 
 TEST_F(DerivedTest, ReportsReachTheirProductionOrder) {
   order("erp/M-1");
