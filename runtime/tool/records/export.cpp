@@ -137,6 +137,17 @@ Result<Held> read_held(ExportOptions& options) {
   return held;
 }
 
+// Earlier releases would import a line with a fifth field as the record's value.
+std::string ndjson_line(const json::Value& record) {
+  const json::Value* author = record.find("author");
+  const json::Value* revision = record.find("revision");
+  if (author == nullptr || revision == nullptr) return json::to_text(record);
+  json::Value line = record;
+  line.erase("author");
+  line.set("revision", json::Value::object({{"number", *revision}, {"author", *author}}));
+  return json::to_text(line);
+}
+
 class Export {
  public:
   // `goal`: how many records there are; 0: unknown.
@@ -216,7 +227,7 @@ class Export {
   void write(const json::Value& record) {
     ++count_;
     if (!options_.csv) {
-      out_ << json::to_text(record) << "\n";
+      out_ << ndjson_line(record) << "\n";
       return;
     }
     const std::string key = text_of(record, options_.id_member());

@@ -146,9 +146,8 @@ const json::Value* exported_value(const json::Value& object, const std::string& 
   if (key != (ledger ? "id" : "key")) return nullptr;
   const std::string third = ledger ? "time" : "version";
   const bool short_form = object.members().size() == 2;
-  std::size_t members = 4;
-  if (json::find(object, "/author/kind") != nullptr)  // A purge archive also has the time.
-    members += !ledger && object.find("time") != nullptr ? 2 : 1;
+  // The output of `get --json` also has the author.
+  const std::size_t members = json::find(object, "/author/kind") == nullptr ? 4 : 5;
   const bool long_form = object.members().size() == members && object.find("revision") != nullptr &&
                          object.find(third) != nullptr;
   return short_form || long_form ? object.find(inner) : nullptr;

@@ -257,7 +257,7 @@ class ArchiveTest(unittest.TestCase):
         [version] = self.cluster.client().request("GET", path).json()["versions"]
         self.tool(*self.PURGE, "--key", "n001")
         line = json.loads(self.file.read_bytes())
-        self.assertEqual((version["author"], version["time"]), (line["author"], line["time"]))
+        self.assertEqual((version["author"], version["time"]), (line["revision"]["author"], line["revision"]["time"]))
         self.tool("import", "notes", self.file)
         self.assertEqual(self.notes, self.stored())
 

@@ -92,7 +92,7 @@ class AuthorsTest(AuthorsCase):
         # Earlier releases import an exported line only if it has exactly four fields.
         for collection in ("parts", "moves"):
             self.assertEqual(4, len(json.loads(self.cluster.run_tool("export", collection))))
-            self.assertEqual("token", json.loads(self.cluster.run_tool("export", collection, "--authors"))["author"]["kind"])
+            self.assertEqual("token", json.loads(self.cluster.run_tool("export", collection, "--authors"))["revision"]["author"]["kind"])
         self.assertIn("scanner", self.cluster.run_tool("ledger", "entries", "moves", "--authors", "--csv"))
         line = self.cluster.run_tool("get", "parts", "P", "--json")
         self.assertEqual({"kind": "token", "name": "bootstrap"}, json.loads(line)["author"])
@@ -101,7 +101,7 @@ class AuthorsTest(AuthorsCase):
         copy = self.admin.collection("parts").get("Q")
         self.assertEqual(({"n": 1}, Author("token", "bootstrap", note=NOTE)), (copy.value, copy.author))
         self.cluster.run_tool("purge", "parts", "--key", "Q", "--archive", self.place)
-        self.assertEqual(NOTE, json.loads((self.place / "parts.ndjson").read_bytes())["author"]["note"])
+        self.assertEqual(NOTE, json.loads((self.place / "parts.ndjson").read_bytes())["revision"]["author"]["note"])
         self.assertEqual(ADMIN, self.authors("Q")[-1])
 
     def test_a_caller_chooses_only_its_note(self):
@@ -184,6 +184,18 @@ class MixedClusterTest(AuthorsCase):
         self.cluster.daemon = daemon
         self.cluster.start_node(node)
         self.cluster.wait_ready(PATIENCE)
+
+    def test_the_previous_release_imports_files_with_authors(self):
+        self.make_cluster(1)
+        self.start()
+        self.admin.collection("parts").put("P", {"n": 1})
+        self.cluster.run_tool("export", "parts", self.place / "copy.ndjson", "--authors")
+        self.cluster.run_tool("purge", "parts", "--key", "P", "--archive", self.place)
+        self.cluster.declare("copy")
+        self.cluster.tool = build_of("0.6.0") / "bin/mainstay"
+        for name in ("copy", "parts"):
+            self.cluster.run_tool("import", name, self.place / f"{name}.ndjson")
+            self.assertEqual({"n": 1}, self.admin.collection(name).get("P").value)
 
     def test_the_previous_release_shares_a_cluster_whose_rows_have_authors(self):
         old = build_of("0.6.0") / "bin/mainstayd"

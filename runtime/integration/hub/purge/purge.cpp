@@ -221,14 +221,14 @@ class PurgePlanner {
     if (selection_.only_counts) return;
     std::string author;
     record::append_author(author, version.record);
-    // Without an author, the line keeps the four fields that earlier releases import.
+    // Earlier releases import a line correctly only if it has these four fields.
+    std::string revision = std::to_string(version.record.revision);
     if (!author.empty())
-      author += fmt::format(R"(,"time":"{}")",
-                            time_text(WallTime{Millis{times_.time_of(version.record)}}));
-    std::string line =
-        fmt::format(R"({{"key":{},"version":{},"revision":{}{},"value":{}}})",
-                    json::to_text(Value::string(version.key)), version.record.version,
-                    version.record.revision, author, version.record.value.view());
+      revision = fmt::format(R"({{"number":{}{},"time":"{}"}})", revision, author,
+                             time_text(WallTime{Millis{times_.time_of(version.record)}}));
+    std::string line = fmt::format(R"({{"key":{},"version":{},"revision":{},"value":{}}})",
+                                   json::to_text(Value::string(version.key)),
+                                   version.record.version, revision, version.record.value.view());
     std::erase_if(line, [](char c) { return c == '\n' || c == '\r'; });
     bytes_ += line.size();
     part.lines += line + "\n";
