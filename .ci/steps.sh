@@ -226,7 +226,8 @@ containers() {
 
 # released_daemon RELEASE COMMIT: builds its mainstayd once, into build/released/RELEASE/build/check.
 released_daemon() {
-  local source=$top/build/released/$1
+  local source
+  source=$(readlink -m "$top/build/released/$1") # Clones may share this directory through a link.
   mkdir -p "$source/build" && git -C "$top" archive "$2" | tar -x -C "$source" --skip-old-files || return 1
   (top=$source && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
     build_in "$source/build/check" --target mainstayd mainstay
