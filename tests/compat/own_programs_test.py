@@ -6,13 +6,15 @@ import functools
 import json
 import pathlib
 import shutil
+import subprocess
+import sys
 import unittest
 from contextlib import closing
 
 from tests.compat.commands_test import check_transcript
 from tests.compat.plant_test import StoredPlantCase
 from tests.compat.regions_test import StoredRegionsCase
-from tests.compat.releases import CLUSTER_VERSION, RELEASED, RELEASES, build_of, releases_with
+from tests.compat.releases import CLUSTER_VERSION, RELEASED, RELEASES, build_of, releases_with, share_ports
 from tests.system.flows import harness
 from tests.system.lab import scratch
 from tests.system.lab.client import Client
@@ -42,6 +44,39 @@ class MixedRegionsTest(StoredRegionsCase):
             for region in ("north", "south"):
                 with self.subTest(release=release, region=region):
                     self.check_pair(release, harness.OPTIONS.build, **{region: build_of(release) / "bin/mainstayd"})
+
+
+class ExamplesTest(unittest.TestCase):
+    """The last release's examples run with today's programs. Only their addresses, paths, secrets and intervals are adapted."""
+
+    def setUp(self):
+        self.place = pathlib.Path(self.enterContext(scratch.directory("examples"))).resolve()
+        for folder in ("clients/demo", "config", "tests/system"):
+            shutil.copytree(build_of(RELEASES[-1]).parents[1] / folder, self.place / folder)
+
+    def test_the_example_adapters_pass_the_tests_of_their_release(self):
+        share_ports(self.place)
+        for module in ("examples_test", "erp_mocks_test", "configuration_test"):
+            with self.subTest(module):
+                subprocess.run([sys.executable, "-B", "-m", f"tests.system.examples.{module}", "--build",
+                                pathlib.Path(harness.OPTIONS.build).resolve()], cwd=self.place, check=True)
+
+    def test_the_example_services_of_the_release_run(self):
+        services = self.place / "config/examples/services"
+        cluster = Cluster(self.place / "cluster", nodes=1, build=harness.OPTIONS.build, options={"services.directory": str(services)})
+        self.addCleanup(cluster.stop)
+        (self.place / "backups").mkdir()
+        keys = [cluster.run_tool("backup", "keygen", "--out", self.place / name).strip() for name in ("recovery.key", "proof.key")]
+        for path in services.glob("*.toml"):
+            text = path.read_text(encoding="utf-8").replace('["age1…", "age1…"]', json.dumps(keys))
+            path.write_text(text.replace("/mnt", str(self.place)).replace("/etc/mainstay", str(self.place)), encoding="utf-8")
+        cluster.start()
+
+        def states():
+            return {row["service"]: row["state"] for row in map(json.loads, cluster.run_tool("service", "list", "--json").splitlines())}
+        expected = {(path.stem, "running") for path in services.glob("*.toml")}
+        self.assertTrue(expected)
+        wait_until(lambda: expected <= states().items(), 60 * SLOWNESS, lambda: f"running services: {states()}")
 
 
 class MixedTransferTest(unittest.TestCase):

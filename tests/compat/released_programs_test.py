@@ -8,12 +8,11 @@ then. `prose.txt` replaces explanations in the documented answers with wildcards
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 import unittest
 
-from tests.compat.releases import RELEASED, RELEASES, chosen_releases, rows_of, unpack_source
+from tests.compat.releases import RELEASED, RELEASES, chosen_releases, rows_of, share_ports, unpack_source
 from tests.system.docs_commands.docs_commands import commands, documents
 from tests.system.flows import harness
 from tests.system.lab import scratch
@@ -65,10 +64,7 @@ class ReleasedProgramsTest(unittest.TestCase):
         for release in CHOSEN:
             with self.subTest(release=release), scratch.directory("released") as place:
                 unpack_source(release, place)
-                # The release's own tests must reserve their ports as today's tests do, because they run in parallel with them.
-                shutil.copytree("tests/system/lab", f"{place}/current_lab")
-                with open(f"{place}/tests/system/lab/process.py", "a", encoding="utf-8") as module:
-                    module.write("\nfrom current_lab.process import free_ports\n")
+                share_ports(place)
                 self.run_module(place, "tests.system.client.cluster_test")
 
 

@@ -1,6 +1,7 @@
 """The releases that this tree must stay compatible with. README.md in this folder describes what is stored for each."""
 import argparse
 import pathlib
+import shutil
 import sys
 import tarfile
 
@@ -42,3 +43,10 @@ def extract(release, name, place):
 
 def unpack_source(release, place):
     extract(release, "source.tar.xz", place)
+
+
+def share_ports(place):
+    """Makes the release's own tests in `place` reserve their ports as today's tests do, because they run in parallel with them."""
+    shutil.copytree("tests/system/lab", f"{place}/current_lab")
+    with open(f"{place}/tests/system/lab/process.py", "a", encoding="utf-8") as module:
+        module.write("\nfrom current_lab.process import free_ports\n")
