@@ -5,6 +5,6 @@ if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND 
   add_library(careless_service MODULE careless.cpp)
   target_link_libraries(careless_service PRIVATE mainstay_options mainstay_actors_kit mainstay_integration)
   mainstay_system_test(system_supervision_test MODULE tests.system.service.supervision_test EACH_CASE LABELS system)
-  mainstay_system_test(released_library_test MODULE tests.system.service.released_library_test LABELS released)
+  mainstay_system_test(released_library_test MODULE tests.system.service.released_library_test EACH_CASE LABELS released)
 endif()
 mainstay_system_test(system_service_levels_test MODULE tests.system.service.levels_test TIMED LABELS system)
