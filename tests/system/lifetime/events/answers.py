@@ -16,7 +16,8 @@ def answers_equal_the_plants_books(world):
 
 @check(TRUE, "!old-release")
 def the_shops_confirmed_orders_are_open(world):
-    expected = {f"shop/{number}" for number, order in shop_orders(world.site).items() if order.status == "confirmed"}
+    expected = {f"shop/{number}" for number, order in shop_orders(world.site).items()
+                if order.status == "confirmed" and any(order.quantities)}
     found = {row["key"] for row in world.site.ask("/v1/orders?open=true&status=confirmed&after=shop/")["rows"]
              if row["key"].startswith("shop/")}
     if found != expected:
