@@ -31,6 +31,16 @@ class Record:
         self.value, self.tolerated = value, []
         self.writes += 1
 
+    def send(self, value):
+        self.value, self.unread = value, True
+        self.revision += 1
+        self.writes += 1
+
+    def read(self):
+        """Only now does the shop's message replace lost writes. It is safe, because the hub can read it again after a disaster."""
+        if self.unread:
+            self.unread, self.at_risk, self.tolerated = False, [], []
+
     def allows(self, value):
         return self.unread or value == self.value or value in self.tolerated
 

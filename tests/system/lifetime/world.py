@@ -248,9 +248,9 @@ class World(contextlib.ExitStack):
 
     def send_order(self, number, order):
         record = self.model.orders[number]
-        record.revision += 1
-        record.write(order, is_safe=True)  # The hub can read the file again after a disaster.
-        record.unread = self.has("shop-paused")
+        record.send(order)
+        if not self.has("shop-paused"):
+            record.read()
         self.shop.deliver(f"order-{number}-r{record.revision:03}.json", self.shop.text(number, record.revision, order))
         return f"{number} {order}"
 

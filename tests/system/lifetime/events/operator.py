@@ -41,7 +41,7 @@ def pause_shop(world, _):
 def resume_shop(world, _):
     switch(world, "shop", "resume")
     for record in world.model.orders.values():
-        record.unread = False
+        record.read()
 
 
 @event(f"{SAFE} !depot-paused", sets="depot-paused", weight=0.7)
