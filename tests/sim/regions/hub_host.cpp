@@ -1,6 +1,8 @@
 #include "tests/sim/regions/hub_host.hpp"
 
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/letters/letter_changes.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "tests/harness/violation.hpp"
@@ -153,6 +155,22 @@ void HubHost::end_doubt() {
   if (record::read_pairing(site_.state()).awaits_return()) stage_.has_ended_doubt = true;
   if (auto command = integration::end_doubt(site_.state(), adapter_name, "operator"))
     site_.run(*std::move(command));
+}
+
+void HubHost::discard_key_conflicts() {
+  if (!lane_) return;
+  std::vector<std::string> names;
+  integration::scan_open(
+      site_.state(), hub::letters, adapter_name,
+      [&names](std::string_view key, const json::Value& row, const record::Record&) {
+        if (integration::letter_row(row).value().kind == "conflict")
+          names.emplace_back(key.substr(key.find('/') + 1));
+        return true;
+      });
+  for (const std::string& name : names)
+    site_.run(integration::discard_letter(site_.state(), {adapter_name, name}, "operator",
+                                          time_text(site_.wall()))
+                  .value());
 }
 
 }  // namespace mainstay::sim::regions

@@ -25,6 +25,9 @@ class HubHost {
   bool is_in_doubt() const;
   // What an operator does who does not want to wait for the other region.
   void end_doubt();
+  // Two primaries can use one key for different contents. The resulting dead letter holds up its
+  // order until an operator decides.
+  void discard_key_conflicts();
 
  private:
   bool start();

@@ -34,10 +34,10 @@ TEST(Regions, KeepPromises) {
 }
 
 // In 5882 and 8327, the peer hands over without knowing of a take-over. In 19793, a clock steps
-// back between a renewal at the arbiter and the first page.
+// back between a renewal at the arbiter and the first page. In 3447, two primaries use one key.
 TEST(Regions, KeepPromisesInRareCases) {
   start_logging({LogLevel::error, false});
-  for (const std::uint64_t seed : {5'882U, 8'327U, 19'793U})
+  for (const std::uint64_t seed : {3'447U, 5'882U, 8'327U, 19'793U})
     EXPECT_EQ(run_seed(seed).failure.value_or(""), "") << "seed " << seed;
 }
 
