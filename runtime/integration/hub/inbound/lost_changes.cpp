@@ -87,6 +87,7 @@ Result<Step> restore_record(cluster::Port& port, const Tenure& tenure,
                             const std::vector<record::Conflict>& conflicts) {
   record::RecordCheck unchanged{conflicts.front().collection, conflicts.front().key, {}};
   ActionGroups groups;
+  Bytes author;
   {
     TRY_ASSIGN(const auto view, port.view());
     const auto current = version_at(*view, unchanged.collection, unchanged.key);
@@ -96,12 +97,18 @@ Result<Step> restore_record(cluster::Port& port, const Tenure& tenure,
     if (!current || !std::all_of(conflicts.begin(), conflicts.end(), is_open)) return Step::idle;
     unchanged.condition.version_is = current->record.version;
     groups = packed(plan_return(*view, take_over, *current, conflicts));
+    // A conflict's row has the author of its losing version.
+    if (auto row = view->find_record(record::system_collection::conflicts, conflicts.back().id))
+      author = std::move(row->author);
   }
   for (std::vector<record::Action>& actions : groups) {
     record::Command command;
     command.checks.push_back(check_of(tenure));
     const bool writes = actions.front().collection == unchanged.collection;
-    if (writes) command.checks.push_back(unchanged);
+    if (writes) {
+      command.checks.push_back(unchanged);
+      command.author = author;
+    }
     command.actions = std::move(actions);
     TRY_ASSIGN(const record::Outcome outcome, port.commit(command));
     // The conflicts stay, for the next attempt or for a person.

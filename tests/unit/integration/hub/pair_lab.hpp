@@ -29,6 +29,8 @@ struct PairTest : testing::Test {
   static record::RegionFacts facts(const LabHub& region) {
     const auto now = std::chrono::floor<Millis>(region.wall().time_since_epoch());
     return {.cluster = region.operation_prefix,
+            .version = region.version,
+            .newest_version = region.version,
             .now_millis = static_cast<std::uint64_t>(now.count())};
   }
   // Merges the next `commits` commits of `from`.

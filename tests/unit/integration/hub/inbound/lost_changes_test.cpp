@@ -1,4 +1,5 @@
 #include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/record/author.hpp"
 #include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
@@ -48,6 +49,16 @@ TEST_P(LostChangesTest, TheLastChangeAfterTheFirstReadingStays) {
   take_over();
   EXPECT_EQ(reunite(), "cancelled");
   EXPECT_EQ(conflicts(), 0u);
+}
+
+TEST_P(LostChangesTest, TheRestoredChangeKeepsItsAuthor) {
+  record::Command deletion = record::single(record::remove_action("orders", "A"));
+  deletion.author = record::encode_author({record::AuthorKind::token, "sales"});
+  must(north, deletion);
+  take_over();
+  ASSERT_EQ(reunite(), "");
+  EXPECT_EQ(south.state.find_record("orders", "A")->author,
+            south.version >= record::authors_version ? deletion.author : Bytes{});
 }
 
 TEST_P(LostChangesTest, ADeletionStays) {
