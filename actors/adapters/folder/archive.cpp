@@ -83,6 +83,32 @@ Result<bool> Archive::sort_deliveries(std::vector<Archived>& files, std::size_t 
   return true;
 }
 
+Result<std::vector<Archive::Archived>> Archive::quarantined() const {
+  TRY(folder_.make_directory(options_.quarantine));
+  TRY_ASSIGN(std::vector<FolderEntry> all, folder_.list(options_.quarantine));
+  std::map<std::string, std::multimap<std::int64_t, FolderEntry>, std::less<>> by_time;
+  for (FolderEntry& entry : all) {
+    const auto name = name_of_archived(entry.name);
+    if (!name || is_unfinished(entry.name)) continue;
+    const auto since = folder_.there_since(options_.quarantine + "/" + entry.name);
+    if (!since && is_unavailable(since.error())) return Failure{since.error()};
+    by_time[*name].emplace(since.value_or(INT64_MAX), std::move(entry));
+  }
+  TRY_ASSIGN(const auto read,
+             by_name([&by_time](std::string_view name) { return by_time.contains(name); }));
+  for (const Archived& file : read) {
+    auto& failed = by_time.at(file.name);
+    if (failed.empty()) continue;
+    const auto since = folder_.there_since(options_.archive + "/" + file.entry.name);
+    if (!since && is_unavailable(since.error())) return Failure{since.error()};
+    failed.erase(failed.begin(), failed.lower_bound(since.value_or(0)));
+  }
+  std::vector<Archived> files;
+  for (auto& [name, failed] : by_time)
+    for (auto& [since, entry] : failed) files.push_back({std::move(entry), name});
+  return files;
+}
+
 Result<std::string> Archive::version_of(const FolderEntry& entry, std::string_view content) const {
   std::string hash = content_hash(content);
   if (options_.stamp_in_version) {

@@ -77,6 +77,8 @@ class Archive {
   Result<std::vector<Archived>> by_name(
       const std::function<bool(std::string_view name)>& wanted) const;
   Result<bool> sort_deliveries(std::vector<Archived>& files, std::size_t asked_max) const;
+  // The quarantined files, except those that a later delivery of the same name has replaced.
+  Result<std::vector<Archived>> quarantined() const;
 
  private:
   struct Watched {

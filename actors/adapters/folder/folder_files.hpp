@@ -20,6 +20,9 @@ class FolderFiles final : public integration::ExchangeFiles {
   Result<integration::LeftFiles> unread() override;
   Result<integration::LeftFiles> uncollected() override;
   Result<std::vector<std::string>> archived(std::optional<Millis> age) override;
+  Result<std::vector<integration::RawMessage>> quarantined() override {
+    return source_.quarantined();
+  }
   const std::vector<std::string>& files_of_page() const override { return source_.files_of_page(); }
 
  private:

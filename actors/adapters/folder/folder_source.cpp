@@ -40,6 +40,11 @@ bool fails_the_folder(const Error& error) {
          error.code == Errc::unauthorized;
 }
 
+std::string quote_of(std::string_view content) {
+  const bool is_zip = content.starts_with("PK\x03\x04");
+  return is_zip ? "" : well_formed(beginning_of(content, quoted_bytes_max));
+}
+
 }  // namespace
 
 struct FolderSource::Position {
@@ -272,24 +277,49 @@ Result<bool> FolderSource::list_anew(Position& at) {
   return true;
 }
 
+// The message's version depends on the reason, so a file that becomes readable is no conflict.
+RawMessage FolderSource::unreadable_message(const std::string& name, const std::string& version,
+                                            const std::string& reason,
+                                            std::string_view quoted) const {
+  const std::string type = type_of_(name).value_or("");
+  RawMessage message{name, content_hash(version + reason),  type.empty() ? "unreadable" : type,
+                     "",   std::string{unreadable_content}, name + ": " + reason};
+  if (!quoted.empty()) message.body.append("\n").append(quoted);
+  return message;
+}
+
+Result<std::vector<RawMessage>> FolderSource::quarantined() const {
+  TRY_ASSIGN(const auto files, archive_.quarantined());
+  std::vector<RawMessage> messages;
+  for (const auto& [entry, name] : files) {
+    if (!type_of_(name)) continue;
+    const std::string path = options_.quarantine + "/" + entry.name;
+    auto reason = folder_.read(path + ".reason", page_bytes_max);
+    if (!reason && reason.error().code == Errc::not_found) continue;
+    if (!reason && fails_the_folder(reason.error())) return Failure{reason.error()};
+    if (!reason) reason = std::string{reason.error().message};
+    if (reason->ends_with('\n')) reason->pop_back();
+    const auto content = folder_.read(path, options_.file_bytes_max);
+    if (!content && content.error().code == Errc::not_found) continue;
+    if (!content && fails_the_folder(content.error())) return Failure{content.error()};
+    const std::string of_stamp = content_hash(entry.stamp);
+    const bool was_read = content && !of_stamp.starts_with(digits_of_archived(entry.name));
+    messages.push_back(unreadable_message(
+        name, was_read ? archive_.version_of_archived(entry, *content) : of_stamp,
+        well_formed(*reason), was_read ? quote_of(*content) : ""));
+  }
+  return messages;
+}
+
 Result<std::optional<FolderSource::Opened>> FolderSource::open(const std::string& path,
                                                                const std::string& name,
                                                                const std::string& stamp,
                                                                const VersionOf& version_of) {
   Opened opened;
-  std::string type = type_of_(name).value_or("");
-  if (type.empty()) type = "unreadable";
-  // Its version is another when the reason is: so one that can be read at last is no conflict.
   const auto unreadable = [&](const std::string& reason, std::string_view quoted) {
     opened.reason = well_formed(reason);
-    RawMessage message{name,
-                       content_hash(opened.version + opened.reason),
-                       type,
-                       "",
-                       std::string{unreadable_content},
-                       name + ": " + opened.reason};
-    if (!quoted.empty()) message.body.append("\n").append(quoted);
-    opened.messages = FileMessages{std::vector{std::move(message)}};
+    opened.messages =
+        FileMessages{std::vector{unreadable_message(name, opened.version, opened.reason, quoted)}};
     return std::optional<Opened>{std::move(opened)};
   };
   auto content = folder_.read(path, options_.file_bytes_max);
@@ -300,8 +330,7 @@ Result<std::optional<FolderSource::Opened>> FolderSource::open(const std::string
     return unreadable(content.error().message, "");
   }
   TRY_ASSIGN(opened.version, version_of(*content));
-  const bool is_zip = content->starts_with("PK\x03\x04");
-  const std::string quoted = is_zip ? "" : well_formed(beginning_of(*content, quoted_bytes_max));
+  const std::string quoted = quote_of(*content);
   auto messages = split_(name, std::move(*content), opened.version);
   // A temporary file failed, which says nothing about this file.
   if (!messages && messages.error().code == Errc::io_error)

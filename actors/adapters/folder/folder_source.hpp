@@ -70,6 +70,8 @@ class FolderSource {
   Result<std::vector<Archive::Archived>> archived() const {
     return archive_.by_name([this](std::string_view name) { return type_of_(name).has_value(); });
   }
+  // The messages that the quarantined files became when they were read.
+  Result<std::vector<integration::RawMessage>> quarantined() const;
 
  private:
   struct Position;
@@ -96,6 +98,9 @@ class FolderSource {
   // Returns false if the next round cannot start yet, and fetch() should be called again at once.
   Result<bool> list_anew(Position& at);
   bool is_settled(const FolderEntry& entry);
+  integration::RawMessage unreadable_message(const std::string& name, const std::string& version,
+                                             const std::string& reason,
+                                             std::string_view quoted) const;
   using VersionOf = std::function<Result<std::string>(std::string_view content)>;
   // nullopt: it has gone.
   Result<std::optional<Opened>> open(const std::string& path, const std::string& name,

@@ -20,6 +20,8 @@ class ExchangeFiles {
   virtual Result<LeftFiles> uncollected() = 0;
   // The names in the archive, or only those that have been there for at least `age`.
   virtual Result<std::vector<std::string>> archived(std::optional<Millis> age) = 0;
+  // The messages of the unreadable files that no later delivery has replaced.
+  virtual Result<std::vector<RawMessage>> quarantined() = 0;
   // For each message of the last page, the name that its file has or will have in the archive.
   virtual const std::vector<std::string>& files_of_page() const = 0;
 };

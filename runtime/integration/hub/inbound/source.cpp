@@ -123,7 +123,8 @@ Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messag
     // The subject stands in rows and in indexes: a long one needs no more than to be told apart.
     if (message.subject.size() > limits::record_key_bytes_max)
       message.subject = key_part(message.subject);
-    if (files_ != nullptr && memory_.knows_archive)
+    // The messages of quarantined files follow those of the adapter's page.
+    if (files_ != nullptr && memory_.knows_archive && i < files_->files_of_page().size())
       incoming[i].is_of_read_file =
           is_read_file(*view, tenure_.adapter, files_->files_of_page().at(i));
   }
@@ -331,6 +332,20 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
                         {put_action(hub::commands, command_key(command), to_value(command))});
 }
 
+// A recovery ends with the quarantined files, because their dead letters may have been lost too.
+Result<Page> Source::read_past(const CommandRow& command, const Range& range) {
+  const SourceDefinition& source = *definition_.source;
+  TRY_ASSIGN(Page page,
+             adapter_.backfill(range, text_of(command.progress, "position"), source.messages_max));
+  const bool is_last = !page.more && source.types.upper_bound(range.type) == source.types.end();
+  if (files_ == nullptr || !is_recovery(command) || !is_last) return page;
+  auto unreadable = files_->quarantined();
+  // Any other error would end the recovery without this page.
+  if (!unreadable) return fail(Errc::unavailable, unreadable.error().message);
+  for (RawMessage& message : *unreadable) page.messages.push_back(std::move(message));
+  return page;
+}
+
 Result<Step> Source::backfill() {
   CommandRow& command = *backfill_;
   // The saved position recovers the lost changes, without the messages that were forgotten.
@@ -344,8 +359,7 @@ Result<Step> Source::backfill() {
     range.type = text_of(command.progress, "type");
     if (range.type.empty()) range.type = definition_.source->types.begin()->first;
   }
-  auto page = adapter_.backfill(range, text_of(command.progress, "position"),
-                                definition_.source->messages_max);
+  auto page = read_past(command, range);
   if (!page) {
     const bool later = page.error().code == Errc::unavailable ||
                        page.error().code == Errc::deadline_exceeded ||

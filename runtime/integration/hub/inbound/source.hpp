@@ -49,6 +49,7 @@ class Source {
   Result<Step> fetch();
   Step wait_for_news();
   Result<Step> look_for_requests();
+  Result<Page> read_past(const CommandRow& command, const Range& range);
   Result<Step> backfill();
   Result<std::vector<Incoming>> incoming_of(std::vector<RawMessage> messages,
                                             const CommandRow* command);

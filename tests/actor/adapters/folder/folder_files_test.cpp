@@ -1,5 +1,7 @@
 #include "actors/adapters/folder/folder_files.hpp"
 
+#include <thread>
+
 #include <gmock/gmock.h>
 
 #include "actors/adapters/folder/local_folder.hpp"
@@ -14,17 +16,20 @@ using testing::IsEmpty;
 class FolderFilesTest : public FolderTest {
  protected:
   LocalFolder folder_{root_};
-  FolderSource source_{
-      folder_,
-      sys::system_clock(),
-      {.by_rename = true},
-      [](std::string_view name) {
-        return name.ends_with(".csv") ? std::optional<std::string>{"file"} : std::nullopt;
-      },
-      [](const std::string& name, std::string content, const std::string& version) {
-        return FileMessages{std::vector<integration::RawMessage>{
-            {name, version, "file", "", "text/plain", std::move(content)}}};
-      }};
+  FolderSource source_{folder_,
+                       sys::system_clock(),
+                       {.by_rename = true, .file_bytes_max = 10},
+                       [](std::string_view name) {
+                         return name.ends_with(".csv") ? std::optional<std::string>{"file"}
+                                                       : std::nullopt;
+                       },
+                       [](const std::string& name, std::string content,
+                          const std::string& version) -> Result<FileMessages> {
+                         if (content == "cut")
+                           return fail(Errc::invalid_argument, "the file is incomplete");
+                         return FileMessages{std::vector<integration::RawMessage>{
+                             {name, version, "file", "", "text/plain", std::move(content)}}};
+                       }};
   FolderFiles files_{
       folder_, sys::system_clock(), source_, {{"out", "done"}, {"reports", ""}, {"unused", ""}}};
 };
@@ -60,6 +65,28 @@ TEST_F(FolderFilesTest, AFileHasOneNameAndIsAsOldAsItsStayInTheArchive) {
   EXPECT_EQ(files_.archived(std::nullopt).value(), archived);
   ASSERT_TRUE(source_.backfill({}, "", 10));
   EXPECT_EQ(files_.files_of_page(), archived);
+}
+
+TEST_F(FolderFilesTest, AQuarantinedFileRepeatsItsMessageUntilALaterDeliveryIsRead) {
+  std::string position;
+  const auto deliver = [&](const std::string& content) {
+    std::this_thread::sleep_for(Millis{20});  // The file system's clock is coarse.
+    write("in/a.csv", content);
+    const integration::Page page = source_.fetch(position, 10).value();
+    position = page.position;
+    EXPECT_TRUE(source_.acknowledge(position));
+    return page.messages.at(0);
+  };
+  deliver("whole");
+  for (const char* content : {"cut", "more than ten bytes"}) {
+    const integration::RawMessage first = deliver(content);
+    const auto again = files_.quarantined().value();
+    ASSERT_EQ(again.size(), 1u);
+    EXPECT_EQ(std::tie(again[0].id, again[0].version, again[0].type, again[0].body),
+              std::tie(first.id, first.version, first.type, first.body));
+    deliver("whole");
+    EXPECT_THAT(files_.quarantined().value(), IsEmpty());
+  }
 }
 
 }  // namespace

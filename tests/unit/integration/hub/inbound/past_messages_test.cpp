@@ -108,6 +108,7 @@ struct ArchiveAdapter final : Adapter, ExchangesFiles, ExchangeFiles {
     if (age) all.resize(4);
     return all;
   }
+  Result<std::vector<RawMessage>> quarantined() override { return unreadable; }
   const std::vector<std::string>& files_of_page() const override { return names; }
 
   static std::vector<std::string> names_of(const std::vector<RawMessage>& messages) {
@@ -124,6 +125,7 @@ struct ArchiveAdapter final : Adapter, ExchangesFiles, ExchangeFiles {
   RereadTest& test;
   LabAdapter inner;
   std::vector<std::string> names;
+  Result<std::vector<RawMessage>> unreadable = std::vector<RawMessage>{};
   LeftFiles left;
 };
 
@@ -153,6 +155,30 @@ TEST_F(RereadTest, ALostFileDoesNotOverwriteOneThatArrivedAfterTheRestore) {
   ArchiveAdapter{*this}.run();
   EXPECT_EQ(state_of("C"), "newest");
   EXPECT_EQ(conflicts(), 0u);
+}
+
+TEST_F(RereadTest, ARecoveryBringsBackTheDeadLetterOfAQuarantinedFile) {
+  live();
+  ArchiveAdapter files{*this};
+  files.unreadable->push_back(order_message("cut", "1"));
+  files.unreadable->back().body = "{";
+  files.run();
+  EXPECT_EQ(cluster.count(hub::letters), 0u);
+  restore();
+  files.run();
+  EXPECT_EQ(cluster.count(hub::letters), 1u);
+}
+
+TEST_F(RereadTest, ARecoveryWaitsForTheQuarantineDirectory) {
+  live();
+  restore();
+  ArchiveAdapter files{*this};
+  files.unreadable = fail(Errc::io_error, "permission denied");
+  files.run();
+  EXPECT_TRUE(is_recovering(cluster.state, "erp"));
+  files.unreadable = std::vector<RawMessage>{};
+  files.run();
+  EXPECT_FALSE(is_recovering(cluster.state, "erp"));
 }
 
 TEST_F(RereadTest, UnreadFilesAreStoredWithTheSourcesPath) {
