@@ -84,6 +84,7 @@ void Core::Impl::tick() {
   if (role != CoreRole::leader) return;
   tick_promotion();
   tick_offers();
+  tick_catch_up();
   if (++heartbeat_elapsed >= options.heartbeat_ticks) send_heartbeats();
   tick_reads();
 }

@@ -104,6 +104,7 @@ struct Core::Impl {
   Result<Index> propose(std::vector<Entry> entries);
   Index append_own(Entry entry);
   void send_appends();
+  void tick_catch_up();
   void send_appends_to(NodeId id, Progress& progress);
   // Without entries it asks whether the logs agree, or only tells the commit index.
   enum class Append : std::uint8_t { entries, probe, notice };

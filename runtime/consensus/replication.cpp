@@ -46,6 +46,15 @@ Index Core::Impl::append_own(Entry entry) {
 
 // --- leader: sending ---
 
+// A member that is far behind can acknowledge its whole window at once. On a busy host, reading and
+// sending that much in one step delays the heartbeats by more than the election timeout.
+constexpr std::size_t catch_up_bytes_per_tick = 2U << 20;
+
+void Core::Impl::tick_catch_up() {
+  for (auto& [id, member] : progress)
+    if (std::exchange(member.catch_up_bytes, 0) >= catch_up_bytes_per_tick) dirty = true;
+}
+
 void Core::Impl::send_appends() {
   dirty = false;
   if (role != CoreRole::leader) return;
@@ -55,7 +64,7 @@ void Core::Impl::send_appends() {
 
 // Entries leave before they are durable here: this disk and theirs work in parallel.
 void Core::Impl::send_appends_to(NodeId id, Progress& member) {
-  while (!member.paused()) {
+  while (!member.paused() && member.catch_up_bytes < catch_up_bytes_per_tick) {
     const bool has_entries = member.next() <= log.last();
     // A probing member is asked even when there is nothing to send: a new one, or one whose
     // connection broke.
@@ -83,6 +92,7 @@ bool Core::Impl::send_append(NodeId id, Progress& member, Append kind) {
   member.snapshot_wanted = false;
   std::size_t bytes = 0;
   for (const Entry& entry : entries) bytes += entry.bytes();
+  if (previous < commit) member.catch_up_bytes += bytes;
   Message append = message_to(id, MessageType::append);
   append.index = previous;
   append.log_term = *previous_term;

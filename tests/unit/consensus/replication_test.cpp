@@ -177,6 +177,26 @@ TEST(ReplicationTest, TheWindowOfAFollowerIsBounded) {
   EXPECT_EQ(to_2(solo.step(solo.ack(2, 3))), 2U) << "two were freed";
 }
 
+TEST(ReplicationTest, AMemberThatIsFarBehindReceivesItsWindowOverSeveralTicks) {
+  CoreOptions options;
+  options.inflight_appends_max = 5;
+  Leading solo{options};
+  ASSERT_TRUE(solo.core().propose(std::vector<Bytes>(10, value(std::string(1U << 20, 'x')))));
+  const auto entries_in = [](const std::vector<Message>& messages) {
+    std::size_t count = 0;
+    for (const Message& one : messages) count += one.entries.size();
+    return count;
+  };
+  solo.take();
+  EXPECT_EQ(entries_in(solo.step(solo.ack(2, 6))), 5U) << "uncommitted entries do not wait";
+  solo.step(solo.ack(2, 11));
+  EXPECT_EQ(entries_in(solo.step(solo.ack(3, 6))), 2U);
+  for (const std::size_t expected : {2U, 1U, 0U}) {
+    solo.core().tick();
+    EXPECT_EQ(entries_in(solo.take()), expected);
+  }
+}
+
 TEST(ReplicationTest, AFullWindowIsProbedOnceAHeartbeat) {
   CoreOptions options;
   options.inflight_appends_max = 1;
