@@ -62,7 +62,7 @@ class Progress {
   Index commit_sent = 0;             // newest commit index told
   std::uint32_t close_ticks = 0;     // for how long it has been within the promotion lag
   std::uint32_t offer_ticks = 0;     // since the snapshot was last offered
-  std::size_t catch_up_bytes = 0;    // of committed entries that were sent in this tick
+  std::int64_t catch_up_bytes = 0;   // in this tick: committed entries sent, minus new entries
   bool look_for_loss = false;        // at its next answer to a heartbeat
   bool snapshot_wanted = false;      // needs a snapshot that does not exist yet
   std::optional<bool> streams_rows;  // As last reported. Unknown until it answers a heartbeat.

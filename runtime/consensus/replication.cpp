@@ -35,6 +35,7 @@ Index Core::Impl::append_own(Entry entry) {
   const MembershipPtr membership = entry.membership;
   uncommitted.emplace_back(entry.index, bytes);
   uncommitted_bytes += bytes;
+  for (auto& [id, member] : progress) member.catch_up_bytes -= static_cast<std::int64_t>(bytes);
   log.append(std::move(entry));
   if (membership) {
     memberships.append(log.last(), membership);
@@ -48,7 +49,7 @@ Index Core::Impl::append_own(Entry entry) {
 
 // A member that is far behind can acknowledge its whole window at once. On a busy host, reading and
 // sending that much in one step delays the heartbeats by more than the election timeout.
-constexpr std::size_t catch_up_bytes_per_tick = 2U << 20;
+constexpr std::int64_t catch_up_bytes_per_tick = 2 << 20;
 
 void Core::Impl::tick_catch_up() {
   for (auto& [id, member] : progress)
@@ -92,7 +93,7 @@ bool Core::Impl::send_append(NodeId id, Progress& member, Append kind) {
   member.snapshot_wanted = false;
   std::size_t bytes = 0;
   for (const Entry& entry : entries) bytes += entry.bytes();
-  if (previous < commit) member.catch_up_bytes += bytes;
+  if (previous < commit) member.catch_up_bytes += static_cast<std::int64_t>(bytes);
   Message append = message_to(id, MessageType::append);
   append.index = previous;
   append.log_term = *previous_term;

@@ -188,13 +188,14 @@ TEST(ReplicationTest, AMemberThatIsFarBehindReceivesItsWindowOverSeveralTicks) {
     return count;
   };
   solo.take();
+  solo.core().tick();
   EXPECT_EQ(entries_in(solo.step(solo.ack(2, 6))), 5U) << "uncommitted entries do not wait";
   solo.step(solo.ack(2, 11));
   EXPECT_EQ(entries_in(solo.step(solo.ack(3, 6))), 2U);
-  for (const std::size_t expected : {2U, 1U, 0U}) {
-    solo.core().tick();
-    EXPECT_EQ(entries_in(solo.take()), expected);
-  }
+  solo.core().tick();
+  EXPECT_EQ(entries_in(solo.take()), 2U);
+  ASSERT_TRUE(solo.core().propose(value(std::string(1U << 20, 'x'))));
+  EXPECT_EQ(entries_in(solo.take()), 2U) << "one to each member, so that writes cannot outrun it";
 }
 
 TEST(ReplicationTest, AFullWindowIsProbedOnceAHeartbeat) {
