@@ -8,6 +8,7 @@ import argparse
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
@@ -48,7 +49,9 @@ def main():
     parser.add_argument("--orders", type=int, default=160, help="wait until the plant has delivered this many orders (default: 160)")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    npm.require("chromium-headless-shell", "pngquant")
+    npm.require("chromium-headless-shell")
+    if shutil.which("pngquant") is None:
+        sys.exit("The screenshots need pngquant. Run: sudo apt-get install pngquant")
     options.output.mkdir(parents=True, exist_ok=True)
     tool = options.build.resolve() / "bin/mainstay"
     with scratch.directory("screenshots") as directory:
