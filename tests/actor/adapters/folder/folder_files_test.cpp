@@ -1,7 +1,5 @@
 #include "actors/adapters/folder/folder_files.hpp"
 
-#include <thread>
-
 #include <gmock/gmock.h>
 
 #include "actors/adapters/folder/local_folder.hpp"
@@ -70,8 +68,10 @@ TEST_F(FolderFilesTest, AFileHasOneNameAndIsAsOldAsItsStayInTheArchive) {
 TEST_F(FolderFilesTest, AQuarantinedFileRepeatsItsMessageUntilALaterDeliveryIsRead) {
   std::string position;
   const auto deliver = [&](const std::string& content) {
-    std::this_thread::sleep_for(Millis{20});  // The file system's clock is coarse.
     write("in/a.csv", content);
+    // The file system's clock is coarse, and each delivery needs a later time.
+    const std::int64_t written = folder_.there_since("in/a.csv").value();
+    while (folder_.there_since("in/a.csv").value() == written) write("in/a.csv", content);
     const integration::Page page = source_.fetch(position, 10).value();
     position = page.position;
     EXPECT_TRUE(source_.acknowledge(position));
