@@ -13,6 +13,7 @@
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::integration {
 
@@ -347,6 +348,14 @@ Result<Step> Lane::step() {
     TRY(load());
   else
     TRY(follow());
+  {
+    // The host stops a paused adapter only at its next tick. No later change may leave until then.
+    TRY_ASSIGN(const auto view, port_.view());
+    if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused) {
+      pause_ = idle_pause;
+      return Step::idle;
+    }
+  }
   TRY_ASSIGN(ActionGroups released, release_asked());
   if (!released.empty()) return commit_groups(port_, tenure_, std::move(released));
   const MonotonicTime now = port_.monotonic();

@@ -25,6 +25,21 @@ TEST_F(LaneTest, EachChangeIsCarriedOutOnceWithAReceipt) {
   EXPECT_THAT(counterpart.effects, UnorderedElementsAre("ship/A/1", "ship/B/1", "ship/A/2"));
 }
 
+TEST_F(LaneTest, AChangeAfterAPauseWaitsEvenIfTheWorkersStillRun) {
+  const auto set_paused = [this](bool paused) {
+    json::Value row = *cluster.value(hub::adapters, "erp");
+    row.set("paused", json::Value::boolean(paused));
+    cluster.put(hub::adapters, "erp", json::to_text(row));
+  };
+  set_paused(true);
+  order("A");
+  run();
+  EXPECT_THAT(counterpart.effects, testing::IsEmpty());
+  set_paused(false);
+  run();
+  EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1"));
+}
+
 TEST_F(LaneTest, AChangeThatDoesNotConcernTheCounterpartIsNotSent) {
   order("A");
   run();
