@@ -315,6 +315,11 @@ Facts facts_of(const cluster::ClusterView& view, std::vector<Host> hosts) {
 std::optional<record::ClusterVersion> version_needed_by(const std::string& release,
                                                         const Facts& facts) {
   const record::ClusterVersion known = version_known_by(release);
+  // A tool that is older than the cluster does not know the versions of newer releases.
+  if (facts.version > record::newest_version() &&
+      std::none_of(facts.hosts.begin(), facts.hosts.end(),
+                   [&release](const Host& host) { return is_older(release, host.release); }))
+    return std::nullopt;
   const bool all_can_read = std::all_of(facts.hosts.begin(), facts.hosts.end(),
                                         [known](const Host& host) { return host.stored <= known; });
   return all_can_read && facts.version <= known ? std::nullopt

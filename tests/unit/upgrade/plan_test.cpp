@@ -59,6 +59,13 @@ class PlanTest : public ::testing::Test {
   Plan plan;
 };
 
+TEST_F(PlanTest, AToolThatIsOlderThanTheClusterPlansNoLoweringForAnUpgrade) {
+  facts.version = record::newest_version() + 1;
+  for (Host& one : facts.hosts) one.release = "9.0.0";
+  EXPECT_FALSE(version_needed_by("9.0.1", facts));
+  EXPECT_EQ(version_needed_by("0.6.0", facts), 3U);
+}
+
 TEST_F(PlanTest, NodesMoveOneAfterTheOtherTheLeaderLast) {
   EXPECT_EQ(plan.order, (std::vector<std::uint64_t>{2, 3, 1}));
   pass(Millis{20'000});
