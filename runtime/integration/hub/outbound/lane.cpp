@@ -349,7 +349,8 @@ Result<Step> Lane::step() {
   else
     TRY(follow());
   {
-    // The host stops a paused adapter only at its next tick. No later change may leave until then.
+    // The host stops a paused adapter only at its next tick. Check after follow(), so that no
+    // change written after the pause is sent.
     TRY_ASSIGN(const auto view, port_.view());
     if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused) {
       pause_ = idle_pause;

@@ -31,12 +31,17 @@ TEST_F(LaneTest, AChangeAfterAPauseWaitsEvenIfTheWorkersStillRun) {
     row.set("paused", json::Value::boolean(paused));
     cluster.put(hub::adapters, "erp", json::to_text(row));
   };
+  definition.effects.lanes = 1;
+  LabAdapter adapter{counterpart, executioner};
+  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  EXPECT_TRUE(lane.step());
   set_paused(true);
   order("A");
-  run();
+  export_all();
+  for (int i = 0; i < 10; ++i) EXPECT_TRUE(lane.step());
   EXPECT_THAT(counterpart.effects, testing::IsEmpty());
   set_paused(false);
-  run();
+  for (int i = 0; i < 10; ++i) EXPECT_TRUE(lane.step());
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1"));
 }
 
