@@ -5,6 +5,7 @@
 
 #include <boost/asio/post.hpp>
 #include <mysql.h>
+#include <mysqld_error.h>
 #include <sys/socket.h>
 
 #include "bench/load/descriptor_watch.hpp"
@@ -139,6 +140,8 @@ class MysqlSession final : public Session {
   void request_failed() {
     constexpr unsigned client_errors = 2000;  // 2000 to 2999: the library's own, no connection
     const unsigned error = mysql_stmt_errno(statement_);
+    // Galera aborts one of two concurrent writes to a key, and expects the client to repeat it.
+    if (error == ER_LOCK_DEADLOCK) return execute();
     report_answered(error >= client_errors && error < client_errors + 1000 ? Outcome::broken
                                                                            : Outcome::refused);
   }
