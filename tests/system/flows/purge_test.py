@@ -60,7 +60,8 @@ class ManualTest(unittest.TestCase):
     def test_an_order_keeps_at_most_40_percent(self):
         world, site = self.start("one-node")
         with world.plant.lock:
-            vars(world.plant.options).update(vars(Options(orders=ORDERS)))
+            # A rejected lot is produced again, and its size depends on timing. It can add a fifth to the production reports.
+            vars(world.plant.options).update(vars(Options(orders=ORDERS, holds=0)))
         world.wait(lambda: world.plant.is_settled() and len(site.orders()) == ORDERS and not any(site.open().values()), "the plant rests")
         weeks_pass(world, random.Random(1))
         world.wait(lambda: world.mark(site) and not site.records("hub-inbox"), "the inbox expires")
