@@ -20,6 +20,7 @@ from tests.system.lab import scratch
 from tests.system.lab.client import Client
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
+from tests.system.upgrade.release_numbers import THIS_VERSION
 
 
 class ReturnTest(StoredPlantCase):
@@ -118,22 +119,26 @@ class MixedTransferTest(unittest.TestCase):
                 self.doCleanups()
 
 
-# A released tool reads backups by itself, and knows no cluster version after its own. The tool of 0.5.1 also describes upgrade plans by
-# itself. The cluster is therefore set to the tool's version before the commands that start with these words. All other commands run at the
-# newest cluster version.
+# A released tool reads backups and describes upgrade plans by itself, and knows no cluster version after its own. The cluster is therefore
+# set to the tool's version before the commands that start with these words. All other commands run at the newest cluster version.
 BEGINS_BACKUPS = "mainstay backup keygen --out recovery.key >"
-NEED_OWN_VERSION = {"0.5.1": (BEGINS_BACKUPS, "mainstay upgrade check --to 9.0.1 >", "mainstay downgrade --to 9.0.0 --plan")}
+BEGIN_PLANS = ("mainstay upgrade check --to 9.0.1 >", "mainstay upgrade run --to 9.0.1 --plan", "mainstay downgrade --to 9.0.0 --plan")
+ENDS_PLANS = "mainstay upgrade check --to 9.9.9"
 
 
-def lower_version_if_needed(tool, scene, step):
-    if scene.cluster is None or not step.command.startswith(NEED_OWN_VERSION.get(tool, BEGINS_BACKUPS)):
+def set_version_if_needed(tool, scene, step):
+    if scene.cluster is None or not step.command.startswith((BEGINS_BACKUPS, *BEGIN_PLANS, ENDS_PLANS)):
         return
-    cluster, version = scene.cluster, CLUSTER_VERSION[tool]
-    with closing(Client(cluster.endpoints)) as client:
+    version = THIS_VERSION if step.command == ENDS_PLANS else CLUSTER_VERSION[tool]
+    with closing(Client(scene.cluster.endpoints)) as client:
         wait_until(lambda: client.request("POST", "/v1/cluster/version", json.dumps({"to": version})).status == 200, 60 * SLOWNESS,
                    f"cluster version {version}")
-    wait_until(lambda: all((cluster.view(node) or {}).get("cluster_version_stored") == version for node in cluster.ids), 60 * SLOWNESS,
-               f"all nodes store cluster version {version}")
+        # A backup does not depend on the old log, which a node with a services directory keeps for a minute after its start.
+        if not step.command.startswith(BEGINS_BACKUPS):
+            wait_until(lambda: {node["stored"] for node in client.request("GET", "/v1/upgrade").json()["nodes"]} == {version},
+                       60 * SLOWNESS, f"all nodes report that they store cluster version {version}")
+    wait_until(lambda: all((scene.cluster.view(node) or {}).get("cluster_version") == version for node in scene.cluster.ids),
+               60 * SLOWNESS, f"all nodes use cluster version {version}")
 
 
 class ReleasedToolTest(unittest.TestCase):
@@ -149,7 +154,7 @@ class ReleasedToolTest(unittest.TestCase):
         for release, name in self.transcripts():
             for tool in RELEASES[RELEASES.index(release):]:
                 with self.subTest(tool=tool):
-                    prepare = functools.partial(lower_version_if_needed, tool)
+                    prepare = functools.partial(set_version_if_needed, tool)
                     check_transcript(self, release, name, build_of(tool), harness.OPTIONS.build, prepare)
 
 

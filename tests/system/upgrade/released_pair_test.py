@@ -43,14 +43,14 @@ class ReleasedPairTest(unittest.TestCase):
             folder.mkdir(parents=True)
         (adapters / "erp.toml").write_text(ADAPTER.format(files=self.files), encoding="utf-8")
         (adapters / "item.json").write_text(json.dumps(MAPPING), encoding="utf-8")
-        self.pair = Regions(self.place, build_of(OLD), options={"adapters.directory": str(adapters)},
-                            environment={"MAINSTAY_RELEASES": str(self.place / "releases")})
+        self.pair = Regions(self.place, build_of(OLD), options={"adapters.directory": str(adapters)}, short_times=False)
         self.addCleanup(self.pair.stop)
         self.both = self.south, self.north = self.pair.south, self.pair.north
         build = pathlib.Path(OPTIONS.build).resolve()
         self.install(OLD, build_of(OLD))
         for region in self.both:
             region.daemon = build / "bin/mainstay-starter"
+            region.environment["MAINSTAY_RELEASES"] = str(self.place / "releases")
         self.pair.start()
         self.install(CURRENT, build)
         for region in self.both:
