@@ -222,7 +222,6 @@ paths:
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
           content:
             application/json: {schema: {$ref: "#/components/schemas/RecordPage"}}
-            text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
@@ -484,7 +483,6 @@ paths:
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
           content:
             application/json: {schema: {$ref: "#/components/schemas/EntryPage"}}
-            text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -527,7 +525,6 @@ paths:
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
           content:
             application/json: {schema: {$ref: "#/components/schemas/BalancePage"}}
-            text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -568,7 +565,6 @@ paths:
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
           content:
             application/json: {schema: {$ref: "#/components/schemas/StockAnswer"}}
-            text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
 
@@ -606,7 +602,6 @@ paths:
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
           content:
             application/json: {schema: {$ref: "#/components/schemas/OrdersAnswer"}}
-            text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
 
@@ -632,7 +627,6 @@ paths:
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
           content:
             application/json: {schema: {$ref: "#/components/schemas/RecallAnswer"}}
-            text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
 
@@ -661,7 +655,6 @@ paths:
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
           content:
             application/json: {schema: {$ref: "#/components/schemas/SearchAnswer"}}
-            text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
 
@@ -3757,7 +3750,8 @@ components:
       name: format
       in: query
       schema: {type: string, enum: [csv]}
-      description: Return the whole list as a CSV file for a spreadsheet, up to 32 MiB.
+      # The responses do not list text/csv, because generated clients would then give every result the type "object or string".
+      description: Return the whole list as a file of the type `text/csv` for a spreadsheet, up to 32 MiB.
     actor_kind: {name: kind, in: path, required: true, schema: {type: string}, example: counter, description: The kind of the actor.}
     actor_key_in_query: {name: key, in: query, schema: {type: string}, description: "The key of the actor, if the path has `-` for it."}
     actor_key:
