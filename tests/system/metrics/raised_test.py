@@ -181,7 +181,7 @@ class RaisedTest(unittest.TestCase):
         self.cluster.wait_ready()
         with self.raises("MainstayNoHashMajority"):
             for node in self.cluster.ids:
-                self.forge(node, node)
+                self.forge(node, 1 << node)  # Hashes are sums, so masks that share a bit can shift two of them equally.
             for node in self.cluster.ids:
                 self.cluster.start_node(node)
         writer.stop()
