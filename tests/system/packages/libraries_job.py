@@ -27,12 +27,14 @@ def main() -> None:
         try:
             wait_until(lambda: "serves clients" in node.log_tail(), 30, lambda: f"the node serves: {node.log_tail()}")
             loaded = files_of(node.pid)
+            # A node loads the copy that it keeps in its data directory.
+            has_adapter = any(file.parent.name == adapter.name and file.read_bytes() == adapter.read_bytes() for file in loaded)
         finally:
             node.end()
     kept = set((daemon.parent / "lib").iterdir())
     found = {file for file in loaded if KEPT.match(file.name)}
-    if adapter not in loaded or found != kept:
-        raise SystemExit(f"{adapter} is loaded: {adapter in loaded}; either kept or loaded: {sorted(map(str, kept ^ found))}")
+    if not has_adapter or found != kept:
+        raise SystemExit(f"{adapter} is loaded: {has_adapter}; either kept or loaded: {sorted(map(str, kept ^ found))}")
     print(f"{len(kept)} libraries of the release, and no other copy of them")
 
 
