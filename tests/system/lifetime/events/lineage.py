@@ -44,8 +44,10 @@ def old_site_boots(world, _):
     with world.spare_host() as old:
         (world.directory / "abandoned/1").rename(old.data(1))
         former = run_backups(world, old)
-    if "was restored before" not in refusal(world, "--cluster", former):
-        world.violation(RESTORABLE, "old kit", "it restores the abandoned cluster")
+    refused = refusal(world, "--cluster", former)
+    is_pruned = former not in world.site.tool("backup", "list", world.site.backups.repository)
+    if ("contains no backup of cluster" if is_pruned else "was restored before") not in refused:
+        world.violation(RESTORABLE, "old kit", refused or "it restores the abandoned cluster")
     if "Choose one with --cluster" not in refusal(world):
         return "it stays replaced"
     retire(world, former)
