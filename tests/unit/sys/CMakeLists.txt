@@ -18,3 +18,4 @@ mainstay_test(sys_test
     thread_times_test.cpp
     child_process_test.cpp
   DEPENDS mainstay_sys)
+mainstay_test(start_notification_test SOURCES start_notification_test.cpp DEPENDS mainstay_sys)

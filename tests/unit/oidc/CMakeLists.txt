@@ -1,0 +1,1 @@
+mainstay_test(oidc_test SOURCES sign_in_test.cpp DEPENDS mainstay_oidc mainstay_http mainstay_tls)

@@ -1,0 +1,1 @@
+mainstay_test(tryton_operations_test SOURCES operations_test.cpp DEPENDS mainstay_actors_adapters_tryton mainstay_http mainstay_sys)

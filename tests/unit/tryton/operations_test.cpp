@@ -1,0 +1,288 @@
+// What each outbound operation leaves in the ERP. Every test also runs with lost responses.
+#include <fmt/format.h>
+
+#include "actors/adapters/tryton/effects.hpp"
+#include "tests/actor/adapters/tryton/fake_tryton.hpp"
+
+namespace mainstay::adapters::tryton {
+namespace {
+
+using integration::Verdict;
+using testing::HasSubstr;
+using Texts = std::vector<std::string>;
+
+class TrytonOperations : public testing::TestWithParam<bool> {
+ protected:
+  TrytonOperations() {
+    erp_.put("product.product", R"({"id":3,"code":"BRASS",
+      "default_uom.":{"id":1,"symbol":"kg","digits":2}})");
+    erp_.put("product.uom", R"({"id":1,"symbol":"kg","digits":2,"category":1,"factor":1.0})");
+    erp_.put("product.uom", R"({"id":2,"symbol":"g","digits":2,"category":1,"factor":0.001})");
+    erp_.put("product.uom", R"({"id":3,"symbol":"m","digits":2,"category":2,"factor":1.0})");
+    erp_.put("stock.location", R"({"id":4,"code":"A"})");
+    erp_.put("stock.location", R"({"id":5,"code":"B"})");
+    erp_.put("stock.location", R"({"id":6,"type":"warehouse"})");
+    workflow(
+        "stock.move",
+        {{"draft", "assigned", "draft"}, {"assign", "draft", "assigned"}, {"do", "draft", "done"}});
+  }
+
+  struct Transition {
+    std::string button, from, to;
+  };
+  void workflow(const std::string& model, const std::vector<Transition>& transitions) {
+    for (const Transition& step : transitions)
+      on(model, step.button, [this, model, step](const json::Array& given, const Value&) {
+        for (const Value& id : given[0].items()) {
+          const Value row = row_of(model, id);
+          EXPECT_EQ(text_at(row, "/state"), step.from) << model << " " << step.button;
+          erp_.set_unlocked(model, id_of(row), "state", text(step.to));
+        }
+        return "true";
+      });
+    on(model, "write", [this, model](const json::Array& given, const Value&) {
+      write(model, row_of(model, given[0].items().at(0)), given[1]);
+      return "null";
+    });
+    if (GetParam()) erp_.lose_answer_to("model." + model + ".create");
+  }
+  void on(const std::string& model, const std::string& name, FakeTryton::Method method) {
+    erp_.on("model." + model + "." + name, std::move(method));
+    if (GetParam()) erp_.lose_answer_to("model." + model + "." + name);
+  }
+  void answer(const std::string& method, const std::string& result) {
+    erp_.on("model." + method, [result](const json::Array&, const Value&) { return result; });
+  }
+  Value row_of(const std::string& model, const Value& id) {
+    return erp_.found_unlocked(model, {clause("id", "=", id), {}, {}, {}}).items().at(0);
+  }
+  // A list of moves is changed by the actions of Tryton's One2Many fields.
+  void write(const std::string& model, Value row, const Value& values) {
+    for (const auto& [name, value] : values.members()) {
+      if (!value.is(json::Type::array))
+        row.set(name, value);
+      else
+        for (const Value& action : value.items()) act(row.find(name)->items(), action.items());
+    }
+    erp_.put_unlocked(model, std::move(row));
+  }
+  void act(json::Array& linked, const json::Array& action) {
+    const std::string& verb = action[0].text();
+    for (const Value& item : action[1].items()) {
+      if (verb == "add") linked.push_back(item);
+      if (verb == "delete") std::erase(linked, item);
+      if (verb == "write") write("stock.move", row_of("stock.move", item), action[2]);
+      if (verb != "create") continue;
+      linked.push_back(integer(++last_move_));
+      write("stock.move", object({{"id", linked.back()}, {"state", text("draft")}}), item);
+    }
+  }
+  void add_move(std::string_view patch) {
+    Value row = json_of(R"({"product":3,"uom":1,"uom.":{"digits":2},"quantity":10,"state":"draft",
+      "from_location":8,"to_location":9})");
+    json::merge(row, json_of(patch));
+    erp_.put("stock.move", json::to_text(row));
+  }
+
+  void plan_shipment() {
+    workflow("stock.shipment.out", {{"wait", "draft", "waiting"},
+                                    {"assign_try", "waiting", "assigned"},
+                                    {"pick", "assigned", "picked"},
+                                    {"pack", "picked", "packed"},
+                                    {"done", "packed", "done"}});
+    erp_.put("sale.sale", R"({"id":1,"number":"S","shipments":[1]})");
+    erp_.put("stock.shipment.out", R"({"id":1,"number":"9","state":"draft","_timestamp":"17.5",
+      "outgoing_moves":[1,2],"inventory_moves":[3,4]})");
+    add_move(R"({"id":1})");
+    add_move(R"({"id":2})");
+    add_move(R"({"id":3,"origin":"stock.move,1","state":"assigned"})");
+    add_move(R"({"id":4,"origin":"stock.move,2"})");
+  }
+  void plan_purchase() {
+    workflow("stock.shipment.in", {{"receive", "draft", "received"}, {"done", "received", "done"}});
+    on("stock.shipment.in", "create", [this](const json::Array& given, const Value&) {
+      EXPECT_EQ(++receipts_, 1);
+      write("stock.shipment.in",
+            json_of(R"({"id":1,"state":"draft","incoming_moves":[],"inventory_moves":[3]})"),
+            given[0].items().at(0));
+      return "[1]";
+    });
+    erp_.put("purchase.purchase", R"({"id":1,"number":"P","party":7,"warehouse":6})");
+    add_move(R"({"id":1,"purchase":1,"shipment":"stock.shipment.in,99"})");
+    add_move(R"({"id":2,"purchase":1})");
+    add_move(R"({"id":3})");
+  }
+  void plan_production() {
+    workflow("production", {{"wait", "draft", "waiting"},
+                            {"assign_try", "waiting", "assigned"},
+                            {"run", "assigned", "running"},
+                            {"done", "running", "done"}});
+    erp_.put("production", R"({"id":1,"number":"M","state":"draft","product":3,"quantity":10,
+      "outputs":[1,2],"works":[]})");
+    add_move(R"({"id":1,"product":77,"quantity":1})");  // A by-product.
+    add_move(R"({"id":2,"currency":1,"unit_price":"2.50"})");
+  }
+  void plan_count() {
+    workflow("stock.inventory",
+             {{"complete_lines", "draft", "draft"}, {"confirm", "draft", "done"}});
+  }
+
+  // Repeats the operation while its outcome is unknown, and then once more. Returns the detail.
+  std::string run(const std::string& type, std::string_view document,
+                  Verdict expected = Verdict::done) {
+    const integration::Effect effect{
+        .key = key_, .type = type, .subject = "", .document = json_of(document), .attempt = 1};
+    auto result = effects_.apply(effect);
+    for (int i = 0; i < 20 && result.verdict == Verdict::unknown; ++i)
+      result = effects_.apply(effect);
+    EXPECT_EQ(result.verdict, expected) << result.detail;
+    EXPECT_EQ(effects_.apply(effect).verdict, expected);
+    EXPECT_EQ(effects_.lookup(effect).value().has_value(), expected == Verdict::done);
+    return result.detail;
+  }
+  std::string refusal(const std::string& type, std::string_view document) {
+    return run(type, document, Verdict::refused);
+  }
+  std::string stored(const std::string& model) {
+    EXPECT_EQ(erp_.rows(model), 1U);
+    return json::canonical_text(rpc_.read(model, {1}, {}).value().at(0));
+  }
+  // Each move as "quantity from>to", followed by one more field.
+  Texts moves(const std::string& model, const std::string& link, const std::string& field) {
+    Texts all;
+    for (const Id id : ids_at(json_of(stored(model)), link)) {
+      const auto at = [&](const std::string& name) { return erp_.text("stock.move", id, name); };
+      all.push_back(fmt::format("{} {}>{} {}", std::stod(at("quantity")), at("from_location"),
+                                at("to_location"), at(field)));
+    }
+    return all;
+  }
+
+  std::string key_ = "K";
+  Id last_move_ = 100;
+  int receipts_ = 0;
+  FakeTryton erp_;
+  JsonRpc rpc_{erp_.options(), sys::system_clock()};
+  Effects effects_{rpc_, {}};
+};
+INSTANTIATE_TEST_SUITE_P(LostResponses, TrytonOperations, testing::Bool());
+
+TEST_P(TrytonOperations, AShortPickReplacesThePlannedMoves) {
+  plan_shipment();
+  run("shipment", R"({"order":"S","lines":[{"item":"BRASS","quantity":2.5,"location":"A"},
+    {"item":"BRASS","quantity":4,"location":"B","lot":"L"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "origin"),
+            (Texts{"2.5 4>9 stock.move,1", "4 5>9 stock.move,1"}));
+  EXPECT_EQ(erp_.text("stock.move", 101, "lot"), "1");
+  EXPECT_EQ(erp_.text("stock.move", 101, "state"), "assigned");
+  EXPECT_EQ(erp_.rows("stock.lot"), 1U);
+  key_ = "second";
+  EXPECT_THAT(refusal("shipment", R"({"order":"S"})"), HasSubstr("no open shipment for order S"));
+}
+
+TEST_P(TrytonOperations, AShipmentStaysOpenIfTheErpContradictsIt) {
+  plan_shipment();
+  EXPECT_THAT(refusal("shipment", "{}"), HasSubstr("a shipment or an order"));
+  answer("stock.shipment.out.assign_try", "false");
+  EXPECT_THAT(run("shipment", R"({"shipment":"9"})", Verdict::conflict), HasSubstr("enough stock"));
+  erp_.set("stock.move", 3, "state", text("done"));
+  EXPECT_THAT(refusal("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":1}]})"),
+              HasSubstr("already posted"));
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "state"),
+            (Texts{"10 8>9 done", "10 8>9 draft"}));
+}
+
+TEST_P(TrytonOperations, AReceiptTakesTheUnclaimedMoveAndSplitsItOverBins) {
+  plan_purchase();
+  erp_.put("purchase.purchase", R"({"id":2,"number":"Q"})");
+  EXPECT_THAT(refusal("receipt", R"({"order":"Q","item":"BRASS","quantity":1})"),
+              HasSubstr("expects no delivery of item BRASS"));
+  run("receipt", R"({"order":"P","lines":[{"item":"BRASS","quantity":0.1,"location":"A","lot":"L"},
+    {"item":"BRASS","quantity":0.2,"location":"B","lot":"M"}]})");
+  EXPECT_EQ(erp_.text("stock.shipment.in", 1, "supplier"), "7");
+  EXPECT_EQ(moves("stock.shipment.in", "incoming_moves", "id"), Texts{"0.3 8>9 2"});
+  EXPECT_EQ(moves("stock.shipment.in", "inventory_moves", "lot"),
+            (Texts{"0.1 8>4 1", "0.2 8>5 2"}));
+}
+
+TEST_P(TrytonOperations, ACountOfZeroIsEnteredAndKeepsUncountedItems) {
+  plan_count();
+  EXPECT_THAT(refusal("count", R"({"location":"B","item":"BRASS","quantity":-1})"),
+              HasSubstr("negative"));
+  run("count", R"({"location":"B","date":"2024-02-29","lines":[{"item":"BRASS","quantity":0}]})");
+  EXPECT_EQ(stored("stock.inventory"), json::canonical_text(json_of(R"({
+    "id":1,"number":"HUB:K","state":"done","company":1,"location":5,"date":"2024-02-29",
+    "empty_quantity":"keep","lines":[["create",[{"product":3,"quantity":0}]]]})")));
+}
+
+TEST_P(TrytonOperations, ProductionPostsDifferencesEvenBeyondThePlan) {
+  plan_production();
+  run("production_report", R"({"order":"M","good":4})");
+  run("production_report", R"({"order":"M","good":3})");
+  EXPECT_EQ(moves("production", "outputs", "state"),
+            (Texts{"1 8>9 draft", "4 8>9 done", "6 8>9 draft"}));
+  run("production_report", R"({"order":"M","good":10})");
+  run("production_report", R"({"order":"M","good":12.5})");
+  EXPECT_EQ(moves("production", "outputs", "state"),
+            (Texts{"1 8>9 draft", "4 8>9 done", "6 8>9 done", "2.5 8>9 done"}));
+  EXPECT_EQ(erp_.text("stock.move", 102, "unit_price/decimal"), "2.50");
+}
+
+TEST_P(TrytonOperations, AFinalReportDropsTheRestAndEndsOnlyItsOwnWork) {
+  plan_production();
+  workflow("production.work", {{"start", "draft", "running"}, {"stop", "running", "finished"}});
+  erp_.put("production.work", R"({"id":1,"production":1,"state":"draft"})");
+  erp_.put("production.work", R"({"id":2,"production":2,"state":"running"})");
+  run("production_report", R"({"order":"M","good":7,"final":true})");
+  EXPECT_EQ(moves("production", "outputs", "product"), (Texts{"1 8>9 77", "7 8>9 3"}));
+  EXPECT_EQ(erp_.text("production.work", 1, "state"), "finished");
+  EXPECT_EQ(erp_.text("production.work", 2, "state"), "running");
+  EXPECT_THAT(refusal("production_report", R"({"order":"M","good":8})"), HasSubstr("so far is 7"));
+}
+
+TEST_P(TrytonOperations, ProductionNeedsMaterialAndAnOutput) {
+  plan_production();
+  const char* report = R"({"order":"M","good":1})";
+  answer("production.assign_try", "false");
+  EXPECT_THAT(run("production_report", report, Verdict::conflict), HasSubstr("enough stock"));
+  erp_.set("production", 1, "state", text("running"));
+  erp_.set("production", 1, "outputs", ids({1}));
+  EXPECT_THAT(refusal("production_report", report), HasSubstr("as an output"));
+}
+
+TEST_P(TrytonOperations, AnOrderKeepsAPriceOfZeroAndAsksForAMissingOne) {
+  workflow("sale.sale", {{"quote", "draft", "quotation"}, {"confirm", "quotation", "confirmed"}});
+  erp_.put("party.party", R"({"id":7,"code":"C"})");
+  erp_.put("company.company", R"({"id":1,"currency":1})");
+  erp_.put("currency.currency", R"({"id":2,"code":"CNY"})");
+  erp_.put("account.invoice.payment_term", R"({"id":30})");
+  answer("sale.sale.on_change", R"([{"invoice_address":11,"shipment_address":12}])");
+  erp_.on("model.sale.line.on_change", [](const json::Array& given, const Value&) {
+    return id_at(given[0], "_parent_sale.currency") == 2 ? R"([{"unit_price":"1.2345"}])" : "[{}]";
+  });
+  EXPECT_THAT(refusal("order", R"({"customer":"C","item":"BRASS","quantity":1})"),
+              HasSubstr("no price for BRASS"));
+  run("order", R"({"customer":"C","currency":"CNY","customer_reference":"R","date":"2024-02-29",
+    "lines":[{"item":"BRASS","quantity":50,"unit":"g","price":0},{"item":"BRASS","quantity":2}]})");
+  EXPECT_EQ(stored("sale.sale"), json::canonical_text(json_of(R"({
+    "id":1,"reference":"HUB:K","state":"confirmed","company":1,"party":7,"currency":2,"warehouse":6,
+    "invoice_address":11,"shipment_address":12,"payment_term":30,"description":"R",
+    "sale_date":"2024-02-29","invoice_method":"order","shipment_method":"order","lines":[["create",[
+      {"type":"line","sequence":10,"product":3,"quantity":50,"unit":2,"unit_price":0},
+      {"type":"line","sequence":20,"product":3,"quantity":2,"unit":1,"unit_price":1.2345}]]]})")));
+}
+
+TEST_P(TrytonOperations, ACancelledDocumentIsNeitherRevivedNorReplaced) {
+  for (const auto& [type, model] : {std::pair{"order", "sale.sale"},
+                                    {"count", "stock.inventory"},
+                                    {"receipt", "stock.shipment.in"},
+                                    {"shipment", "stock.shipment.out"},
+                                    {"stock_move", "stock.shipment.internal"}}) {
+    erp_.put(model, R"({"id":1,"reference":"HUB:K","number":"HUB:K","state":"cancelled"})");
+    EXPECT_THAT(refusal(type, "{}"), HasSubstr("cancelled")) << type;
+    EXPECT_EQ(erp_.rows(model), 1U);
+  }
+}
+
+}  // namespace
+}  // namespace mainstay::adapters::tryton
