@@ -1,6 +1,9 @@
 #include "actors/adapters/tryton/effects.hpp"
 
 #include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
 
@@ -128,10 +131,11 @@ Result<Effects::Line> Effects::line_of(const Value& said, std::string_view place
                                             " items with the code " + line.item +
                                             ", but exactly one is required");
   line.product = id_of(products[0]);
-  line.unit = id_at(products[0], "default_uom");
+  line.unit = line.item_unit = id_at(products[0], "default_uom");
   std::string digits = text_at(products[0], "/default_uom/digits");
   const std::string unit = text_at(said, "/unit");
-  if (!unit.empty() && unit != text_at(products[0], "/default_uom/symbol")) {
+  line.names_unit = !unit.empty();
+  if (line.names_unit && unit != text_at(products[0], "/default_uom/symbol")) {
     TRY_ASSIGN(
         const json::Array units,
         rpc_.search_read("product.uom", list({clause("symbol", "=", text(unit))}), {"digits"}, 2));
@@ -154,6 +158,31 @@ Result<Effects::Line> Effects::line_of(const Value& said, std::string_view place
     TRY_ASSIGN(line.lot, lot(number, line.product));
   }
   return line;
+}
+
+// A count or a planned move has a fixed unit. A line that names no unit is already in that one.
+Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
+  if (!line.names_unit || line.unit == unit) return line.quantity;
+  TRY_ASSIGN(const json::Array units, rpc_.read("product.uom", {line.unit, unit},
+                                                {"symbol", "category", "factor", "digits"}));
+  if (units.size() != 2) return fail(Errc::conflict, "the unit no longer exists in the ERP");
+  const std::size_t target = id_of(units[0]) == unit ? 0 : 1;
+  const Value &from = units[1 - target], &to = units[target];
+  const auto number = [](const Value& row, const char* at) {
+    return std::stod("0" + text_at(row, at));
+  };
+  // The ERP's factors are floating-point numbers with 12 decimal places.
+  const double exact =
+      std::stod(line.quantity.to_string()) * number(from, "/factor") / number(to, "/factor");
+  const std::string digits = fmt::format("{:.{}f}", exact, static_cast<int>(number(to, "/digits")));
+  if (id_at(from, "category") == id_at(to, "category") &&
+      std::abs(std::stod(digits) - exact) <= exact * 1e-9)
+    return Decimal::parse(digits);
+  return fail(
+      Errc::invalid_argument,
+      fmt::format("{} {} of item {} cannot be expressed exactly in {}, which the ERP expects here",
+                  line.quantity.to_string(), text_at(from, "/symbol"), line.item,
+                  text_at(to, "/symbol")));
 }
 
 Result<Id> Effects::one(std::string_view model, Value domain, const std::string& what) {

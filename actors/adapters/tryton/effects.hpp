@@ -34,6 +34,8 @@ class Effects {
     std::string item;
     Id product = 0;
     Id unit = 0;
+    Id item_unit = 0;
+    bool names_unit = false;
     Id location = 0;
     Id lot = 0;
     Decimal quantity;
@@ -80,6 +82,7 @@ class Effects {
   Result<void> post(std::string_view model, Id id, std::string_view link);
   Result<std::vector<Line>> lines_of(const json::Value& document, std::string_view place);
   Result<Line> line_of(const json::Value& line, std::string_view place);
+  Result<Decimal> quantity_in(Id unit, const Line& line);
   Result<Id> one(std::string_view model, json::Value domain, const std::string& what);
   Result<Id> location(const std::string& code);
   Result<Id> lot(const std::string& number, Id product);

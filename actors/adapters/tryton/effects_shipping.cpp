@@ -99,13 +99,18 @@ Result<std::vector<InventoryMove>> Effects::inventory_moves(std::string_view mod
 // From waiting or assigned to picked, with exactly what was picked.
 Result<void> Effects::pick(Id shipment, const Value& document) {
   const bool as_planned = document.find("lines") == nullptr;
+  TRY_ASSIGN(std::vector<InventoryMove> present, inventory_moves(outgoing, shipment));
   std::vector<Pick> picks;
   if (!as_planned) {
     TRY_ASSIGN(const std::vector<Line> lines, lines_of(document, "/location"));
-    for (const Line& line : lines)
-      picks.push_back({line.product, line.item, line.location, line.lot, line.quantity});
+    for (const Line& line : lines) {
+      Id unit = 0;
+      for (const InventoryMove& move : present)
+        if (move.product == line.product && (unit == 0 || move.unit == line.unit)) unit = move.unit;
+      TRY_ASSIGN(const Decimal picked, quantity_in(unit == 0 ? line.unit : unit, line));
+      picks.push_back({line.product, line.item, line.location, line.lot, picked});
+    }
   }
-  TRY_ASSIGN(std::vector<InventoryMove> present, inventory_moves(outgoing, shipment));
   if (!as_planned && !fits(picks, present)) {
     TRY(rewrite_moves(shipment, picks, present));
     TRY_ASSIGN(present, inventory_moves(outgoing, shipment));

@@ -74,8 +74,8 @@ Effects::Receipt Effects::count(const Effect& effect) {
     TRY_ASSIGN(const Id company, rpc_.company());
     Value rows = Value::array();
     for (const Line& line : lines) {
-      Value values =
-          object({{"product", integer(line.product)}, {"quantity", quantity(line.quantity)}});
+      TRY_ASSIGN(const Decimal found, quantity_in(line.item_unit, line));
+      Value values = object({{"product", integer(line.product)}, {"quantity", quantity(found)}});
       set_lot(values, line.lot);
       rows.items().push_back(std::move(values));
     }
@@ -139,7 +139,7 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
                  move_model,
                  list({clause("purchase", "=", integer(order)), clause("state", "=", text("draft")),
                        clause("shipment", "=", Value{})}),
-                 {"product"}));
+                 {"product", "uom"}));
   Ids arrived;
   for (const Line& line : lines) {
     const auto at = std::find_if(expected.begin(), expected.end(), [&line](const Value& move) {
@@ -148,6 +148,7 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
     if (at == expected.end())
       return fail(Errc::invalid_argument, "the ERP expects no delivery of item " + line.item +
                                               " for purchase order " + number);
+    TRY(quantity_in(id_at(*at, "uom"), line));  // A refusal must leave no draft behind.
     if (std::find(arrived.begin(), arrived.end(), id_of(*at)) == arrived.end())
       arrived.push_back(id_of(*at));
   }
@@ -166,17 +167,18 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
 // What arrived, of each item; the ERP expects the rest again.
 Result<void> Effects::set_received(Id receipt, const Value& document) {
   TRY_ASSIGN(const std::vector<Line> lines, lines_of(document, "/location"));
-  std::map<Id, Decimal> arrived;
-  for (const Line& line : lines) {
-    TRY_ASSIGN(arrived[line.product], arrived[line.product].plus(line.quantity));
-  }
   TRY_ASSIGN(const json::Array rows, rpc_.read(incoming, {receipt}, {"incoming_moves"}));
   TRY_ASSIGN(json::Array moves,
              rpc_.read(move_model, ids_at(rows.at(0), "incoming_moves"), move_fields()));
   for (Value& move : moves) {
     TRY(round_quantities(move));
     TRY_ASSIGN(const Decimal planned, quantity_of(move));
-    const Decimal here = arrived[id_at(move, "product")];
+    Decimal here;
+    for (const Line& line : lines) {
+      if (line.product != id_at(move, "product")) continue;
+      TRY_ASSIGN(const Decimal part, quantity_in(id_at(move, "uom"), line));
+      TRY_ASSIGN(here, here.plus(part));
+    }
     if (planned == here) continue;
     TRY(rpc_.write(move_model, {id_of(move)}, object({{"quantity", quantity(here)}})));
   }
@@ -201,8 +203,9 @@ Result<void> Effects::put_away(Id receipt, const Value& document) {
     bool first = true;
     for (const Line& line : lines) {
       if (line.product != move.product || line.location == 0 || move.state == "done") continue;
+      TRY_ASSIGN(const Decimal part, quantity_in(move.unit, line));
       Value values =
-          object({{"to_location", integer(line.location)}, {"quantity", quantity(line.quantity)}});
+          object({{"to_location", integer(line.location)}, {"quantity", quantity(part)}});
       set_lot(values, line.lot);
       if (first) {
         changes.items().push_back(list({text("write"), ids({move.id}), std::move(values)}));

@@ -284,5 +284,33 @@ TEST_P(TrytonOperations, ACancelledDocumentIsNeitherRevivedNorReplaced) {
   }
 }
 
+TEST_P(TrytonOperations, ACountIsConvertedToTheUnitOfTheItem) {
+  plan_count();
+  EXPECT_THAT(refusal("count", R"({"location":"A","item":"BRASS","quantity":5,"unit":"m"})"),
+              HasSubstr("5.00 m of item BRASS"));
+  run("count", R"({"location":"A","item":"BRASS","quantity":350,"unit":"g"})");
+  EXPECT_EQ(erp_.text("stock.inventory", 1, "lines/0/1/0/quantity"), "0.35");
+}
+
+TEST_P(TrytonOperations, AReceiptIsConvertedToTheUnitOfThePurchase) {
+  plan_purchase();
+  EXPECT_THAT(refusal("receipt", R"({"order":"P","item":"BRASS","quantity":5,"unit":"g"})"),
+              HasSubstr("exactly in kg"));
+  EXPECT_EQ(erp_.rows("stock.shipment.in"), 0U);
+  run("receipt", R"({"order":"P","lines":[{"item":"BRASS","quantity":500,"unit":"g","location":"A"},
+    {"item":"BRASS","quantity":2,"unit":"kg","location":"B"}]})");
+  EXPECT_EQ(moves("stock.shipment.in", "incoming_moves", "uom"), Texts{"2.5 8>9 1"});
+  EXPECT_EQ(moves("stock.shipment.in", "inventory_moves", "uom"), (Texts{"0.5 8>4 1", "2 8>5 1"}));
+}
+
+TEST_P(TrytonOperations, APickIsConvertedToTheUnitOfTheShipmentIfItNamesAnother) {
+  plan_shipment();
+  for (Id id = 1; id <= 4; ++id) erp_.set("stock.move", id, "uom", integer(2));
+  run("shipment", R"({"shipment":"9","lines":[
+    {"item":"BRASS","quantity":0.01,"unit":"kg","location":"A"},
+    {"item":"BRASS","quantity":3,"location":"B"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"), (Texts{"10 4>9 2", "3 5>9 2"}));
+}
+
 }  // namespace
 }  // namespace mainstay::adapters::tryton
