@@ -36,6 +36,7 @@ make_release() {
 owner_and_mode() { stat -c %U:%G:%a "$1"; }
 daemon_of() { echo "/usr/lib/mainstay/releases/$1/mainstayd"; }
 job() { (cd "$packages/.." && python3 -m "tests.system.packages.$1" "${@:2}"); }
+as_user() { (cd "$packages/.." && setpriv --reuid=nobody --regid=nogroup --clear-groups --reset-env "$@"); }
 
 release=$(dpkg-deb -f "$packages"/mainstay-[0-9]*.deb Package)
 release=${release#mainstay-}
@@ -52,7 +53,6 @@ apt install "$packages"/mainstay_*.deb "$packages"/python3-mainstay_*.deb system
 [ "$(owner_and_mode /var/lib/mainstay)" = mainstay:mainstay:750 ]
 warnings=$(systemd-analyze verify --man=no /lib/systemd/system/mainstayd.service 2>&1) || warnings+=" (exit code $?)"
 [ -z "$warnings" ] || { echo "$warnings" >&2 && exit 1; }
-apt install --simulate "$packages"/mainstay-dev_*.deb
 
 say "the daemon beside these packages, which the tool needs"
 job libraries_job "$(daemon_of "$release")" "$adapter"
@@ -61,7 +61,14 @@ say "three nodes"
 job main_job
 
 say "the demo, as an ordinary user"
-(cd / && setpriv --reuid=nobody --regid=nogroup --clear-groups --reset-env mainstay demo --exit --orders 4 --port 0)
+as_user env -C / mainstay demo --exit --orders 4 --port 0
+
+say "the manual's actors in Python and C++, as an ordinary user"
+as_user python3 -m tests.system.packages.actor_job python
+apt install "$packages"/mainstay-dev_*.deb cmake g++ make
+as_user python3 -m tests.system.packages.actor_job cpp
+# The upgrade must work without the development packages.
+apt purge --autoremove mainstay-dev cmake g++ make
 
 chmod +x "$next_daemon"
 next=$(LD_LIBRARY_PATH=$(dirname "$(daemon_of "$release")")/lib "$next_daemon" --version)
