@@ -120,7 +120,7 @@ class MixedTransferTest(unittest.TestCase):
 
 
 # A released tool reads backups and describes upgrade plans by itself, and knows no cluster version after its own. The cluster is therefore
-# set to the tool's version before the commands that start with these words. It keeps that version until ENDS_PLANS or a finalization.
+# set to the tool's version before the commands that start with these words. The command ENDS_PLANS gets the newest version again.
 BEGINS_BACKUPS = "mainstay backup keygen --out recovery.key >"
 BEGIN_PLANS = ("mainstay upgrade check --to 9.0.1 >", "mainstay upgrade run --to 9.0.1 --plan", "mainstay downgrade --to 9.0.0 --plan")
 ENDS_PLANS = "mainstay upgrade check --to 9.9.9"

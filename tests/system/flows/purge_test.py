@@ -24,7 +24,7 @@ from tests.system.lifetime.site import Refused, quote, record_path
 from tests.system.lifetime.world import World
 
 OPTIONS = argparse.Namespace(build="build/check")
-ORDERS, ORDER_BYTES_IN_0_6 = 200, 15_600  # That size was measured with as many orders.
+ORDERS, ORDER_BYTES_IN_0_6 = 200, 15_600  # A lower bound: release 0.6.0 stores 16,100 bytes per order in this test.
 ADAPTERS = ("erp", "mes", "wms")
 GROWING = {"hub-effects", "hub-inbox", "hub-states", "hub-letters", "hub-purged", "hub-references", "hub-removals", "hub-numbers"}
 PHONE = "13800138000"
