@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include "runtime/base/time_parts.hpp"
+
 namespace mainstay::adapters::tryton {
 
 using json::Type;
@@ -74,6 +76,20 @@ Id referred(const std::string& reference) {
 
 void set_lot(Value& values, Id lot) {
   if (lot != 0) values.set("lot", integer(lot));
+}
+
+Result<void> set_date(Value& values, const std::string& field, const Value& document) {
+  const Value* given = json::find(document, "/date");
+  if (given == nullptr || given->is(Type::null) || *given == text("")) return {};
+  std::string day = text_at(document, "/date");
+  if (day.size() == 8) day.insert(6, "-").insert(4, "-");
+  if (!time_parts_of(day) || day.find_first_of("-/.") != 4 || day[7] != day[4])
+    return fail(Errc::invalid_argument, "the date " + json::to_text(*given) +
+                                            " is not a valid YYYY-MM-DD date or ISO 8601 "
+                                            "timestamp. Convert it with $date in the mapping");
+  day[4] = day[7] = '-';
+  values.set(field, date(day.substr(0, 10)));
+  return {};
 }
 
 const std::vector<std::string>& move_fields() {

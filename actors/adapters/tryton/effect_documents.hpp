@@ -38,6 +38,8 @@ json::Array lines_in(const json::Value& document);
 json::Value reference_to(std::string_view model, Id id);
 Id referred(const std::string& reference);
 void set_lot(json::Value& values, Id lot);
+// Copies the document's date, if it has one. A timestamp gives the day in its own time zone.
+Result<void> set_date(json::Value& values, const std::string& field, const json::Value& document);
 
 // Of stock.move.
 const std::vector<std::string>& move_fields();

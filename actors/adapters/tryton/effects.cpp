@@ -1,7 +1,10 @@
 #include "actors/adapters/tryton/effects.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
+#include <cstdint>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -12,6 +15,33 @@ namespace mainstay::adapters::tryton {
 using integration::Effect;
 using integration::EffectResult;
 using json::Value;
+
+namespace {
+
+// Returns 0 if the text is not a number within the range of the type.
+template <typename Number>
+Number parsed(const std::string& digits) {
+  Number value = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), value);
+  return value;
+}
+
+// The first move of the item that has room, or else the last. Moves in `unit` are preferred.
+InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit) {
+  const auto rank = [unit](const InventoryMove& move) {
+    return std::pair{!move.quantity.is_zero(), move.unit == unit};
+  };
+  InventoryMove* best = nullptr;
+  for (InventoryMove& move : moves) {
+    if (move.product != product) continue;
+    if (best == nullptr || rank(move) > rank(*best) ||
+        (rank(move) == rank(*best) && move.quantity.is_zero()))
+      best = &move;
+  }
+  return best;
+}
+
+}  // namespace
 
 Effects::Effects(JsonRpc& rpc, EffectsOptions options) : rpc_{rpc}, options_{std::move(options)} {}
 
@@ -145,7 +175,7 @@ Result<Effects::Line> Effects::line_of(const Value& said, std::string_view place
     digits = text_at(units[0], "/digits");
   }
   TRY_ASSIGN(line.quantity, amount(said, "/quantity"));
-  const auto exact = line.quantity.rescaled(static_cast<unsigned>(std::stoul("0" + digits)));
+  const auto exact = line.quantity.rescaled(parsed<unsigned>(digits));
   if (!exact)
     return fail(Errc::invalid_argument,
                 "the quantity " + line.quantity.to_string() + " of item " + line.item +
@@ -168,21 +198,50 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
   if (units.size() != 2) return fail(Errc::conflict, "the unit no longer exists in the ERP");
   const std::size_t target = id_of(units[0]) == unit ? 0 : 1;
   const Value &from = units[1 - target], &to = units[target];
-  const auto number = [](const Value& row, const char* at) {
-    return std::stod("0" + text_at(row, at));
-  };
   // The ERP's factors are floating-point numbers with 12 decimal places.
-  const double exact =
-      std::stod(line.quantity.to_string()) * number(from, "/factor") / number(to, "/factor");
-  const std::string digits = fmt::format("{:.{}f}", exact, static_cast<int>(number(to, "/digits")));
-  if (id_at(from, "category") == id_at(to, "category") &&
-      std::abs(std::stod(digits) - exact) <= exact * 1e-9)
+  const double ratio =
+      parsed<double>(text_at(from, "/factor")) / parsed<double>(text_at(to, "/factor"));
+  const double exact = parsed<double>(line.quantity.to_string()) * ratio;
+  const int places = parsed<std::uint8_t>(text_at(to, "/digits"));
+  const std::string digits = fmt::format("{:.{}f}", exact, places);
+  if (id_at(from, "category") == id_at(to, "category") && std::isnormal(ratio) &&
+      std::abs(parsed<double>(digits) - exact) <= exact * 1e-9)
     return Decimal::parse(digits);
   return fail(
       Errc::invalid_argument,
       fmt::format("{} {} of item {} cannot be expressed exactly in {}, which the ERP expects here",
                   line.quantity.to_string(), text_at(from, "/symbol"), line.item,
                   text_at(to, "/symbol")));
+}
+
+// Divides the document's lines into parts that fill the planned moves in the order of their
+// origins. Each part is in the unit of its move. The last move of an item also takes any excess.
+Result<std::vector<Effects::Line>> Effects::spread(const Value& document,
+                                                   std::vector<InventoryMove> moves) {
+  TRY_ASSIGN(std::vector<Line> lines, lines_of(document, "/location"));
+  std::ranges::sort(moves, {}, [](const InventoryMove& move) {
+    return std::pair{move.origin, move.id};
+  });
+  std::vector<Line> parts;
+  for (Line& rest : lines) {
+    InventoryMove* move = next_move(moves, rest.product, rest.names_unit ? rest.unit : 0);
+    while (move != nullptr) {
+      TRY_ASSIGN(rest.quantity, quantity_in(move->unit, rest));
+      rest.unit = move->unit;
+      rest.move = move->id;
+      const Decimal taken = std::min(rest.quantity, move->quantity);
+      TRY_ASSIGN(move->quantity, move->quantity.minus(taken));
+      move = next_move(moves, rest.product, rest.unit);
+      if (taken == rest.quantity || move->id == rest.move) break;
+      if (!rest.names_unit && move->unit != rest.unit)
+        return fail(Errc::invalid_argument, "the ERP plans item " + rest.item +
+                                                " in several units, so its lines must name a unit");
+      parts.emplace_back(rest).quantity = taken;
+      TRY_ASSIGN(rest.quantity, rest.quantity.minus(taken));
+    }
+    parts.push_back(rest);
+  }
+  return parts;
 }
 
 Result<Id> Effects::one(std::string_view model, Value domain, const std::string& what) {

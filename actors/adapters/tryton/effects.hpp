@@ -39,6 +39,7 @@ class Effects {
     Id location = 0;
     Id lot = 0;
     Decimal quantity;
+    Id move = 0;  // Set by spread(), unless no move has the item.
   };
 
   Receipt carry_out(const integration::Effect& effect);
@@ -53,9 +54,11 @@ class Effects {
   // --- shipments ---
   Result<Id> claim_shipment(const integration::Effect& effect);
   Result<void> pick(Id shipment, const json::Value& document);
-  Result<void> rewrite_moves(Id shipment, const std::vector<Pick>& picks,
+  Result<void> rewrite_moves(Id shipment, std::vector<Pick> picks,
                              const std::vector<InventoryMove>& present);
-  Result<std::vector<InventoryMove>> inventory_moves(std::string_view model, Id shipment);
+  Result<std::vector<InventoryMove>> moves_of(std::string_view model, Id shipment,
+                                              const std::string& link);
+  Result<std::vector<InventoryMove>> read_moves(const Ids& which);
   // --- receipts ---
   Result<Id> make_receipt(const integration::Effect& effect);
   Result<void> set_received(Id receipt, const json::Value& document);
@@ -83,6 +86,7 @@ class Effects {
   Result<std::vector<Line>> lines_of(const json::Value& document, std::string_view place);
   Result<Line> line_of(const json::Value& line, std::string_view place);
   Result<Decimal> quantity_in(Id unit, const Line& line);
+  Result<std::vector<Line>> spread(const json::Value& document, std::vector<InventoryMove> moves);
   Result<Id> one(std::string_view model, json::Value domain, const std::string& what);
   Result<Id> location(const std::string& code);
   Result<Id> lot(const std::string& number, Id product);

@@ -70,8 +70,7 @@ Result<Value> Effects::order_values(const Effect& effect) {
   head.set("shipment_method", text("order"));
   if (const std::string words = text_at(document, "/customer_reference"); !words.empty())
     head.set("description", text(words));
-  if (const std::string day = text_at(document, "/date"); is_date(day))
-    head.set("sale_date", date(day));
+  TRY(set_date(head, "sale_date", document));
   head.set("lines", list({list({text("create"), std::move(rows)})}));
   return head;
 }

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
 #include "actors/adapters/tryton/effects.hpp"
@@ -71,11 +73,15 @@ Result<Id> Effects::claim_shipment(const Effect& effect) {
   return id;
 }
 
-Result<std::vector<InventoryMove>> Effects::inventory_moves(std::string_view model, Id shipment) {
-  TRY_ASSIGN(const json::Array rows, rpc_.read(model, {shipment}, {"inventory_moves"}));
+Result<std::vector<InventoryMove>> Effects::moves_of(std::string_view model, Id shipment,
+                                                     const std::string& link) {
+  TRY_ASSIGN(const json::Array rows, rpc_.read(model, {shipment}, {link}));
   if (rows.empty()) return fail(Errc::conflict, "the shipment no longer exists in the ERP");
-  TRY_ASSIGN(json::Array found,
-             rpc_.read(move_model, ids_at(rows[0], "inventory_moves"), move_fields()));
+  return read_moves(ids_at(rows[0], link));
+}
+
+Result<std::vector<InventoryMove>> Effects::read_moves(const Ids& which) {
+  TRY_ASSIGN(json::Array found, rpc_.read(move_model, which, move_fields()));
   std::vector<InventoryMove> moves;
   for (Value& row : found) {
     if (text_at(row, "/state") == "cancelled") continue;
@@ -99,21 +105,17 @@ Result<std::vector<InventoryMove>> Effects::inventory_moves(std::string_view mod
 // From waiting or assigned to picked, with exactly what was picked.
 Result<void> Effects::pick(Id shipment, const Value& document) {
   const bool as_planned = document.find("lines") == nullptr;
-  TRY_ASSIGN(std::vector<InventoryMove> present, inventory_moves(outgoing, shipment));
+  TRY_ASSIGN(std::vector<InventoryMove> present, moves_of(outgoing, shipment, "inventory_moves"));
   std::vector<Pick> picks;
   if (!as_planned) {
-    TRY_ASSIGN(const std::vector<Line> lines, lines_of(document, "/location"));
-    for (const Line& line : lines) {
-      Id unit = 0;
-      for (const InventoryMove& move : present)
-        if (move.product == line.product && (unit == 0 || move.unit == line.unit)) unit = move.unit;
-      TRY_ASSIGN(const Decimal picked, quantity_in(unit == 0 ? line.unit : unit, line));
-      picks.push_back({line.product, line.item, line.location, line.lot, picked});
-    }
+    TRY_ASSIGN(const auto ordered, moves_of(outgoing, shipment, "outgoing_moves"));
+    TRY_ASSIGN(const std::vector<Line> parts, spread(document, ordered));
+    for (const Line& part : parts)
+      picks.push_back({part.product, part.item, part.location, part.lot, part.quantity, part.unit});
   }
   if (!as_planned && !fits(picks, present)) {
     TRY(rewrite_moves(shipment, picks, present));
-    TRY_ASSIGN(present, inventory_moves(outgoing, shipment));
+    TRY_ASSIGN(present, moves_of(outgoing, shipment, "inventory_moves"));
   }
   // Taken from a bin is taken: the ERP's own level does not matter. Without a bin it looks for one.
   Ids taken;
@@ -135,9 +137,17 @@ Result<void> Effects::pick(Id shipment, const Value& document) {
   return {};
 }
 
-Result<void> Effects::rewrite_moves(Id shipment, const std::vector<Pick>& picks,
+Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
                                     const std::vector<InventoryMove>& present) {
-  TRY_ASSIGN(const json::Array rows, rpc_.read(outgoing, {shipment}, {"outgoing_moves"}));
+  TRY_ASSIGN(const json::Array rows,
+             rpc_.read(outgoing, {shipment}, {"outgoing_moves", "warehouse_storage"}));
+  if (rows.empty()) return fail(Errc::conflict, "the shipment no longer exists in the ERP");
+  // If an item is reserved in several bins, none may hold enough, so the ERP must search again.
+  std::map<Id, std::set<Id>> bins;
+  for (const InventoryMove& move : present) bins[move.product].insert(move.bin);
+  for (Pick& picked : picks)
+    if (picked.bin == 0 && bins[picked.product].size() > 1)
+      picked.bin = id_at(rows[0], "warehouse_storage");
   TRY_ASSIGN(json::Array rows_out,
              rpc_.read(move_model, ids_at(rows[0], "outgoing_moves"), move_fields()));
   std::vector<Wanted> wanted;

@@ -1,5 +1,5 @@
 #include <algorithm>
-#include <map>
+#include <set>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
 #include "actors/adapters/tryton/effects.hpp"
@@ -85,8 +85,7 @@ Effects::Receipt Effects::count(const Effect& effect) {
                            {"empty_quantity", text("keep")},
                            {"company", integer(company)},
                            {"lines", list({list({text("create"), std::move(rows)})})}});
-    const std::string day = text_at(effect.document, "/date");
-    if (is_date(day)) values.set("date", date(day));
+    TRY(set_date(values, "date", effect.document));
     TRY_ASSIGN(counted, rpc_.create(inventory, std::move(values)));
   }
   TRY_ASSIGN(const std::string state, state_of(inventory, *counted));
@@ -133,24 +132,19 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
                                  "purchase order " + number));
   TRY_ASSIGN(const json::Array orders,
              rpc_.read("purchase.purchase", {order}, {"party", "invoice_address", "warehouse"}));
-  TRY_ASSIGN(const std::vector<Line> lines, lines_of(effect.document, "/location"));
-  TRY_ASSIGN(const json::Array expected,
-             rpc_.search_read(
-                 move_model,
-                 list({clause("purchase", "=", integer(order)), clause("state", "=", text("draft")),
-                       clause("shipment", "=", Value{})}),
-                 {"product", "uom"}));
+  TRY_ASSIGN(const Ids open, rpc_.search(move_model,
+                                         list({clause("purchase", "=", integer(order)),
+                                               clause("state", "=", text("draft")),
+                                               clause("shipment", "=", Value{})}),
+                                         0));
+  TRY_ASSIGN(const auto expected, read_moves(open));
+  TRY_ASSIGN(const std::vector<Line> parts, spread(effect.document, expected));
   Ids arrived;
-  for (const Line& line : lines) {
-    const auto at = std::find_if(expected.begin(), expected.end(), [&line](const Value& move) {
-      return id_at(move, "product") == line.product;
-    });
-    if (at == expected.end())
-      return fail(Errc::invalid_argument, "the ERP expects no delivery of item " + line.item +
+  for (const Line& part : parts) {
+    if (part.move == 0)
+      return fail(Errc::invalid_argument, "the ERP expects no delivery of item " + part.item +
                                               " for purchase order " + number);
-    TRY(quantity_in(id_at(*at, "uom"), line));  // A refusal must leave no draft behind.
-    if (std::find(arrived.begin(), arrived.end(), id_of(*at)) == arrived.end())
-      arrived.push_back(id_of(*at));
+    if (std::ranges::find(arrived, part.move) == arrived.end()) arrived.push_back(part.move);
   }
   TRY_ASSIGN(const Id company, rpc_.company());
   const Value& of = orders.at(0);
@@ -164,49 +158,45 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
   return rpc_.create(incoming, std::move(values));
 }
 
-// What arrived, of each item; the ERP expects the rest again.
+// What arrived, of each order line; the ERP expects the rest again.
 Result<void> Effects::set_received(Id receipt, const Value& document) {
-  TRY_ASSIGN(const std::vector<Line> lines, lines_of(document, "/location"));
-  TRY_ASSIGN(const json::Array rows, rpc_.read(incoming, {receipt}, {"incoming_moves"}));
-  TRY_ASSIGN(json::Array moves,
-             rpc_.read(move_model, ids_at(rows.at(0), "incoming_moves"), move_fields()));
-  for (Value& move : moves) {
-    TRY(round_quantities(move));
-    TRY_ASSIGN(const Decimal planned, quantity_of(move));
+  TRY_ASSIGN(const auto moves, moves_of(incoming, receipt, "incoming_moves"));
+  TRY_ASSIGN(const std::vector<Line> parts, spread(document, moves));
+  for (const InventoryMove& move : moves) {
     Decimal here;
-    for (const Line& line : lines) {
-      if (line.product != id_at(move, "product")) continue;
-      TRY_ASSIGN(const Decimal part, quantity_in(id_at(move, "uom"), line));
-      TRY_ASSIGN(here, here.plus(part));
+    std::set<Id> lots;
+    for (const Line& part : parts) {
+      if (part.move != move.id) continue;
+      TRY_ASSIGN(here, here.plus(part.quantity));
+      lots.insert(part.lot);
     }
-    if (planned == here) continue;
-    TRY(rpc_.write(move_model, {id_of(move)}, object({{"quantity", quantity(here)}})));
+    // Several lots are separated when they are put away.
+    const Id only_lot = lots.size() == 1 ? *lots.begin() : 0;
+    if (move.quantity == here && (only_lot == 0 || only_lot == move.lot)) continue;
+    Value values = object({{"quantity", quantity(here)}});
+    set_lot(values, only_lot);
+    TRY(rpc_.write(move_model, {move.id}, std::move(values)));
   }
   return {};
 }
 
-// From the dock into bins. One move of the ERP for each line with a bin, in one transaction.
+// From the dock into bins. One move of the ERP for each part of a line, in one transaction.
 Result<void> Effects::put_away(Id receipt, const Value& document) {
-  TRY_ASSIGN(const std::vector<Line> lines, lines_of(document, "/location"));
-  TRY_ASSIGN(const std::vector<InventoryMove> present, inventory_moves(incoming, receipt));
-  TRY_ASSIGN(const json::Array rows, rpc_.read(move_model,
-                                               [&] {
-                                                 Ids all;
-                                                 for (const auto& move : present)
-                                                   all.push_back(move.id);
-                                                 return all;
-                                               }(),
-                                               {"to_location", "from_location"}));
+  TRY_ASSIGN(const auto present, moves_of(incoming, receipt, "inventory_moves"));
+  // The ERP's own moves have an origin. A further one without it shows that this step is done.
+  std::set<Id> products;
+  for (const InventoryMove& move : present)
+    if (!products.insert(move.product).second && move.origin == 0) return {};
+  TRY_ASSIGN(const std::vector<Line> parts, spread(document, present));
   TRY_ASSIGN(const Id company, rpc_.company());
   Value changes = Value::array();
   for (const InventoryMove& move : present) {
     bool first = true;
-    for (const Line& line : lines) {
-      if (line.product != move.product || line.location == 0 || move.state == "done") continue;
-      TRY_ASSIGN(const Decimal part, quantity_in(move.unit, line));
-      Value values =
-          object({{"to_location", integer(line.location)}, {"quantity", quantity(part)}});
-      set_lot(values, line.lot);
+    for (const Line& part : parts) {
+      if (part.move != move.id || part.quantity.is_zero() || move.state == "done") continue;
+      Value values = object({{"to_location", integer(part.location == 0 ? move.to : part.location)},
+                             {"quantity", quantity(part.quantity)}});
+      set_lot(values, part.lot == 0 ? move.lot : part.lot);
       if (first) {
         changes.items().push_back(list({text("write"), ids({move.id}), std::move(values)}));
       } else {
@@ -219,12 +209,7 @@ Result<void> Effects::put_away(Id receipt, const Value& document) {
       first = false;
     }
   }
-  std::map<Id, std::size_t> moves_of;
-  for (const InventoryMove& move : present) ++moves_of[move.product];
-  const bool split = std::any_of(moves_of.begin(), moves_of.end(),
-                                 [](const auto& count) { return count.second > 1; });
-  // Split over bins by an earlier attempt: that was one transaction, it is whole.
-  if (split || changes.items().empty()) return {};
+  if (changes.items().empty()) return {};
   return rpc_.write(incoming, {receipt}, object({{"inventory_moves", std::move(changes)}}));
 }
 

@@ -1,25 +1,15 @@
 #include "actors/adapters/tryton/picking.hpp"
 
 #include <algorithm>
-#include <tuple>
+#include <utility>
 
 namespace mainstay::adapters::tryton {
 
 namespace {
 
-using Amounts = std::map<std::tuple<Id, Id, Id>, Decimal>;  // by product, bin, lot
-
-// Sums of few quantities of one unit stay within 38 digits.
-Decimal sum(const Decimal& a, const Decimal& b) {
-  return a.plus(b).value_or(a);
-}
+// Differences of quantities of one unit stay within 38 digits.
 Decimal difference(const Decimal& a, const Decimal& b) {
   return a.minus(b).value_or(a);
-}
-
-void add(Amounts& amounts, std::tuple<Id, Id, Id> key, const Decimal& quantity) {
-  if (quantity.is_zero()) return;
-  amounts[key] = sum(amounts[key], quantity);
 }
 
 const InventoryMove* like(const std::vector<InventoryMove>& present, Id product) {
@@ -32,19 +22,24 @@ const InventoryMove* like(const std::vector<InventoryMove>& present, Id product)
 }  // namespace
 
 bool fits(const std::vector<Pick>& picks, const std::vector<InventoryMove>& present) {
-  Amounts picked, there;
-  std::map<Id, bool> anywhere;
-  for (const Pick& pick : picks)
-    if (pick.bin == 0) anywhere[pick.product] = true;
-  for (const Pick& pick : picks) {
-    const bool any = anywhere.count(pick.product) != 0;
-    add(picked, {pick.product, any ? 0 : pick.bin, any ? 0 : pick.lot}, pick.quantity);
+  // The picks that leave the least choice are matched first.
+  std::vector<Pick> sorted = picks;
+  std::ranges::sort(sorted, {}, [](const Pick& pick) {
+    return std::pair{pick.bin == 0, pick.lot == 0};
+  });
+  std::vector<InventoryMove> left = present;
+  for (Pick& pick : sorted) {
+    for (InventoryMove& move : left) {
+      if (move.product != pick.product || move.unit != pick.unit) continue;
+      if (pick.bin != 0 && move.bin != pick.bin) continue;
+      if ((pick.bin != 0 || pick.lot != 0) && move.lot != pick.lot) continue;
+      const Decimal part = std::min(pick.quantity, move.quantity);
+      pick.quantity = difference(pick.quantity, part);
+      move.quantity = difference(move.quantity, part);
+    }
+    if (!pick.quantity.is_zero()) return false;
   }
-  for (const InventoryMove& move : present) {
-    const bool any = anywhere.count(move.product) != 0;
-    add(there, {move.product, any ? 0 : move.bin, any ? 0 : move.lot}, move.quantity);
-  }
-  return picked == there;
+  return std::ranges::all_of(left, &Decimal::is_zero, &InventoryMove::quantity);
 }
 
 Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
@@ -55,7 +50,8 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
   for (const Pick& pick : picks) {
     Decimal left = pick.quantity;
     for (Wanted& want : open) {
-      if (want.product != pick.product || want.quantity <= Decimal{} || left <= Decimal{}) continue;
+      if (want.product != pick.product || want.unit != pick.unit) continue;
+      if (want.quantity <= Decimal{} || left <= Decimal{}) continue;
       const Decimal part = std::min(left, want.quantity);
       const InventoryMove* model = like(present, pick.product);
       moves.push_back({.product = pick.product,
@@ -78,7 +74,7 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
   std::vector<InventoryMove> unused = present;
   for (InventoryMove& move : moves) {
     auto at = std::find_if(unused.begin(), unused.end(), [&move](const InventoryMove& old) {
-      return old.product == move.product && old.origin == move.origin;
+      return old.product == move.product && old.unit == move.unit && old.origin == move.origin;
     });
     if (at == unused.end()) continue;
     move.id = at->id;

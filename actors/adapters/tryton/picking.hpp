@@ -1,5 +1,5 @@
 // Which moves a shipment must have so that exactly what was picked leaves: the picks are spread
-// over the order lines of their item, in their order. Pure.
+// over the order lines of their item and unit, in their order. Pure.
 #pragma once
 
 #include <map>
@@ -20,6 +20,7 @@ struct Pick {
   Id bin = 0;
   Id lot = 0;
   Decimal quantity;
+  Id unit = 0;
 };
 
 // What an outgoing move, of one order line, still wants.

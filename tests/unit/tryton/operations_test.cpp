@@ -312,5 +312,72 @@ TEST_P(TrytonOperations, APickIsConvertedToTheUnitOfTheShipmentIfItNamesAnother)
   EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"), (Texts{"10 4>9 2", "3 5>9 2"}));
 }
 
+TEST_P(TrytonOperations, AnUnusableFactorIsRefused) {
+  for (const char* factor : {"0", "1e999", "null"}) {
+    erp_.set("product.uom", 2, "factor", json_of(factor));
+    EXPECT_THAT(refusal("count", R"({"location":"A","item":"BRASS","quantity":50,"unit":"g"})"),
+                HasSubstr("exactly in kg"));
+  }
+}
+
+TEST_P(TrytonOperations, AReceiptKeepsLinesWithoutALocation) {
+  plan_purchase();
+  run("receipt", R"({"order":"P","lines":[{"item":"BRASS","quantity":1,"location":"A"},
+    {"item":"BRASS","quantity":2,"lot":"L"},{"item":"BRASS","quantity":3}]})");
+  EXPECT_EQ(moves("stock.shipment.in", "inventory_moves", "lot"),
+            (Texts{"1 8>4 ", "2 8>9 1", "3 8>9 "}));
+}
+
+TEST_P(TrytonOperations, AReceiptFillsTheOrderLinesInTurnAndTheLastTakesTheExcess) {
+  plan_purchase();
+  add_move(R"({"id":4,"purchase":1,"uom":2,"quantity":500})");
+  add_move(R"({"id":5,"origin":"stock.move,4","uom":2,"quantity":2000})");
+  add_move(R"({"id":6,"origin":"stock.move,2"})");
+  on("stock.shipment.in", "receive", [this](const json::Array&, const Value&) {
+    erp_.set_unlocked("stock.shipment.in", 1, "state", text("received"));
+    erp_.set_unlocked("stock.shipment.in", 1, "inventory_moves", ids({5, 6}));
+    return "null";
+  });
+  run("receipt", R"({"order":"P","lines":[{"item":"BRASS","quantity":11,"unit":"kg","lot":"L"},
+    {"item":"BRASS","quantity":1000,"unit":"g","location":"B"}]})");
+  EXPECT_EQ(moves("stock.shipment.in", "incoming_moves", "lot"), (Texts{"10 8>9 1", "2000 8>9 "}));
+  EXPECT_EQ(moves("stock.shipment.in", "inventory_moves", "lot"),
+            (Texts{"1000 8>9 1", "10 8>9 1", "1000 8>5 "}));
+}
+
+TEST_P(TrytonOperations, APickIsSpreadOverOrderLinesInDifferentUnits) {
+  plan_shipment();
+  for (const Id id : {1, 3}) erp_.set("stock.move", id, "uom", integer(2));
+  EXPECT_THAT(refusal("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":20}]})"),
+              HasSubstr("must name a unit"));
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":20,"unit":"g"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
+            (Texts{"10 8>9 2", "0.01 8>9 1"}));
+}
+
+TEST_P(TrytonOperations, AFullPickWithoutALocationKeepsItsLot) {
+  plan_shipment();
+  erp_.set("stock.shipment.out", 1, "warehouse_storage", integer(8));
+  erp_.set("stock.move", 3, "from_location", integer(4));
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":20,"lot":"L"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "lot"), (Texts{"10 8>9 1", "10 8>9 1"}));
+}
+
+TEST_P(TrytonOperations, ADateIsUsedAsWrittenOrRefused) {
+  plan_count();
+  const auto dated = [](const std::string& day) {
+    return R"({"location":"A","item":"BRASS","quantity":1,"date":")" + day + "\"}";
+  };
+  for (const char* day : {"01/02/2024", "01.02.24", "2023-02-29", "1701102015"})
+    EXPECT_THAT(refusal("count", dated(day)), HasSubstr(day));
+  Id id = 0;
+  for (const char* day : {"2024-02-29T00:30:00+08:00", "2024/02/29 23:59", "20240229"}) {
+    key_ = day;
+    run("count", dated(day));
+    EXPECT_EQ(text_at(rpc_.read("stock.inventory", {++id}, {}).value().at(0), "/date"),
+              "2024-02-29");
+  }
+}
+
 }  // namespace
 }  // namespace mainstay::adapters::tryton

@@ -9,7 +9,12 @@ namespace {
 constexpr Id pump = 1, valve = 2, bin_a = 11, bin_b = 12, dock = 20;
 
 Pick picked(Id product, Id bin, int quantity) {
-  return {.product = product, .item = "X", .bin = bin, .lot = 0, .quantity = Decimal{quantity, 0}};
+  return {.product = product,
+          .item = "X",
+          .bin = bin,
+          .lot = 0,
+          .quantity = Decimal{quantity, 0},
+          .unit = 1};
 }
 InventoryMove there(Id id, Id product, Id bin, int quantity, Id origin) {
   return {.id = id,
@@ -64,6 +69,8 @@ TEST(TrytonPicking, WhatFitsIsLeftAlone) {
   EXPECT_TRUE(fits({picked(pump, bin_a, 5), picked(valve, bin_a, 0)}, present));
   EXPECT_FALSE(fits({picked(pump, bin_b, 5)}, present));
   EXPECT_FALSE(fits({picked(pump, bin_a, 4)}, present));
+  EXPECT_TRUE(fits({picked(pump, 0, 3), picked(pump, bin_a, 2)}, present));
+  EXPECT_FALSE(fits({picked(pump, 0, 3), picked(pump, bin_b, 2)}, present));
   EXPECT_FALSE(fits({}, present));
 }
 

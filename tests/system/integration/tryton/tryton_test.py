@@ -249,6 +249,36 @@ class TrytonTest(unittest.TestCase):
         self.erp.start()
         self.done(adapter, "move/away", "stock_move", move)
 
+    def test_19_units_and_lots_are_kept_when_an_order_lists_an_item_twice(self):
+        def posted(model, receipt):
+            return self.sql(f"""select t.code, m.quantity, l.number from stock_move m join stock_location t on t.id = m.to_location
+                left join stock_lot l on l.id = m.lot where m.shipment = '{model},{receipt['id']}' and m.state = 'done'
+                and m.quantity > 0 order by 1, 2""").split()
+
+        adapter, person = self.adapter(), self.person
+        order, = person.model("purchase.purchase", "copy", [person.find("purchase.purchase", ("reference", "=", "BUY-5"))], {})
+        brass = person.find("purchase.line", ("purchase", "=", order), ("product.code", "=", "BRASS-1"))  # 40.25 kg
+        gram = person.find("product.uom", ("symbol", "=", "g"))
+        second, = person.model("purchase.line", "copy", [brass], {"quantity": 900, "unit": gram})
+        for button in ("quote", "confirm"):
+            person.model("purchase.purchase", button, [order])
+        lines = [{"item": "BRASS-1", "quantity": 40, "unit": "kg", "location": "B-01"},
+                 {"item": "BRASS-1", "quantity": "0.75", "unit": "kg", "lot": "L"}]
+        number = self.sql(f"select number from purchase_purchase where id = {order}")
+        receipt = self.done(adapter, "receipt/twice", "receipt", {"order": number, "lines": lines})
+        self.assertEqual(posted("stock.shipment.in", receipt), ["B-01|40|", "IN|40.25|", "IN|500|L", "STO|0.25|L", "STO|500|L"])
+        self.assertEqual(self.sql(f"select quantity from stock_move where origin = 'purchase.line,{second}' and state = 'draft'"), "400")
+
+        customer = self.sql("select code from party_party where name = 'Globe Industrial'")
+        lines = [{"item": "VALVE-1", "quantity": 1}, {"item": "VALVE-1", "quantity": 2}]
+        sale = self.done(adapter, "order/twice", "order", {"customer": customer, "lines": lines})
+        lines = [{"item": "VALVE-1", "quantity": 3, "lot": "V"}]
+        shipment = self.done(adapter, "shipment/twice", "shipment", {"order": sale["number"], "lines": lines})
+        self.assertEqual(posted("stock.shipment.out", shipment), ["CUS|1|V", "CUS|2|V", "OUT|1|V", "OUT|2|V"])
+
+        self.done(adapter, "count/grams", "count", {"location": "QUARANTINE", "item": "BRASS-1", "quantity": 350, "unit": "g"})
+        self.assertEqual(self.level("BRASS-1", "QUARANTINE"), Decimal("0.35"))
+
     # --- killed at any moment ---
 
     def settle(self):
