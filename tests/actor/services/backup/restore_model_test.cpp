@@ -2,6 +2,7 @@
 // whenever the status is healthy, a restore with one current key returns exactly the state at the
 // requested time. MAINSTAY_BACKUP=full runs 2,000 seeds.
 #include <cstdlib>
+#include <filesystem>
 
 #include "runtime/backup/archive/retention.hpp"
 #include "runtime/placement/pause.hpp"
@@ -112,8 +113,10 @@ class RestoreModelTest : public PlantTest, public ::testing::WithParamInterface<
     order.at = clock.wall();
     order.digest = cluster.node->directory() / "backups/vault.digest";
     order.stopping = parts.stopping;
-    const backup::MadeSet made = backup::make_set(*parts.place, *cluster.node, order).value();
-    erase_files(backup::SetName::of(made.manifest).folder() + "/contents.json");
+    std::filesystem::create_directories(order.digest.parent_path());  // as the service does
+    const auto made = backup::make_set(*parts.place, *cluster.node, order);
+    ASSERT_TRUE(made) << to_string(made.error());
+    erase_files(backup::SetName::of(made->manifest).folder() + "/contents.json");
   }
   void forget_log() {
     ASSERT_TRUE(cluster.node->records().sync());
