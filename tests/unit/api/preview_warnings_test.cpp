@@ -17,7 +17,7 @@ ApiOptions with_strict_export() {
   };
   const char* file = R"({"kind":"json","export":[{"collection":"orders","mapping":"out.json"}]})";
   auto erp = integration::parse_definition("erp", json::parse(file).value(), read).value();
-  const auto all = std::make_shared<integration::Definitions>(*hub_definitions());
+  auto all = std::make_shared<integration::Definitions>(*hub_definitions());
   erp.hash = all->usable.back()->hash;
   all->usable.back() = std::make_shared<const integration::AdapterDefinition>(std::move(erp));
   ApiOptions options = without_auth();
