@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include <fmt/format.h>
+
 #include "runtime/base/time_parts.hpp"
 
 namespace mainstay::adapters::tryton {
@@ -78,18 +80,26 @@ void set_lot(Value& values, Id lot) {
   if (lot != 0) values.set("lot", integer(lot));
 }
 
-Result<void> set_date(Value& values, const std::string& field, const Value& document) {
-  const Value* given = json::find(document, "/date");
-  if (given == nullptr || given->is(Type::null) || *given == text("")) return {};
-  std::string day = text_at(document, "/date");
-  if (day.size() == 8) day.insert(6, "-").insert(4, "-");
-  if (!time_parts_of(day) || day.find_first_of("-/.") != 4 || day[7] != day[4])
-    return fail(Errc::invalid_argument, "the date " + json::to_text(*given) +
-                                            " is not a valid YYYY-MM-DD date or ISO 8601 "
-                                            "timestamp. Convert it with $date in the mapping");
-  day[4] = day[7] = '-';
-  values.set(field, date(day.substr(0, 10)));
-  return {};
+std::set<std::string> readings_of(std::string written) {
+  if (written.size() == 8 && written.find_first_of("-/.") == std::string::npos)
+    written.insert(6, "-").insert(4, "-");
+  const std::string head = written.substr(0, written.find_first_not_of("0123456789-/."));
+  const auto first = head.find_first_of("-/."), last = head.find_last_of("-/.");
+  if (first == last || head[first] != head[last]) return {};
+  const bool slashes = head[first] == '/';
+  std::set<std::string> days;
+  const auto add = [&](std::string year, const std::string& month, const std::string& day) {
+    if (slashes && year.size() == 2) year.insert(0, "20");
+    const std::string iso = fmt::format("{}-{:0>2}-{:0>2}", year, month, day);
+    if (year.size() == 4 && iso.size() == 10 && time_parts_of(iso + written.substr(head.size())))
+      days.insert(iso);
+  };
+  const std::string a = head.substr(0, first), b = head.substr(first + 1, last - first - 1),
+                    c = head.substr(last + 1);
+  add(a, b, c);
+  if (head[first] != '-') add(c, b, a);
+  if (slashes) add(c, a, b);
+  return days;
 }
 
 const std::vector<std::string>& move_fields() {

@@ -1,6 +1,7 @@
 // Words of effects and of the ERP's documents that several of them share. Pure.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,8 +39,8 @@ json::Array lines_in(const json::Value& document);
 json::Value reference_to(std::string_view model, Id id);
 Id referred(const std::string& reference);
 void set_lot(json::Value& values, Id lot);
-// Copies the document's date, if it has one. A timestamp gives the day in its own time zone.
-Result<void> set_date(json::Value& values, const std::string& field, const json::Value& document);
+// Every day that a date can mean, as YYYY-MM-DD. A timestamp gives the day in its own time zone.
+std::set<std::string> readings_of(std::string written);
 
 // Of stock.move.
 const std::vector<std::string>& move_fields();

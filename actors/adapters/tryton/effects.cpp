@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -26,10 +27,12 @@ Number parsed(const std::string& digits) {
   return value;
 }
 
-// The first move of the item that has room, or else the last. Moves in `unit` are preferred.
-InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit) {
-  const auto rank = [unit](const InventoryMove& move) {
-    return std::pair{!move.quantity.is_zero(), move.unit == unit};
+// The first move of the item that has room, preferably in `unit`, or else the last. With `by_unit`,
+// even a full move in `unit` comes before the others.
+InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit, bool by_unit) {
+  const auto rank = [unit, by_unit](const InventoryMove& move) {
+    const bool room = !move.quantity.is_zero();
+    return std::tuple{by_unit && move.unit == unit, room, room && move.unit == unit};
   };
   InventoryMove* best = nullptr;
   for (InventoryMove& move : moves) {
@@ -39,6 +42,12 @@ InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit)
       best = &move;
   }
   return best;
+}
+
+Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount) {
+  for (const InventoryMove& move : moves)
+    if (move.product == product && move.quantity == amount) return move.unit;
+  return 0;
 }
 
 }  // namespace
@@ -216,32 +225,65 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
 
 // Divides the document's lines into parts that fill the planned moves in the order of their
 // origins. Each part is in the unit of its move. The last move of an item also takes any excess.
+// If a part cannot be converted, it starts again `by_unit`: a line then stays in its own unit, and
+// a line without one prefers a move with exactly its quantity. Starting again, instead of changing
+// only that part, lets put_away() find the same parts in the received quantities.
 Result<std::vector<Effects::Line>> Effects::spread(const Value& document,
-                                                   std::vector<InventoryMove> moves) {
+                                                   const std::vector<InventoryMove>& planned,
+                                                   bool by_unit) {
   TRY_ASSIGN(std::vector<Line> lines, lines_of(document, "/location"));
+  std::vector<InventoryMove> moves = planned;
   std::ranges::sort(moves, {}, [](const InventoryMove& move) {
     return std::pair{move.origin, move.id};
   });
   std::vector<Line> parts;
   for (Line& rest : lines) {
-    InventoryMove* move = next_move(moves, rest.product, rest.names_unit ? rest.unit : 0);
+    const Id guess = by_unit ? unit_planned_for(moves, rest.product, rest.quantity) : 0;
+    InventoryMove* move =
+        next_move(moves, rest.product, rest.names_unit ? rest.unit : guess, by_unit);
     while (move != nullptr) {
-      TRY_ASSIGN(rest.quantity, quantity_in(move->unit, rest));
+      auto converted = quantity_in(move->unit, rest);
+      if (!by_unit && !converted && converted.error().code == Errc::invalid_argument)
+        return spread(document, planned, true);
+      TRY_ASSIGN(rest.quantity, std::move(converted));
       rest.unit = move->unit;
       rest.move = move->id;
       const Decimal taken = std::min(rest.quantity, move->quantity);
       TRY_ASSIGN(move->quantity, move->quantity.minus(taken));
-      move = next_move(moves, rest.product, rest.unit);
+      move = next_move(moves, rest.product, rest.unit, by_unit && rest.names_unit);
       if (taken == rest.quantity || move->id == rest.move) break;
-      if (!rest.names_unit && move->unit != rest.unit)
+      if (!rest.names_unit && move->unit != rest.unit) {
+        if (!by_unit) return spread(document, planned, true);
         return fail(Errc::invalid_argument, "the ERP plans item " + rest.item +
                                                 " in several units, so its lines must name a unit");
+      }
       parts.emplace_back(rest).quantity = taken;
       TRY_ASSIGN(rest.quantity, rest.quantity.minus(taken));
     }
     parts.push_back(rest);
   }
   return parts;
+}
+
+// Copies the document's date, if it has one. Without one, the ERP uses its current day.
+Result<void> Effects::set_date(Value& values, const std::string& field, const Value& document) {
+  const Value* given = json::find(document, "/date");
+  if (given == nullptr || given->is(json::Type::null)) return {};
+  const std::string quoted = json::to_text(*given);
+  if (quoted.find_first_not_of("\"0-/.:+ TZ") == std::string::npos)
+    return {};  // Empty or all zeros.
+  const auto days = readings_of(text_at(document, "/date"));
+  if (days.size() == 1) {
+    values.set(field, date(*days.begin()));
+    return {};
+  }
+  if (!days.empty()) {
+    TRY_ASSIGN(const Value today, rpc_.call("ir.date", "today", {}));
+    if (days.contains(text_at(today, ""))) return {};
+  }
+  return fail(Errc::invalid_argument,
+              fmt::format("the date {} is {}. Convert it to YYYY-MM-DD with $date in the mapping",
+                          quoted, days.empty() ? "not valid" : "ambiguous"));
 }
 
 Result<Id> Effects::one(std::string_view model, Value domain, const std::string& what) {

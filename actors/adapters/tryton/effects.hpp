@@ -86,7 +86,9 @@ class Effects {
   Result<std::vector<Line>> lines_of(const json::Value& document, std::string_view place);
   Result<Line> line_of(const json::Value& line, std::string_view place);
   Result<Decimal> quantity_in(Id unit, const Line& line);
-  Result<std::vector<Line>> spread(const json::Value& document, std::vector<InventoryMove> moves);
+  Result<std::vector<Line>> spread(const json::Value& document,
+                                   const std::vector<InventoryMove>& planned, bool by_unit = false);
+  Result<void> set_date(json::Value& values, const std::string& field, const json::Value& document);
   Result<Id> one(std::string_view model, json::Value domain, const std::string& what);
   Result<Id> location(const std::string& code);
   Result<Id> lot(const std::string& number, Id product);

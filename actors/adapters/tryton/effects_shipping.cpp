@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
 #include "actors/adapters/tryton/effects.hpp"
@@ -142,11 +143,26 @@ Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
   TRY_ASSIGN(const json::Array rows,
              rpc_.read(outgoing, {shipment}, {"outgoing_moves", "warehouse_storage"}));
   if (rows.empty()) return fail(Errc::conflict, "the shipment no longer exists in the ERP");
-  // If an item is reserved in several bins, none may hold enough, so the ERP must search again.
-  std::map<Id, std::set<Id>> bins;
-  for (const InventoryMove& move : present) bins[move.product].insert(move.bin);
+  // If an item is reserved in several bins and the first has too little, the ERP must search again.
+  std::map<Id, Id> first_bin;
+  std::set<Id> scattered;
+  std::map<std::pair<Id, Id>, Decimal> spare;  // In the first bin, by product and unit.
+  for (const InventoryMove& move : present) {
+    Decimal& here = spare[{move.product, move.unit}];
+    if (first_bin.emplace(move.product, move.bin).first->second == move.bin) {
+      TRY_ASSIGN(here, here.plus(move.quantity));
+    } else {
+      scattered.insert(move.product);
+    }
+  }
+  for (const Pick& picked : picks) {
+    if (picked.bin != 0 && picked.bin != first_bin[picked.product]) continue;
+    Decimal& here = spare[{picked.product, picked.unit}];
+    TRY_ASSIGN(here, here.minus(picked.quantity));
+  }
   for (Pick& picked : picks)
-    if (picked.bin == 0 && bins[picked.product].size() > 1)
+    if (picked.bin == 0 && scattered.contains(picked.product) &&
+        spare[{picked.product, picked.unit}].is_negative())
       picked.bin = id_at(rows[0], "warehouse_storage");
   TRY_ASSIGN(json::Array rows_out,
              rpc_.read(move_model, ids_at(rows[0], "outgoing_moves"), move_fields()));

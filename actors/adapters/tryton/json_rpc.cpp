@@ -22,9 +22,9 @@ constexpr std::size_t warnings_max = 5;  // in one call
 constexpr std::size_t detail_bytes_max = 500;
 
 bool only_reads(std::string_view method) {
-  constexpr std::array reading{"search",     "search_read", "search_count",    "read",
-                               "fields_get", "on_change",   "get_preferences", "login",
-                               "default_get"};
+  constexpr std::array reading{"search", "search_read", "search_count", "read",
+                               "today",  "fields_get",  "on_change",    "get_preferences",
+                               "login",  "default_get"};
   const auto dot = method.rfind('.');
   return std::find(reading.begin(), reading.end(), method.substr(dot + 1)) != reading.end();
 }

@@ -22,17 +22,22 @@ const InventoryMove* like(const std::vector<InventoryMove>& present, Id product)
 }  // namespace
 
 bool fits(const std::vector<Pick>& picks, const std::vector<InventoryMove>& present) {
-  // The picks that leave the least choice are matched first.
   std::vector<Pick> sorted = picks;
+  // Posted moves cannot change, and 0.6.0 compared only an item's total if a pick had no bin.
+  if (std::ranges::any_of(present, [](const InventoryMove& move) { return move.state == "done"; }))
+    for (const Pick& anywhere : picks)
+      for (Pick& pick : sorted)
+        if (anywhere.bin == 0 && anywhere.product == pick.product) pick.bin = pick.lot = 0;
+  // The picks that leave the least choice are matched first.
   std::ranges::sort(sorted, {}, [](const Pick& pick) {
-    return std::pair{pick.bin == 0, pick.lot == 0};
+    return std::pair{pick.lot == 0, pick.bin == 0};
   });
   std::vector<InventoryMove> left = present;
   for (Pick& pick : sorted) {
     for (InventoryMove& move : left) {
       if (move.product != pick.product || move.unit != pick.unit) continue;
       if (pick.bin != 0 && move.bin != pick.bin) continue;
-      if ((pick.bin != 0 || pick.lot != 0) && move.lot != pick.lot) continue;
+      if (pick.lot != 0 && move.lot != pick.lot) continue;
       const Decimal part = std::min(pick.quantity, move.quantity);
       pick.quantity = difference(pick.quantity, part);
       move.quantity = difference(move.quantity, part);

@@ -112,6 +112,23 @@ class TrytonOperations : public testing::TestWithParam<bool> {
     add_move(R"({"id":2,"purchase":1})");
     add_move(R"({"id":3})");
   }
+  // Two order lines, whose inventory moves copy what was received.
+  void plan_mixed_purchase(Id in_grams) {
+    plan_purchase();
+    add_move(R"({"id":4,"purchase":1})");
+    erp_.set("stock.move", in_grams, "uom", integer(2));
+    erp_.set("stock.move", in_grams, "quantity", integer(500));
+    on("stock.shipment.in", "receive", [this](const json::Array&, const Value&) {
+      Ids copies;
+      for (const Id id : ids_at(row_of("stock.shipment.in", integer(1)), "incoming_moves"))
+        write("stock.move", row_of("stock.move", integer(id)),
+              object({{"id", integer(copies.emplace_back(id + 10))},
+                      {"origin", text(fmt::format("stock.move,{}", id))}}));
+      erp_.set_unlocked("stock.shipment.in", 1, "state", text("received"));
+      erp_.set_unlocked("stock.shipment.in", 1, "inventory_moves", ids(copies));
+      return "null";
+    });
+  }
   void plan_production() {
     workflow("production", {{"wait", "draft", "waiting"},
                             {"assign_try", "waiting", "assigned"},
@@ -363,7 +380,59 @@ TEST_P(TrytonOperations, AFullPickWithoutALocationKeepsItsLot) {
   EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "lot"), (Texts{"10 8>9 1", "10 8>9 1"}));
 }
 
+TEST_P(TrytonOperations, AnExcessDoesNotTakeTheLotOfAnotherLine) {
+  plan_mixed_purchase(4);
+  run("receipt", R"({"order":"P","lines":[{"item":"BRASS","quantity":11,"unit":"kg","lot":"L"},
+    {"item":"BRASS","quantity":1,"unit":"kg"}]})");
+  EXPECT_EQ(moves("stock.shipment.in", "inventory_moves", "lot"),
+            (Texts{"10 8>9 1", "1000 8>9 1", "1000 8>9 "}));
+}
+
+TEST_P(TrytonOperations, AnExcessThatCannotBeConvertedStaysInItsUnit) {
+  plan_mixed_purchase(2);
+  run("receipt", R"({"order":"P","lines":[{"item":"BRASS","quantity":503,"unit":"g"},
+    {"item":"BRASS","quantity":2,"unit":"kg"},{"item":"BRASS","quantity":4,"unit":"g"}]})");
+  EXPECT_EQ(moves("stock.shipment.in", "incoming_moves", "uom"), (Texts{"507 8>9 2", "2 8>9 1"}));
+  EXPECT_EQ(moves("stock.shipment.in", "inventory_moves", "uom"),
+            (Texts{"503 8>9 2", "2 8>9 1", "4 8>9 2"}));
+}
+
+TEST_P(TrytonOperations, AShipmentThatWasPostedWithoutItsLotIsResumed) {
+  plan_shipment();
+  erp_.set("stock.move", 3, "state", text("done"));
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":20,"lot":"L"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "lot"), (Texts{"10 8>9 ", "10 8>9 "}));
+}
+
+TEST_P(TrytonOperations, APickWithoutALotFitsAPostedMoveWithOne) {
+  plan_shipment();
+  add_move(R"({"id":3,"from_location":4,"lot":1,"state":"done"})");
+  add_move(R"({"id":4,"from_location":4,"lot":7,"state":"done"})");
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":10,"location":"A"},
+    {"item":"BRASS","quantity":10,"location":"A","lot":"L"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "lot"), (Texts{"10 4>9 1", "10 4>9 7"}));
+}
+
+TEST_P(TrytonOperations, PicksWithoutAUnitFindTheMovesWithTheirQuantities) {
+  plan_shipment();
+  add_move(R"({"id":2,"uom":2,"quantity":500})");
+  add_move(R"({"id":4,"uom":2,"quantity":500,"origin":"stock.move,2"})");
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":500},
+    {"item":"BRASS","quantity":10}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
+            (Texts{"10 8>9 1", "500 8>9 2"}));
+}
+
+TEST_P(TrytonOperations, AShortPickStaysInTheFirstReservedBin) {
+  plan_shipment();
+  erp_.set("stock.shipment.out", 1, "warehouse_storage", integer(8));
+  erp_.set("stock.move", 3, "from_location", integer(4));
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":3}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "id"), Texts{"3 4>9 3"});
+}
+
 TEST_P(TrytonOperations, ADateIsUsedAsWrittenOrRefused) {
+  answer("ir.date.today", R"({"__class__":"date","year":2024,"month":3,"day":4})");
   plan_count();
   const auto dated = [](const std::string& day) {
     return R"({"location":"A","item":"BRASS","quantity":1,"date":")" + day + "\"}";
@@ -371,11 +440,17 @@ TEST_P(TrytonOperations, ADateIsUsedAsWrittenOrRefused) {
   for (const char* day : {"01/02/2024", "01.02.24", "2023-02-29", "1701102015"})
     EXPECT_THAT(refusal("count", dated(day)), HasSubstr(day));
   Id id = 0;
-  for (const char* day : {"2024-02-29T00:30:00+08:00", "2024/02/29 23:59", "20240229"}) {
+  for (const char* day : {"2024-02-29T00:30:00+08:00", "2024/02/29 23:59", "20240229", "29.02.2024",
+                          "29/02/2024", "2/29/2024", "2024/2/29", "02/29/24"}) {
     key_ = day;
     run("count", dated(day));
     EXPECT_EQ(text_at(rpc_.read("stock.inventory", {++id}, {}).value().at(0), "/date"),
               "2024-02-29");
+  }
+  for (const char* day : {"00000000", "0000-00-00 00:00:00", "03/04/2024", "04/03/2024"}) {
+    key_ = day;
+    run("count", dated(day));
+    EXPECT_EQ(text_at(rpc_.read("stock.inventory", {++id}, {}).value().at(0), "/date"), "");
   }
 }
 

@@ -192,6 +192,8 @@ class TrytonTest(unittest.TestCase):
         for _ in range(2):
             self.done(adapter, "count/1", "count", {"location": "A-01", "lines": [{"item": "HOUSING-1", "quantity": "371"}]})
         self.assertEqual(self.level("HOUSING-1", "A-01"), 371)
+        dated = {"location": "A-01", "item": "HOUSING-1", "quantity": "1", "date": "01/02/2020"}
+        self.assertIn("is ambiguous", self.apply(adapter, "count/2", "count", dated)["detail"])
 
     def test_14_many_moves_are_posted_in_parts(self):
         lines = [{"item": "VALVE-1", "quantity": 1} for _ in range(45)]
