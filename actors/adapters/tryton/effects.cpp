@@ -44,12 +44,6 @@ InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit,
   return best;
 }
 
-Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount) {
-  for (const InventoryMove& move : moves)
-    if (move.product == product && move.quantity == amount) return move.unit;
-  return 0;
-}
-
 }  // namespace
 
 Effects::Effects(JsonRpc& rpc, EffectsOptions options) : rpc_{rpc}, options_{std::move(options)} {}
@@ -228,23 +222,22 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
 // If a part cannot be converted, it starts again `by_unit`: a line then stays in its own unit, and
 // a line without one prefers a move with exactly its quantity. Starting again, instead of changing
 // only that part, lets put_away() find the same parts in the received quantities.
-Result<std::vector<Effects::Line>> Effects::spread(const Value& document,
+Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& lines,
                                                    const std::vector<InventoryMove>& planned,
                                                    bool by_unit) {
-  TRY_ASSIGN(std::vector<Line> lines, lines_of(document, "/location"));
   std::vector<InventoryMove> moves = planned;
   std::ranges::sort(moves, {}, [](const InventoryMove& move) {
     return std::pair{move.origin, move.id};
   });
   std::vector<Line> parts;
-  for (Line& rest : lines) {
+  for (Line rest : lines) {
     const Id guess = by_unit ? unit_planned_for(moves, rest.product, rest.quantity) : 0;
     InventoryMove* move =
         next_move(moves, rest.product, rest.names_unit ? rest.unit : guess, by_unit);
     while (move != nullptr) {
       auto converted = quantity_in(move->unit, rest);
       if (!by_unit && !converted && converted.error().code == Errc::invalid_argument)
-        return spread(document, planned, true);
+        return spread(lines, planned, true);
       TRY_ASSIGN(rest.quantity, std::move(converted));
       rest.unit = move->unit;
       rest.move = move->id;
@@ -253,7 +246,7 @@ Result<std::vector<Effects::Line>> Effects::spread(const Value& document,
       move = next_move(moves, rest.product, rest.unit, by_unit && rest.names_unit);
       if (taken == rest.quantity || move->id == rest.move) break;
       if (!rest.names_unit && move->unit != rest.unit) {
-        if (!by_unit) return spread(document, planned, true);
+        if (!by_unit) return spread(lines, planned, true);
         return fail(Errc::invalid_argument, "the ERP plans item " + rest.item +
                                                 " in several units, so its lines must name a unit");
       }

@@ -54,6 +54,8 @@ class Effects {
   // --- shipments ---
   Result<Id> claim_shipment(const integration::Effect& effect);
   Result<void> pick(Id shipment, const json::Value& document);
+  Result<std::vector<Pick>> picks_of(Id shipment, const json::Value& document,
+                                     const std::vector<InventoryMove>& present);
   Result<void> rewrite_moves(Id shipment, std::vector<Pick> picks,
                              const std::vector<InventoryMove>& present);
   Result<std::vector<InventoryMove>> moves_of(std::string_view model, Id shipment,
@@ -62,6 +64,8 @@ class Effects {
   // --- receipts ---
   Result<Id> make_receipt(const integration::Effect& effect);
   Result<void> set_received(Id receipt, const json::Value& document);
+  Result<void> receive_into_bins(Id receipt, std::vector<InventoryMove> moves,
+                                 const std::vector<Line>& parts);
   Result<void> put_away(Id receipt, const json::Value& document);
   // --- production ---
   Result<json::Value> production(const json::Value& document);
@@ -86,7 +90,7 @@ class Effects {
   Result<std::vector<Line>> lines_of(const json::Value& document, std::string_view place);
   Result<Line> line_of(const json::Value& line, std::string_view place);
   Result<Decimal> quantity_in(Id unit, const Line& line);
-  Result<std::vector<Line>> spread(const json::Value& document,
+  Result<std::vector<Line>> spread(const std::vector<Line>& lines,
                                    const std::vector<InventoryMove>& planned, bool by_unit = false);
   Result<void> set_date(json::Value& values, const std::string& field, const json::Value& document);
   Result<Id> one(std::string_view model, json::Value domain, const std::string& what);

@@ -103,16 +103,44 @@ Result<std::vector<InventoryMove>> Effects::read_moves(const Ids& which) {
   return moves;
 }
 
+// Gives each pick the unit of a planned move. Lines without a unit may come in any order if they
+// add up to their item's moves.
+Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Value& document,
+                                            const std::vector<InventoryMove>& present) {
+  TRY_ASSIGN(std::vector<Line> lines, lines_of(document, "/location"));
+  std::map<Id, std::vector<Pick>> by_item;
+  for (const Line& line : lines)
+    by_item[line.product].push_back({line.product, line.item, line.location, line.lot,
+                                     line.quantity, line.names_unit ? line.unit : 0});
+  std::vector<Pick> picks;
+  for (const auto& item : by_item) {
+    const auto fitted = fits_mixed(item.second, present);
+    if (!fitted) continue;
+    picks.insert(picks.end(), fitted->begin(), fitted->end());
+    std::erase_if(lines, [&item](const Line& line) { return line.product == item.first; });
+  }
+  TRY_ASSIGN(const auto ordered, moves_of(outgoing, shipment, "outgoing_moves"));
+  auto divided = spread(lines, ordered);
+  if (!divided && divided.error().code == Errc::invalid_argument) {
+    // Lines that fill a move exactly may leave only one unit for the others.
+    std::ranges::stable_partition(lines, [&ordered](const Line& line) {
+      return unit_planned_for(ordered, line.product, line.quantity) != 0;
+    });
+    divided = spread(lines, ordered, true);
+  }
+  TRY_ASSIGN(const std::vector<Line> parts, std::move(divided));
+  for (const Line& part : parts)
+    picks.push_back({part.product, part.item, part.location, part.lot, part.quantity, part.unit});
+  return picks;
+}
+
 // From waiting or assigned to picked, with exactly what was picked.
 Result<void> Effects::pick(Id shipment, const Value& document) {
   const bool as_planned = document.find("lines") == nullptr;
   TRY_ASSIGN(std::vector<InventoryMove> present, moves_of(outgoing, shipment, "inventory_moves"));
   std::vector<Pick> picks;
   if (!as_planned) {
-    TRY_ASSIGN(const auto ordered, moves_of(outgoing, shipment, "outgoing_moves"));
-    TRY_ASSIGN(const std::vector<Line> parts, spread(document, ordered));
-    for (const Line& part : parts)
-      picks.push_back({part.product, part.item, part.location, part.lot, part.quantity, part.unit});
+    TRY_ASSIGN(picks, picks_of(shipment, document, present));
   }
   if (!as_planned && !fits(picks, present)) {
     TRY(rewrite_moves(shipment, picks, present));

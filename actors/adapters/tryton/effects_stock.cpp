@@ -138,7 +138,8 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
                                                clause("shipment", "=", Value{})}),
                                          0));
   TRY_ASSIGN(const auto expected, read_moves(open));
-  TRY_ASSIGN(const std::vector<Line> parts, spread(effect.document, expected));
+  TRY_ASSIGN(const auto lines, lines_of(effect.document, "/location"));
+  TRY_ASSIGN(const std::vector<Line> parts, spread(lines, expected));
   Ids arrived;
   for (const Line& part : parts) {
     if (part.move == 0)
@@ -161,7 +162,12 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
 // What arrived, of each order line; the ERP expects the rest again.
 Result<void> Effects::set_received(Id receipt, const Value& document) {
   TRY_ASSIGN(const auto moves, moves_of(incoming, receipt, "incoming_moves"));
-  TRY_ASSIGN(const std::vector<Line> parts, spread(document, moves));
+  TRY_ASSIGN(const auto lines, lines_of(document, "/location"));
+  TRY_ASSIGN(const std::vector<Line> parts, spread(lines, moves));
+  TRY_ASSIGN(const json::Array rows,
+             rpc_.read(incoming, {receipt}, {"warehouse_input", "warehouse_storage"}));
+  if (!rows.empty() && id_at(rows[0], "warehouse_input") == id_at(rows[0], "warehouse_storage"))
+    return receive_into_bins(receipt, moves, parts);
   for (const InventoryMove& move : moves) {
     Decimal here;
     std::set<Id> lots;
@@ -180,6 +186,37 @@ Result<void> Effects::set_received(Id receipt, const Value& document) {
   return {};
 }
 
+// Without a dock, the ERP makes no inventory moves, so the incoming moves are split instead, in one
+// transaction. A copy keeps the order line and the price, but must be given its invoice lines.
+Result<void> Effects::receive_into_bins(Id receipt, std::vector<InventoryMove> moves,
+                                        const std::vector<Line>& parts) {
+  std::vector<Pick> arrived;
+  Value changes = Value::array();
+  for (InventoryMove& move : moves) {
+    move.bin = move.to;  // For fits().
+    std::optional<Value> first;
+    for (const Line& part : parts) {
+      if (part.move != move.id || part.quantity.is_zero()) continue;
+      arrived.push_back(
+          {part.product, part.item, part.location, part.lot, part.quantity, part.unit});
+      Value values = object({{"quantity", quantity(part.quantity)}});
+      if (part.location != 0) values.set("to_location", integer(part.location));
+      set_lot(values, part.lot);
+      if (!first) {
+        first = std::move(values);
+        continue;
+      }
+      TRY_ASSIGN(const json::Array rows, rpc_.read(move_model, {move.id}, {"invoice_lines"}));
+      if (!rows.empty()) values.set("invoice_lines", ids(ids_at(rows[0], "invoice_lines")));
+      changes.items().push_back(list({text("copy"), ids({move.id}), std::move(values)}));
+    }
+    changes.items().push_back(list({text("write"), ids({move.id}),
+                                    first.value_or(object({{"quantity", quantity(Decimal{})}}))}));
+  }
+  if (fits(arrived, moves)) return {};  // As planned, or split by an earlier attempt.
+  return rpc_.write(incoming, {receipt}, object({{"incoming_moves", std::move(changes)}}));
+}
+
 // From the dock into bins. One move of the ERP for each part of a line, in one transaction.
 Result<void> Effects::put_away(Id receipt, const Value& document) {
   TRY_ASSIGN(const auto present, moves_of(incoming, receipt, "inventory_moves"));
@@ -187,7 +224,8 @@ Result<void> Effects::put_away(Id receipt, const Value& document) {
   std::set<Id> products;
   for (const InventoryMove& move : present)
     if (!products.insert(move.product).second && move.origin == 0) return {};
-  TRY_ASSIGN(const std::vector<Line> parts, spread(document, present));
+  TRY_ASSIGN(const auto lines, lines_of(document, "/location"));
+  TRY_ASSIGN(const std::vector<Line> parts, spread(lines, present));
   TRY_ASSIGN(const Id company, rpc_.company());
   Value changes = Value::array();
   for (const InventoryMove& move : present) {

@@ -1,7 +1,7 @@
 #include "actors/adapters/tryton/picking.hpp"
 
 #include <algorithm>
-#include <utility>
+#include <tuple>
 
 namespace mainstay::adapters::tryton {
 
@@ -21,8 +21,15 @@ const InventoryMove* like(const std::vector<InventoryMove>& present, Id product)
 
 }  // namespace
 
-bool fits(const std::vector<Pick>& picks, const std::vector<InventoryMove>& present) {
-  std::vector<Pick> sorted = picks;
+Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount) {
+  for (const InventoryMove& move : moves)
+    if (move.product == product && move.quantity == amount) return move.unit;
+  return 0;
+}
+
+std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
+                                      const std::vector<InventoryMove>& present) {
+  std::vector<Pick> sorted = picks, parts;
   // Posted moves cannot change, and 0.6.0 compared only an item's total if a pick had no bin.
   if (std::ranges::any_of(present, [](const InventoryMove& move) { return move.state == "done"; }))
     for (const Pick& anywhere : picks)
@@ -30,21 +37,38 @@ bool fits(const std::vector<Pick>& picks, const std::vector<InventoryMove>& pres
         if (anywhere.bin == 0 && anywhere.product == pick.product) pick.bin = pick.lot = 0;
   // The picks that leave the least choice are matched first.
   std::ranges::sort(sorted, {}, [](const Pick& pick) {
-    return std::pair{pick.lot == 0, pick.bin == 0};
+    return std::tuple{pick.lot == 0, pick.bin == 0, pick.unit == 0};
   });
   std::vector<InventoryMove> left = present;
   for (Pick& pick : sorted) {
     for (InventoryMove& move : left) {
-      if (move.product != pick.product || move.unit != pick.unit) continue;
+      if (move.product != pick.product || (pick.unit != 0 && move.unit != pick.unit)) continue;
       if (pick.bin != 0 && move.bin != pick.bin) continue;
       if (pick.lot != 0 && move.lot != pick.lot) continue;
       const Decimal part = std::min(pick.quantity, move.quantity);
+      if (!part.is_zero())
+        parts.push_back({pick.product, pick.item, pick.bin, pick.lot, part, move.unit});
       pick.quantity = difference(pick.quantity, part);
       move.quantity = difference(move.quantity, part);
     }
-    if (!pick.quantity.is_zero()) return false;
+    if (!pick.quantity.is_zero()) return {};
   }
-  return std::ranges::all_of(left, &Decimal::is_zero, &InventoryMove::quantity);
+  if (!std::ranges::all_of(left, &Decimal::is_zero, &InventoryMove::quantity)) return {};
+  return parts;
+}
+
+std::optional<std::vector<Pick>> fits_mixed(const std::vector<Pick>& picks,
+                                            std::vector<InventoryMove> present) {
+  std::erase_if(present,
+                [&picks](const auto& move) { return move.product != picks.at(0).product; });
+  const auto same = [](const auto& all, auto field) {
+    return std::ranges::adjacent_find(all, std::ranges::not_equal_to{}, field) == all.end();
+  };
+  if (same(present, &InventoryMove::unit)) return {};
+  if (same(picks, &Pick::bin) && same(picks, &Pick::lot))
+    for (InventoryMove& move : present)
+      std::tie(move.bin, move.lot) = std::tie(picks[0].bin, picks[0].lot);
+  return fits(picks, present);
 }
 
 Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,

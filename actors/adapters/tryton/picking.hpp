@@ -20,7 +20,7 @@ struct Pick {
   Id bin = 0;
   Id lot = 0;
   Decimal quantity;
-  Id unit = 0;
+  Id unit = 0;  // 0: any
 };
 
 // What an outgoing move, of one order line, still wants.
@@ -52,7 +52,17 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
                                             const std::vector<Wanted>& wanted,
                                             const std::vector<InventoryMove>& present);
 
-// Do these moves take what was picked? Picks without a bin: from wherever.
-bool fits(const std::vector<Pick>& picks, const std::vector<InventoryMove>& present);
+// The unit of the first move with exactly this amount of the item, or 0.
+Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount);
+
+// Do these moves take what was picked? Picks without a bin: from wherever. If so, returns the
+// picks divided over the moves, each part in the unit of its move.
+std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
+                                      const std::vector<InventoryMove>& present);
+
+// Like fits(), for one item that is planned in several units. Empty for any other item. Picks that
+// share one bin and lot need not be reserved there, because any division books the same stock.
+std::optional<std::vector<Pick>> fits_mixed(const std::vector<Pick>& picks,
+                                            std::vector<InventoryMove> present);
 
 }  // namespace mainstay::adapters::tryton

@@ -72,6 +72,11 @@ class TrytonOperations : public testing::TestWithParam<bool> {
       if (verb == "add") linked.push_back(item);
       if (verb == "delete") std::erase(linked, item);
       if (verb == "write") write("stock.move", row_of("stock.move", item), action[2]);
+      if (verb == "copy") {
+        Value copy = row_of("stock.move", item);
+        copy.set("id", linked.emplace_back(integer(++last_move_)));
+        write("stock.move", std::move(copy), action[2]);
+      }
       if (verb != "create") continue;
       linked.push_back(integer(++last_move_));
       write("stock.move", object({{"id", linked.back()}, {"state", text("draft")}}), item);
@@ -98,6 +103,11 @@ class TrytonOperations : public testing::TestWithParam<bool> {
     add_move(R"({"id":3,"origin":"stock.move,1","state":"assigned"})");
     add_move(R"({"id":4,"origin":"stock.move,2"})");
   }
+  void plan_mixed_shipment() {
+    plan_shipment();
+    add_move(R"({"id":2,"uom":2,"quantity":500})");
+    add_move(R"({"id":4,"uom":2,"quantity":500,"origin":"stock.move,2"})");
+  }
   void plan_purchase() {
     workflow("stock.shipment.in", {{"receive", "draft", "received"}, {"done", "received", "done"}});
     on("stock.shipment.in", "create", [this](const json::Array& given, const Value&) {
@@ -105,6 +115,8 @@ class TrytonOperations : public testing::TestWithParam<bool> {
       write("stock.shipment.in",
             json_of(R"({"id":1,"state":"draft","incoming_moves":[],"inventory_moves":[3]})"),
             given[0].items().at(0));
+      erp_.set_unlocked("stock.shipment.in", 1, "warehouse_input", integer(input_));
+      erp_.set_unlocked("stock.shipment.in", 1, "warehouse_storage", integer(9));
       return "[1]";
     });
     erp_.put("purchase.purchase", R"({"id":1,"number":"P","party":7,"warehouse":6})");
@@ -177,6 +189,7 @@ class TrytonOperations : public testing::TestWithParam<bool> {
 
   std::string key_ = "K";
   Id last_move_ = 100;
+  Id input_ = 8;
   int receipts_ = 0;
   FakeTryton erp_;
   JsonRpc rpc_{erp_.options(), sys::system_clock()};
@@ -365,7 +378,7 @@ TEST_P(TrytonOperations, AReceiptFillsTheOrderLinesInTurnAndTheLastTakesTheExces
 TEST_P(TrytonOperations, APickIsSpreadOverOrderLinesInDifferentUnits) {
   plan_shipment();
   for (const Id id : {1, 3}) erp_.set("stock.move", id, "uom", integer(2));
-  EXPECT_THAT(refusal("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":20}]})"),
+  EXPECT_THAT(refusal("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":15}]})"),
               HasSubstr("must name a unit"));
   run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":20,"unit":"g"}]})");
   EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
@@ -414,13 +427,54 @@ TEST_P(TrytonOperations, APickWithoutALotFitsAPostedMoveWithOne) {
 }
 
 TEST_P(TrytonOperations, PicksWithoutAUnitFindTheMovesWithTheirQuantities) {
-  plan_shipment();
-  add_move(R"({"id":2,"uom":2,"quantity":500})");
-  add_move(R"({"id":4,"uom":2,"quantity":500,"origin":"stock.move,2"})");
+  plan_mixed_shipment();
   run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":500},
     {"item":"BRASS","quantity":10}]})");
   EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
             (Texts{"10 8>9 1", "500 8>9 2"}));
+}
+
+TEST_P(TrytonOperations, SplitPicksWithoutAUnitShipAsPlannedInAnyOrder) {
+  plan_mixed_shipment();
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":250},
+    {"item":"BRASS","quantity":250},{"item":"BRASS","quantity":10}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
+            (Texts{"10 8>9 1", "500 8>9 2"}));
+}
+
+TEST_P(TrytonOperations, SplitPicksFromOneBinShipInFullBesideAShortItem) {
+  plan_mixed_shipment();
+  erp_.put("product.product", R"({"id":7,"code":"TIN","default_uom.":{"id":1,"symbol":"kg"}})");
+  add_move(R"({"id":5,"product":7})");
+  add_move(R"({"id":6,"product":7,"origin":"stock.move,5"})");
+  erp_.set("stock.shipment.out", 1, "outgoing_moves", ids({1, 2, 5}));
+  erp_.set("stock.shipment.out", 1, "inventory_moves", ids({3, 4, 6}));
+  run("shipment", R"({"shipment":"9","lines":[{"item":"TIN","quantity":2000,"unit":"g"},
+    {"item":"BRASS","quantity":300,"location":"A"},{"item":"BRASS","quantity":200,"location":"A"},
+    {"item":"BRASS","quantity":4,"location":"A"},{"item":"BRASS","quantity":6,"location":"A"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
+            (Texts{"10 4>9 1", "290 4>9 2", "2 8>9 1", "200 4>9 2", "4 4>9 2", "6 4>9 2"}));
+}
+
+TEST_P(TrytonOperations, AShortPickWithoutAUnitTakesTheMoveThatIsLeft) {
+  plan_mixed_shipment();
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":250,"location":"A"},
+    {"item":"BRASS","quantity":10,"location":"B"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
+            (Texts{"10 5>9 1", "250 4>9 2"}));
+}
+
+TEST_P(TrytonOperations, AReceiptWithoutADockSplitsItsIncomingMoves) {
+  input_ = 9;
+  plan_purchase();
+  workflow("stock.shipment.in", {{"receive", "draft", "done"}});
+  for (const int id : {2, 4})
+    add_move(fmt::format(R"({{"id":{},"purchase":1,"origin":"purchase.line,1"}})", id));
+  run("receipt", R"({"order":"P","lines":[{"item":"BRASS","quantity":7,"location":"A","lot":"L"},
+    {"item":"BRASS","quantity":3},{"item":"BRASS","quantity":5,"location":"B","lot":"M"}]})");
+  EXPECT_EQ(moves("stock.shipment.in", "incoming_moves", "lot"),
+            (Texts{"7 8>4 1", "5 8>5 2", "3 8>9 "}));
+  EXPECT_EQ(erp_.text("stock.move", 101, "origin"), "purchase.line,1");
 }
 
 TEST_P(TrytonOperations, AShortPickStaysInTheFirstReservedBin) {

@@ -281,6 +281,26 @@ class TrytonTest(unittest.TestCase):
         self.done(adapter, "count/grams", "count", {"location": "QUARANTINE", "item": "BRASS-1", "quantity": 350, "unit": "g"})
         self.assertEqual(self.level("BRASS-1", "QUARANTINE"), Decimal("0.35"))
 
+    def test_20_a_warehouse_without_a_dock_keeps_locations_and_lots(self):
+        person = self.person
+        warehouse, dock, storage = (person.find("stock.location", ("code", "=", code)) for code in ("WH", "IN", "STO"))
+        person.model("stock.location", "write", [warehouse], {"input_location": storage})
+        self.addCleanup(person.model, "stock.location", "write", [warehouse], {"input_location": dock})
+        order, = person.model("purchase.purchase", "copy", [person.find("purchase.purchase", ("reference", "=", "BUY-0"))],
+                              {"reference": "NO-DOCK"})
+        for button in ("quote", "confirm"):
+            person.model("purchase.purchase", button, [order])
+        lines = [{"item": "BRASS-1", "quantity": 20, "location": "B-01", "lot": "L"}, {"item": "BRASS-1", "quantity": 3},
+                 {"item": "BRASS-1", "quantity": 250, "unit": "g", "location": "A-02", "lot": "M"}]
+        document = {"order": self.number_of("purchase_purchase", "NO-DOCK"), "lines": lines}
+        self.until_done("receipt/no-dock", "receipt", document, kills=4, seconds=2)
+        brass = person.find("purchase.line", ("purchase", "=", order), ("product.code", "=", "BRASS-1"))  # 40.25 kg
+        moves = self.sql(f"""select m.state, t.code, m.quantity, l.number from stock_move m join stock_location t on t.id = m.to_location
+            left join stock_lot l on l.id = m.lot where m.origin = 'purchase.line,{brass}' and m.unit_price = 5.6 order by 1, 2""")
+        self.assertEqual(moves.split(), ["done|A-02|0.25|M", "done|B-01|20|L", "done|STO|3|", "draft|STO|17|"])
+        invoiced = person.model("stock.move", "search_read", [["origin", "=", f"purchase.line,{brass}"]], 0, None, None, ["invoice_lines"])
+        self.assertEqual([len(move["invoice_lines"]) for move in invoiced], [1] * 4)
+
     # --- killed at any moment ---
 
     def settle(self):
