@@ -123,7 +123,7 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Value& document,
   auto divided = spread(lines, ordered);
   if (!divided && divided.error().code == Errc::invalid_argument) {
     // Lines that fill a move exactly may leave only one unit for the others.
-    std::ranges::stable_partition(lines, [&ordered](const Line& line) {
+    std::stable_partition(lines.begin(), lines.end(), [&ordered](const Line& line) {
       return unit_planned_for(ordered, line.product, line.quantity) != 0;
     });
     divided = spread(lines, ordered, true);
