@@ -20,6 +20,9 @@ constexpr Millis tick{200};
 constexpr Millis fetch_tick{20};
 constexpr Millis served_for{30'000};  // twice what a fetching node waits before it gives up
 constexpr Millis space_check_every{1000};
+// The leader chooses the source without knowing which nodes this one can reach. A node that has
+// just started needs this long to connect, because a peer pauses for up to 2 s between attempts.
+constexpr Millis source_connects_within{2500};
 // The first failed transfer is retried at once, because the leader names another source.
 constexpr Millis retry_delay_min{250}, retry_delay_max{10'000};
 // A transfer that is requested this much later is not a retry.
@@ -52,7 +55,7 @@ caf::behavior Snapshots::make_behavior() {
       [this](const PullSnapshot& request) { on_pull_snapshot(request); },
       [this](const peer_link::FrameReceived& received) { on_frame(received); },
       [this](SnapshotTick) { on_snapshot_tick(); },
-      [](const peer_link::PeerUp&) {},
+      [this](const peer_link::PeerUp& up) { connected_.insert(up.node); },
       [this](const peer_link::PeerDown& down) { on_peer_down(down.node); },
       [](const peer_link::PeerCongested&) {},
   };
@@ -95,8 +98,9 @@ void Snapshots::begin_pull(const PullSnapshot& request) {
     window_.reset();
     log_info("snapshots", "fetching a snapshot from node {}, which streams its records",
              request.source.value);
+    rows_began_ = kit::now_of(*this);
     rows_ = std::make_unique<replica::RowFetch>(store_.records(), request.snapshot, request.source,
-                                                kit::now_of(*this), window_options_);
+                                                rows_began_, window_options_);
     return ask();
   }
   if (window_ && window_->snapshot().id == request.snapshot.id &&
@@ -133,6 +137,7 @@ void Snapshots::on_frame(const peer_link::FrameReceived& received) {
 
 // A file transfer resumes after the peer is back, but the peer's stream may be gone.
 void Snapshots::on_peer_down(NodeId peer) {
+  connected_.erase(peer);
   row_server_->close(peer);
   if (rows_ && rows_->source() == peer)
     finish_rows(fail(Errc::unavailable, "the connection was lost"));
@@ -178,9 +183,12 @@ void Snapshots::finish_rows(const Result<void>& outcome) {
 }
 
 void Snapshots::wake_rows() {
+  const MonotonicTime now = kit::now_of(*this);
   if (rows_->snapshot().index <= shared_->applied)
     finish_rows(fail(Errc::conflict, "this node has meanwhile caught up from the log"));
-  else if (!rows_->wake(kit::now_of(*this)))
+  else if (!connected_.contains(rows_->source()) && now >= rows_began_ + source_connects_within)
+    finish_rows(fail(Errc::unavailable, "this node has no connection to that node"));
+  else if (!rows_->wake(now))
     finish_rows(fail(Errc::unavailable, "that node is not responding"));
   else
     ask();

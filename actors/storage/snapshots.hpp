@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include <caf/event_based_actor.hpp>
@@ -77,6 +78,8 @@ class Snapshots final : public caf::event_based_actor {
   replica::ChunkWindowOptions window_options_;
   std::optional<replica::ChunkWindow> window_;
   std::unique_ptr<replica::RowFetch> rows_;  // At most one of `window_` and `rows_` is set.
+  MonotonicTime rows_began_;
+  std::set<NodeId> connected_;
   std::unique_ptr<replica::RowServer> row_server_;
   store::CopyPace serving_pace_;
   std::optional<PullSnapshot> delayed_;  // It begins at `next_pull_`.

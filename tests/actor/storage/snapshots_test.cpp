@@ -48,6 +48,8 @@ class SnapshotsTest : public StorageTest {
     settle();
   }
 
+  void connect() { tell(target, peer_link::PeerUp{NodeId{1}, {}, {}, {}, {}}); }
+
   void carry(std::uint64_t from, const caf::actor& to, wire::Body body) {
     ++frames;
     if (lose && lose(frames)) return;
@@ -228,6 +230,7 @@ TEST_F(SnapshotsTest, ADiskThatFailsIsFatal) {
 
 TEST_F(SnapshotsTest, StreamedRowsAreStagedAlthoughFramesGetLost) {
   lose = [](int frame) { return frame % 7 == 5; };
+  connect();
   pull_rows();
   run_for(30s);
   ASSERT_EQ(pulled.size(), 1u);
@@ -292,6 +295,36 @@ TEST_F(SnapshotsTest, AStreamEndsWithItsConnectionAndLeavesNothing) {
   ASSERT_EQ(pulled.size(), 1u);
   EXPECT_FALSE(pulled[0].ok);
   EXPECT_FALSE(std::filesystem::exists(other.path() / "records.next"));
+}
+
+TEST_F(SnapshotsTest, ASourceThatNeverConnectedIsGivenUpQuickly) {
+  lose = [](int) { return true; };
+  pull_rows();
+  run_for(3s);
+  ASSERT_EQ(pulled.size(), 1u);
+  EXPECT_FALSE(pulled[0].ok);
+}
+
+TEST_F(SnapshotsTest, ASourceThatDisconnectedBeforeTheOfferIsGivenUpQuickly) {
+  lose = [](int) { return true; };
+  connect();
+  tell(target, peer_link::PeerDown{NodeId{1}, {}, {}, "gone"});
+  pull_rows();
+  run_for(3s);
+  ASSERT_EQ(pulled.size(), 1u);
+  EXPECT_FALSE(pulled[0].ok);
+}
+
+TEST_F(SnapshotsTest, ASourceThatConnectsLateAndAnswersSlowlyIsKept) {
+  lose = [](int) { return true; };
+  pull_rows();
+  run_for(2s);
+  connect();
+  run_for(5s);
+  lose = nullptr;
+  run_for(10s);
+  ASSERT_EQ(pulled.size(), 1u);
+  EXPECT_TRUE(pulled[0].ok);
 }
 
 TEST_F(SnapshotsTest, WatchesTheFreeSpace) {
