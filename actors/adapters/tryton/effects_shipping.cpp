@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -123,9 +124,22 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Value& document,
   auto divided = spread(lines, ordered);
   if (!divided && divided.error().code == Errc::invalid_argument) {
     // Lines that fill a move exactly may leave only one unit for the others.
-    std::stable_partition(lines.begin(), lines.end(), [&ordered](const Line& line) {
-      return unit_planned_for(ordered, line.product, line.quantity) != 0;
-    });
+    auto open = lines.begin();
+    for (const InventoryMove& move : ordered) {
+      std::vector<Decimal> amounts;
+      std::transform(open, lines.end(), std::back_inserter(amounts), [&move](const Line& line) {
+        const bool may_fill =
+            line.product == move.product && (!line.names_unit || line.unit == move.unit);
+        return may_fill ? line.quantity : Decimal{};
+      });
+      const auto first = open;
+      for (const std::size_t at : summands_of(move.quantity, amounts)) {
+        const auto line = first + static_cast<std::ptrdiff_t>(at);
+        line->unit = move.unit;
+        line->names_unit = true;
+        std::rotate(open++, line, line + 1);
+      }
+    }
     divided = spread(lines, ordered, true);
   }
   TRY_ASSIGN(const std::vector<Line> parts, std::move(divided));

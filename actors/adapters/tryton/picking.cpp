@@ -27,6 +27,25 @@ Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const D
   return 0;
 }
 
+std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Decimal>& amounts) {
+  constexpr std::size_t rests_max = 4096;
+  if (const auto same = std::ranges::find(amounts, total);
+      same != amounts.end() && !total.is_zero())
+    return {static_cast<std::size_t>(same - amounts.begin())};
+  std::map<Decimal, std::vector<std::size_t>> by_rest{{total, {}}};
+  for (std::size_t i = 0; i < amounts.size() && by_rest.size() < rests_max; ++i) {
+    // A new rest is smaller than the current one, so this loop does not visit it.
+    for (auto at = by_rest.lower_bound(amounts[i]); at != by_rest.end(); ++at) {
+      if (amounts[i] <= Decimal{}) break;
+      const auto [rest, is_new] =
+          by_rest.try_emplace(difference(at->first, amounts[i]), at->second);
+      if (is_new) rest->second.push_back(i);
+      if (rest->first.is_zero()) return rest->second;
+    }
+  }
+  return {};
+}
+
 std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
                                       const std::vector<InventoryMove>& present) {
   std::vector<Pick> sorted = picks, parts;
