@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -110,9 +109,11 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Value& document,
                                             const std::vector<InventoryMove>& present) {
   TRY_ASSIGN(std::vector<Line> lines, lines_of(document, "/location"));
   std::map<Id, std::vector<Pick>> by_item;
-  for (const Line& line : lines)
-    by_item[line.product].push_back({line.product, line.item, line.location, line.lot,
-                                     line.quantity, line.names_unit ? line.unit : 0});
+  const auto pick_of = [](const Line& line) {
+    return Pick{line.product, line.item,     line.location,
+                line.lot,     line.quantity, line.names_unit ? line.unit : 0};
+  };
+  for (const Line& line : lines) by_item[line.product].push_back(pick_of(line));
   std::vector<Pick> picks;
   for (const auto& item : by_item) {
     const auto fitted = fits_mixed(item.second, present);
@@ -123,23 +124,16 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Value& document,
   TRY_ASSIGN(const auto ordered, moves_of(outgoing, shipment, "outgoing_moves"));
   auto divided = spread(lines, ordered);
   if (!divided && divided.error().code == Errc::invalid_argument) {
-    // Lines that fill a move exactly may leave only one unit for the others.
-    auto open = lines.begin();
-    for (const InventoryMove& move : ordered) {
-      std::vector<Decimal> amounts;
-      std::transform(open, lines.end(), std::back_inserter(amounts), [&move](const Line& line) {
-        const bool may_fill =
-            line.product == move.product && (!line.names_unit || line.unit == move.unit);
-        return may_fill ? line.quantity : Decimal{};
-      });
-      const auto first = open;
-      for (const std::size_t at : summands_of(move.quantity, amounts)) {
-        const auto line = first + static_cast<std::ptrdiff_t>(at);
-        line->unit = move.unit;
-        line->names_unit = true;
-        std::rotate(open++, line, line + 1);
-      }
+    // Lines that fill a unit or a move exactly may leave only one unit for the others.
+    std::vector<Pick> open(lines.size());
+    std::ranges::transform(lines, open.begin(), pick_of);
+    for (const auto& [at, unit] : units_by_total(open, ordered)) {
+      lines[at].unit = unit;
+      lines[at].names_unit = true;
     }
+    std::stable_partition(lines.begin(), lines.end(), [&ordered](const Line& line) {
+      return line.names_unit || unit_planned_for(ordered, line.product, line.quantity) != 0;
+    });
     divided = spread(lines, ordered, true);
   }
   TRY_ASSIGN(const std::vector<Line> parts, std::move(divided));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace mainstay::adapters::tryton {
 
@@ -19,14 +20,8 @@ const InventoryMove* like(const std::vector<InventoryMove>& present, Id product)
   return at == present.end() ? (present.empty() ? nullptr : &present.front()) : &*at;
 }
 
-}  // namespace
-
-Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount) {
-  for (const InventoryMove& move : moves)
-    if (move.product == product && move.quantity == amount) return move.unit;
-  return 0;
-}
-
+// The positions of some amounts that add up to `total`, preferably of a single one. Empty if a
+// bounded search finds none.
 std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Decimal>& amounts) {
   constexpr std::size_t rests_max = 4096;
   if (const auto same = std::ranges::find(amounts, total);
@@ -44,6 +39,35 @@ std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Dec
     }
   }
   return {};
+}
+
+}  // namespace
+
+Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount) {
+  for (const InventoryMove& move : moves)
+    if (move.product == product && move.quantity == amount) return move.unit;
+  return 0;
+}
+
+std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
+                                         const std::vector<InventoryMove>& planned) {
+  std::map<std::pair<Id, Id>, Decimal> totals;  // By product and unit.
+  for (const InventoryMove& move : planned) {
+    Decimal& total = totals[{move.product, move.unit}];
+    total = total.plus(move.quantity).value_or(total);
+  }
+  std::map<std::size_t, Id> units;
+  for (const auto& [key, total] : totals) {
+    const auto [product, unit] = key;
+    std::vector<Decimal> amounts;
+    for (const Pick& pick : picks) {
+      const bool may_count = pick.product == product && (pick.unit == 0 || pick.unit == unit);
+      amounts.push_back(may_count ? pick.quantity : Decimal{});
+    }
+    for (const std::size_t at : summands_of(total, amounts))
+      if (!units.emplace(at, unit).second) return {};
+  }
+  return units;
 }
 
 std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,

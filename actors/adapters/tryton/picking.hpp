@@ -55,9 +55,10 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
 // The unit of the first move with exactly this amount of the item, or 0.
 Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount);
 
-// The ascending positions of some amounts that add up to `total`, preferably of a single one. Empty
-// if a bounded search finds none.
-std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Decimal>& amounts);
+// Finds picks that add up to all that is planned of their item in one unit. Returns that unit by
+// the pick's position, or nothing if two units claim the same pick.
+std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
+                                         const std::vector<InventoryMove>& planned);
 
 // Do these moves take what was picked? Picks without a bin: from wherever. If so, returns the
 // picks divided over the moves, each part in the unit of its move.

@@ -464,12 +464,19 @@ TEST_P(TrytonOperations, AShortPickWithoutAUnitTakesTheMoveThatIsLeft) {
             (Texts{"10 5>9 1", "250 4>9 2"}));
 }
 
-TEST_P(TrytonOperations, ShortSplitPicksWithoutAUnitShipInAnyOrder) {
+TEST_P(TrytonOperations, PicksThatAddUpToAnOrderLineTakeItsUnit) {
   plan_mixed_shipment();
   run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":250,"location":"A"},
     {"item":"BRASS","quantity":4,"location":"B"},{"item":"BRASS","quantity":6,"location":"B"}]})");
   EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
             (Texts{"4 5>9 1", "250 4>9 2", "6 5>9 1"}));
+}
+
+TEST_P(TrytonOperations, APickThatCompletesEitherUnitIsRefused) {
+  plan_mixed_shipment();
+  EXPECT_THAT(refusal("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":496},
+    {"item":"BRASS","quantity":4},{"item":"BRASS","quantity":6}]})"),
+              HasSubstr("must name a unit"));
 }
 
 TEST_P(TrytonOperations, AReceiptWithoutADockSplitsItsIncomingMoves) {
