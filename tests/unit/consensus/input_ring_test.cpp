@@ -59,6 +59,15 @@ TEST_F(InputRingTest, TheOldestGoFirst) {
   EXPECT_GT(recording->inputs.size(), 20u);
 }
 
+TEST_F(InputRingTest, AFullHalfStaysFullAfterADraw) {
+  fill(1, 1);
+  const Input tick{Input::Kind::tick, 1};
+  while (ring.add(tick)) {
+  }
+  ASSERT_TRUE(ring.add({Input::Kind::draw, ~std::uint64_t{0}}));
+  EXPECT_FALSE(ring.add(tick));
+}
+
 TEST_F(InputRingTest, WhatIsLargerThanAHalfIsLeftOut) {
   fill(1, 1);
   Input large{Input::Kind::step};
