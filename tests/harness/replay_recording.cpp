@@ -106,7 +106,8 @@ class Replay {
     if (status_.first > 1) {
       begin.snapshot.emplace();
       begin.snapshot->index = status_.first - 1;
-      begin.snapshot->term = start_.start_term;
+      const Term newest = status_.role == CoreRole::leader ? status_.term - 1 : status_.term;
+      begin.snapshot->term = std::min(start_.start_term, newest);
       begin.snapshot->membership = status_.membership;
     }
     for (Index index = status_.first; index <= status_.last; ++index) {
