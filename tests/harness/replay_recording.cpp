@@ -103,15 +103,17 @@ class Replay {
   void build_log() {
     log_ = MemoryLog{status_.membership};
     Persist begin;
-    if (status_.first > 1) {
+    const bool led = status_.role == CoreRole::leader;
+    const Index first = led ? std::min(status_.first, status_.last) : status_.first;
+    if (first > 1) {
       begin.snapshot.emplace();
-      begin.snapshot->index = status_.first - 1;
-      const Term newest = status_.role == CoreRole::leader ? status_.term - 1 : status_.term;
+      begin.snapshot->index = first - 1;
+      const Term newest = led ? status_.term - 1 : status_.term;
       begin.snapshot->term = std::min(start_.start_term, newest);
       begin.snapshot->membership = status_.membership;
     }
     for (Index index = status_.first; index <= status_.last; ++index) {
-      if (status_.role == CoreRole::leader && term_at(index) == status_.term) break;
+      if (led && term_at(index) == status_.term) break;
       Entry entry;
       entry.index = index;
       entry.term = term_at(index);

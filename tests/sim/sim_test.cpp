@@ -111,5 +111,26 @@ TEST(InputRing, RecordingReplays) {
   EXPECT_GT(replayed, 0u);
 }
 
+TEST(InputRing, ALeaderThatCompactedItsOwnTermReplays) {
+  harness::Simulation simulation{{3, 3, false, nullptr}};
+  ASSERT_FALSE(harness::run(simulation).failed);
+  std::size_t leaders = 0;
+  for (const NodeId id : simulation.node_ids()) {
+    consensus::Checkpoint start =
+        consensus::decode_recording(simulation.node(id).recording()).value().start;
+    start.status = simulation.node(id).core().status();
+    if (start.status.role != consensus::CoreRole::leader) continue;
+    ++leaders;
+    start.status.first = start.status.last + 1;
+    start.start_term = start.status.term;
+    start.terms.clear();
+    std::ostringstream text;
+    const consensus::Status status = harness::replay({start, {}, {}}, text);
+    EXPECT_EQ(status.role, consensus::CoreRole::leader);
+    EXPECT_EQ(status.last, start.status.last);
+  }
+  EXPECT_GT(leaders, 0u);
+}
+
 }  // namespace
 }  // namespace mainstay::sim
