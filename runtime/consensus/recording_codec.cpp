@@ -99,7 +99,8 @@ class Writer {
 
  private:
   void byte(std::uint64_t value) {
-    good_ = good_ && at_ < end_;  // A draw can leave the ring beyond the limit of other inputs.
+    // After a random draw has used the ring's reserve, `at_` starts beyond `end_`.
+    good_ = good_ && at_ < end_;
     if (good_) *at_++ = static_cast<char>(value);
   }
   void one(const Number auto& value) {
