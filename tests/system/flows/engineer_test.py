@@ -124,6 +124,7 @@ class EngineerTest(unittest.TestCase):
         self.addCleanup(self.client.close)
         self.ask("PUT", "collections/parts", {"schema": {"type": "object"}}, 201)
         wait_until(lambda: self.state("shop") == "running", 60, "the shop runs")
+        wait_until((self.place / "shop/in").is_dir, 60, "the first poll has created the input folder")
 
     def ask(self, method, path, body=None, status=200, token="bootstrap"):
         answer = self.client.request(method, f"/v1/{path}", None if body is None else json.dumps(body),
