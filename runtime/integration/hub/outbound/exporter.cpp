@@ -18,6 +18,7 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
+#include "runtime/placement/quarantine.hpp"
 #include "runtime/record/filtered_changes.hpp"
 #include "runtime/record/state_machine.hpp"
 
@@ -324,6 +325,9 @@ Result<Step> Exporter::follow() {
   std::size_t looked_at = 0;
   {
     TRY_ASSIGN(const auto view, port_.view());
+    // The host stops a paused adapter only at its next tick.
+    if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused)
+      return Step::idle;
     const placement::RegionRole role = placement::region_role(*view);
     const auto wants = [&](const std::string& collection) {
       return role.take_over || std::find(read_.begin(), read_.end(), collection) != read_.end();
@@ -393,6 +397,8 @@ Result<Step> Exporter::catch_up() {
   bool whole = true;
   {
     TRY_ASSIGN(const auto view, port_.view());
+    if (placement::find_placement(*view, placement::adapters, tenure_.adapter).paused)
+      return Step::idle;
     const bool has_moved = placement::region_role(*view).moved_at != 0;
     view->scan_records(
         collection, "", catch_up_key_, [&](std::string_view key, const record::Record& record) {

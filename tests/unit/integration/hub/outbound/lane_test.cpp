@@ -35,14 +35,18 @@ TEST_F(LaneTest, AChangeAfterAPauseWaitsEvenIfTheWorkersStillRun) {
   LabAdapter adapter{counterpart, executioner};
   Lane lane{definition, tenure, 0, adapter, cluster, random};
   EXPECT_TRUE(lane.step());
-  set_paused(true);
   order("A");
   export_all();
+  set_paused(true);
+  order("B");
+  export_all();
+  EXPECT_EQ(cluster.count(hub::effects), 1u) << "B is not mapped yet";
   for (int i = 0; i < 10; ++i) EXPECT_TRUE(lane.step());
   EXPECT_THAT(counterpart.effects, testing::IsEmpty());
   set_paused(false);
+  export_all();
   for (int i = 0; i < 10; ++i) EXPECT_TRUE(lane.step());
-  EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1"));
+  EXPECT_THAT(counterpart.effects, UnorderedElementsAre("ship/A/1", "ship/B/1"));
 }
 
 TEST_F(LaneTest, AChangeThatDoesNotConcernTheCounterpartIsNotSent) {
