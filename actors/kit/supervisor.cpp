@@ -7,6 +7,7 @@
 
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/log.hpp"
 
 namespace mainstay::kit {
@@ -210,10 +211,9 @@ void Supervisor::restart_after_end(std::size_t index, bool normal) {
     to_start_.insert(index);
     return;
   }
-  const auto doublings =
-      std::min<std::size_t>(child.short_lives - spec_.budget.restarts_max - 1, 6);
+  const auto failures = child.short_lives - spec_.budget.restarts_max - 1;
   child.state = ChildState::failed;
-  delayed_send(this, std::min(backoff_min * (1 << doublings), backoff_max), BackoffOver{index});
+  delayed_send(this, backoff_after(failures, backoff_min, backoff_max), BackoffOver{index});
 }
 
 void Supervisor::carry_out(const RestartPlan& plan, std::size_t failed) {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/placement/region_role.hpp"
@@ -195,7 +196,7 @@ bool Follower::on_failed(Obstacle obstacle, const std::string& error) {
   const std::string reason = beginning_of(well_formed(error), error_bytes_max);
   pause_ = obstacle_pause;
   if (obstacle == Obstacle::external) {
-    pause_ = backoff_ = std::clamp<Millis>(2 * backoff_, obstacle_pause, backoff_pause_max);
+    pause_ = backoff_ = next_backoff(backoff_, obstacle_pause, backoff_pause_max);
     failing_.clear();
   }
   if (obstacle != Obstacle::change || is_from_start_) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/utf8.hpp"
 
 namespace mainstay::service_host {
@@ -15,9 +16,7 @@ constexpr Millis leaderless_max{5'000};
 constexpr Millis lost_write_shown_for{3'600'000};
 constexpr std::size_t failing_timers_max = 1'000;
 constexpr std::size_t timer_reason_bytes_max = 1'000;
-// The backoff doubles up to about four minutes.
-constexpr Millis timer_backoff_min{1'000};
-constexpr int timer_doublings_max = 8;
+constexpr Millis timer_backoff_min{1'000}, timer_backoff_max{256'000};
 // A failing timer that has not come back by then was cancelled.
 constexpr Millis timer_shown_for{60'000}, timer_kept_for{3'600'000};
 
@@ -71,7 +70,7 @@ bool Health::on_timer_failed(MonotonicTime now, const std::string& name, const s
                 [now](const auto& one) { return now - one.second.retry_at > timer_kept_for; });
   if (failing_timers_.size() >= failing_timers_max) return false;
   FailingTimer& timer = failing_timers_[name];
-  timer.retry_at = now + timer_backoff_min * (1 << std::min(timer.failures++, timer_doublings_max));
+  timer.retry_at = now + backoff_after(timer.failures++, timer_backoff_min, timer_backoff_max);
   timer.reason =
       beginning_of(well_formed("the handler of timer '" + name + "' keeps failing: " + error),
                    timer_reason_bytes_max);

@@ -47,7 +47,7 @@ class Health {
   };
 
   struct FailingTimer {
-    int failures = 0;
+    std::size_t failures = 0;
     MonotonicTime retry_at;
     std::string reason;
   };

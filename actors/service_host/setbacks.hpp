@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/time.hpp"
 
 namespace mainstay::service_host {
@@ -14,7 +15,7 @@ namespace mainstay::service_host {
 class Setbacks {
  public:
   void on_failed(MonotonicTime now, std::string reason) {
-    if (now >= until_) period_ = std::clamp(2 * period_, period_min, period_max);
+    if (now >= until_) period_ = next_backoff(period_, period_min, period_max);
     until_ = now + period_;
     reason_ = std::move(reason);
   }

@@ -6,6 +6,7 @@
 
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/consensus/row_offer.hpp"
@@ -83,7 +84,7 @@ void Snapshots::on_pull_snapshot(const PullSnapshot& request) {
 
 void Snapshots::back_off() {
   next_pull_ = kit::now_of(*this) + retry_delay_;
-  retry_delay_ = std::clamp(2 * retry_delay_, retry_delay_min, retry_delay_max);
+  retry_delay_ = next_backoff(retry_delay_, retry_delay_min, retry_delay_max);
 }
 
 void Snapshots::show_outcome(const Result<void>& outcome) {

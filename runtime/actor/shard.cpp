@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/assert.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
@@ -373,7 +374,7 @@ void Shard::obstruct(Mailbox& box, const Error& error) {
   }
   if (box.backoff == Millis{0}) warn(error.message);
   box.obstacle = error.message;
-  box.pause = box.backoff = std::clamp<Millis>(2 * box.backoff, backoff_min, backoff_max);
+  box.pause = box.backoff = next_backoff(box.backoff, backoff_min, backoff_max);
 }
 
 void Shard::forget(const Item& item) {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
@@ -68,7 +69,7 @@ Result<void> Worker::tend() {
   if (!running_) return fail(Errc::unavailable, "the worker cannot start: " + reason);
   last_end_ = "the changed program cannot start, so the previous one keeps running: " + reason;
   log_(LogLevel::error, last_end_);
-  retry_after_ = std::max(2 * retry_after_, start_again_after);
+  retry_after_ = next_backoff(retry_after_, start_again_after);
   return {};
 }
 

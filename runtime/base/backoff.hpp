@@ -2,12 +2,23 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 
 #include "runtime/base/random.hpp"
 #include "runtime/base/time.hpp"
 
 namespace mainstay {
+
+// The wait after so many failures before this one, without jitter. It doubles from min to max.
+constexpr Millis backoff_after(std::size_t failures, Millis min, Millis max) {
+  return std::min(max, Millis{min.count() << std::min<std::size_t>(failures, 20)});
+}
+
+// The same series, for a caller that keeps its last wait. `last` is 0 before the first failure.
+constexpr Millis next_backoff(Millis last, Millis min, Millis max = Millis::max()) {
+  return last > max / 2 ? max : std::min(max, std::max(min, 2 * last));
+}
 
 // Doubles from min to max; each wait is drawn from the upper half ("equal jitter", Brooker,
 // "Exponential Backoff And Jitter", 2015), so that many do not come back at once.
@@ -21,8 +32,7 @@ class Backoff {
 
   // The wait after so many failures before this one.
   Millis after(std::uint32_t failures) {
-    const auto shift = std::min<std::uint32_t>(failures, 20);
-    const Millis whole = std::min(max_, Millis{min_.count() << shift});
+    const Millis whole = backoff_after(failures, min_, max_);
     const auto half = static_cast<std::uint64_t>(std::max<std::int64_t>(1, whole.count() / 2));
     return Millis{static_cast<std::int64_t>(random_->between(half, 2 * half))};
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "runtime/base/backoff.hpp"
+
 namespace mainstay::client {
 
 std::optional<std::size_t> LeaderRoute::pick(std::size_t usual, MonotonicTime now) {
@@ -38,7 +40,7 @@ void LeaderRoute::failed(std::size_t endpoint, MonotonicTime now) {
 
 void LeaderRoute::avoid(Endpoint& endpoint, MonotonicTime now) {
   endpoint.avoid_until = now + endpoint.avoid_next;
-  endpoint.avoid_next = std::min(2 * endpoint.avoid_next, avoid_max);
+  endpoint.avoid_next = next_backoff(endpoint.avoid_next, avoid_first, avoid_max);
 }
 
 }  // namespace mainstay::client

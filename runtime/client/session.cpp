@@ -5,6 +5,7 @@
 #include <future>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/http/problem.hpp"
@@ -70,7 +71,7 @@ bool Session::renew_token(const std::string& rejected) {
   // A pipe cannot be read twice.
   if (!std::filesystem::is_regular_file(options_.token_file, error)) return false;
   const std::string content =
-      sys::read_file(options_.token_file, token_file_bytes_max).value_or("");
+      sys::read_text_file(options_.token_file, token_file_bytes_max).value_or("");
   const std::string_view found = trimmed(content, " \t\r\n");
   if (found.empty() || found == rejected) return false;
   const std::lock_guard lock{token_mutex_};
@@ -171,11 +172,11 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
     if (auto answer = try_leader(call, terms, perhaps_done)) return *std::move(answer);
   std::size_t distrusted = 0;  // endpoints of this round whose certificates are not trusted
   std::string distrust;
-  Millis pause = std::min(pause_min, options_.pause_max);
+  Millis pause{0};
   for (std::size_t attempts = 0;; ++attempts) {
     if (attempts != 0 && attempts % endpoints.size() == 0) {
+      pause = next_backoff(pause, pause_min, options_.pause_max);
       pause_(pause);
-      pause = std::min(2 * pause, options_.pause_max);
       distrusted = 0;
     }
     const auto left = std::chrono::duration_cast<Millis>(end - clock_.monotonic());

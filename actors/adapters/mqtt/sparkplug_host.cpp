@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/backoff.hpp"
+
 namespace mainstay::adapters::mqtt {
 
 namespace {
@@ -14,7 +16,7 @@ constexpr std::uint64_t sequence_size = 256;
 constexpr std::size_t sessions_max = 16;  // of a node, to know whose its late values are
 // After so many useless requests for a rebirth, the pause doubles up to a limit.
 constexpr unsigned prompt_requests_max = 5;
-constexpr unsigned doublings_max = 5;
+constexpr int rebirth_slowdown_max = 32;
 
 std::optional<std::uint64_t> bd_seq_of(const Payload& payload) {
   const auto metric = std::find_if(payload.metrics.begin(), payload.metrics.end(),
@@ -48,10 +50,9 @@ void SparkplugHost::connected() {
 std::vector<std::string> SparkplugHost::rebirths_due(MonotonicTime now) {
   std::vector<std::string> due;
   for (auto& [path, node] : nodes_) {
-    const unsigned doublings =
-        std::min(doublings_max, node.requests - std::min(node.requests, prompt_requests_max));
-    if (node.in_order || (node.asked && now - *node.asked < rebirth_every_ * (1U << doublings)))
-      continue;
+    const Millis wait = backoff_after(node.requests - std::min(node.requests, prompt_requests_max),
+                                      rebirth_every_, rebirth_slowdown_max * rebirth_every_);
+    if (node.in_order || (node.asked && now - *node.asked < wait)) continue;
     // A node that is dead will be born by itself; if it speaks, it was, and nobody heard it.
     if (const auto session = sessions_.find(path);
         session != sessions_.end() && session->second.ended && !node.speaks)

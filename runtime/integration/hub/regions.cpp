@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
@@ -127,7 +128,7 @@ bool ReturnWatch::is_due(const record::StateReader& view, MonotonicTime now) {
     return false;
   }
   if (now < next_) return false;
-  pause_ = std::max(Millis{1'000}, 2 * pause_);
+  pause_ = next_backoff(pause_, Millis{1'000});
   next_ = now + pause_;
   return true;
 }
