@@ -138,16 +138,18 @@ std::optional<record::Command> WorkloadWatch::look(const record::StateReader& vi
       continue;
     const std::string failure =
         fmt::format("{} does not work under release {}: {}", name, plan.to, one.detail);
-    if (worked.find(name) != nullptr || !upgrade::is_older(plan.from, first_to_record_workloads))
+    if (worked.find(name) != nullptr || !upgrade::is_older(plan.from, first_to_record_workloads)) {
       fault_ = failure + ". To upgrade without it, pause it first";
-    else if (plan.paused && plan.why.starts_with(name))
-      worked.set(name, json::Value::boolean(false));  // An operator who resumes accepts it.
-    else if (!pausing)
+    } else if (!pausing) {
       pausing = pause_for(failure, view, plan);
+      // An operator who resumes accepts the failure, so the commit that pauses also excuses it.
+      if (pausing) worked.set(name, json::Value::boolean(false));
+    }
   }
-  if (pausing) return pausing;
   if (worked == known || !view.find_collection(upgrade::rows)) return std::nullopt;
-  return record::guarded_put(view, upgrade::rows, workloads_key, worked);
+  record::Command update = record::guarded_put(view, upgrade::rows, workloads_key, worked);
+  if (pausing) record::append(update, *std::move(pausing));
+  return update;
 }
 
 }  // namespace mainstay::upgrader

@@ -134,19 +134,13 @@ Result<integration::PurgePage> purge_page_in(const Call& call, const record::Sta
   for (const auto& definition : definitions->usable) adapters.insert(definition->name);
   for (const auto& [name, mistake] : definitions->mistakes) adapters.insert(name);
   // A definition may be missing by accident, so only a pause shows that its adapter is retired.
-  std::vector<std::string> undefined;
+  std::set<std::string> undefined;
   for (const auto& [name, health] : adapter_health_in(*call.context, view)) {
     if (health.kind.empty() && health.hosting.placed.paused) continue;
-    if (adapters.insert(name).second && health.kind.empty()) undefined.push_back(name);
+    if (adapters.insert(name).second && health.kind.empty()) undefined.insert(name);
   }
-  TRY_ASSIGN(const auto work, integration::OpenWork::read(view, *definitions, adapters));
-  integration::PurgePage page = integration::plan_purge(view, work, selection);
-  for (auto& [key, reason] : page.refused)
-    for (const std::string& name : undefined)
-      if (reason.find("adapter " + name + " has ") != std::string::npos)
-        reason += ". No node has its definition. If it is retired, run `mainstay flow pause " +
-                  name + "`";
-  return page;
+  TRY_ASSIGN(const auto work, integration::OpenWork::read(view, *definitions, adapters, undefined));
+  return integration::plan_purge(view, work, selection);
 }
 
 Value purge_page_value(const integration::PurgePage& page, bool with_lines) {

@@ -89,6 +89,24 @@ TEST_F(WorkloadWatchTest, AFailureWithoutABaselinePausesTheUpgradeOnce) {
   EXPECT_TRUE(watch.is_settled(plan));
 }
 
+TEST_F(WorkloadWatchTest, OnlyItsOwnPauseExcusesAFailure) {
+  plan.from = "0.6.0";
+  upgrade_node();
+  const auto is_paused_after_failing = [this] {
+    apply(record::single(record::put_action(upgrade::rows, upgrade::plan_key, to_value(plan))));
+    report("failed", 20);
+    const auto stored = record::find_value(*backend.state, upgrade::rows, upgrade::plan_key);
+    return upgrade::plan_of(stored.value()).value().paused;
+  };
+  plan.paused = true, plan.why = "service 'audit' is named by another pause";
+  EXPECT_TRUE(is_paused_after_failing());
+  plan.paused = false, plan.why = "";
+  EXPECT_TRUE(is_paused_after_failing());
+  watch = {};  // The operator resumes before any node has read the paused plan.
+  EXPECT_FALSE(is_paused_after_failing());
+  EXPECT_TRUE(watch.is_settled(plan));
+}
+
 TEST_F(WorkloadWatchTest, AnAdapterThatStallsAfterItHasWorkedOnlyHoldsTheUpgrade) {
   tables = &placement::adapters;
   for (const char* name : {tables->nodes, tables->placed, integration::hub::paths})

@@ -11,6 +11,14 @@ namespace mainstay::integration {
 
 using json::Value;
 
+std::string OpenWork::held_by(const std::string& adapter, const char* what) const {
+  std::string reason = "adapter " + adapter + " has " + what;
+  if (undefined_.contains(adapter))
+    reason +=
+        ". No node has its definition. If it is retired, run `mainstay flow pause " + adapter + "`";
+  return reason;
+}
+
 void OpenWork::read_exports(const record::StateReader& view, const Definitions& definitions,
                             const std::string& adapter) {
   const auto note = [&](const std::string& collection, record::Revision revision) {
@@ -45,13 +53,13 @@ bool OpenWork::read_queues(const record::StateReader& view, const std::string& a
     if (const Value* source = effect.find("source"))
       reasons_[{text_of(*source, "collection"), text_of(*source, "key")}] = reason;
   };
-  const std::string has = "adapter " + adapter + " has ";
-  each(hub::effects, [&](const Value& row) { note_source(row, has + "not delivered it yet"); });
+  each(hub::effects,
+       [&](const Value& row) { note_source(row, held_by(adapter, "not delivered it yet")); });
   each(hub::discrepancies, [&](const Value& row) {
-    reasons_[{"", text_of(row, "key")}] = has + "an open discrepancy about it";
+    reasons_[{"", text_of(row, "key")}] = held_by(adapter, "an open discrepancy about it");
   });
   each(hub::letters, [&](const Value& row) {
-    const std::string reason = has + "an open dead letter about it";
+    const std::string reason = held_by(adapter, "an open dead letter about it");
     for (const char* name : {"subject", "trace"}) reasons_[{"", text_of(row, name)}] = reason;
     if (text_of(row, "direction") != "out") return;
     if (const auto effect = find_value(view, hub::effects, effect_key(adapter, text_of(row, "id"))))
@@ -61,8 +69,10 @@ bool OpenWork::read_queues(const record::StateReader& view, const std::string& a
 }
 
 Result<OpenWork> OpenWork::read(const record::StateReader& view, const Definitions& definitions,
-                                const std::set<std::string>& adapters) {
+                                const std::set<std::string>& adapters,
+                                std::set<std::string> undefined) {
   OpenWork work;
+  work.undefined_ = std::move(undefined);
   for (const std::string& adapter : adapters) {
     work.read_exports(view, definitions, adapter);
     if (!work.read_queues(view, adapter))
@@ -87,7 +97,7 @@ std::string OpenWork::about(const RecordVersion& version, const std::string& num
       return found->second;
   for (const auto& [names, revision] : exported_)
     if (names.first == version.collection && revision < version.record.revision)
-      return "adapter " + names.second + " has not exported it yet";
+      return held_by(names.second, "not exported it yet");
   return "";
 }
 

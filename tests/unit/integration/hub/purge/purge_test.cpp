@@ -55,6 +55,21 @@ TEST_F(PurgeExportTest, ARecordStaysUntilItIsDelivered) {
   EXPECT_EQ(north.count("orders"), 1U);
 }
 
+TEST_F(PurgeExportTest, OnlyAnUndefinedAdapterGetsTheAdviceToPauseIt) {
+  order(north, "A", "done");
+  export_in(north);
+  order(north, "B", "done");
+  const auto refused_without = [this](const std::string& undefined) {
+    const auto open = OpenWork::read(north.state, {}, {"erp", "wms"}, {undefined}).value();
+    return plan_purge(north.state, open, {.collection = "orders", .any_status = true}).refused;
+  };
+  const auto advice = testing::EndsWith("run `mainstay flow pause erp`");
+  EXPECT_THAT(refused_without("erp"), ElementsAre(Pair("A", advice), Pair("B", advice)));
+  EXPECT_THAT(refused_without("wms"),
+              ElementsAre(Pair("A", "adapter erp has not delivered it yet"),
+                          Pair("B", "adapter erp has not exported it yet")));
+}
+
 TEST_F(PurgeExportTest, OnlyALaterDeletionIsACancellation) {
   send_order();
   purge_in(north, definition);
