@@ -46,16 +46,22 @@ void tell_release_warnings(Run& run, const std::string& from, const std::string&
     tell_notice(run, warning.text);
 }
 
-// Only a node knows the version of the other region, but its plan needs a higher role than a check.
-void tell_downgrade_warnings(Run& run, const std::string& from, const std::string& to) {
-  if (!upgrade::is_older(to, from)) return;
+// Prints the warnings for a downgrade, and returns a node's plan for it. Only a node knows the
+// versions of the other region and of releases after this tool's. Its plan needs a higher role than
+// a check, so the result can be empty.
+std::string preview_downgrade(Run& run, const std::string& from, const std::string& to) {
+  if (!upgrade::is_older(to, from)) return "";
   const json::Value yes = json::Value::boolean(true);
   const auto plan = post_json(run, "/v1/upgrade?dry_run=true",
                               json::to_text(json::Value::object(
                                   {{"to", text(to)}, {"accept_gap", yes}, {"accept_loss", yes}})));
-  if (!plan) return tell_release_warnings(run, from, to);
+  if (!plan) {
+    tell_release_warnings(run, from, to);
+    return "";
+  }
   for (const json::Value& effect : items_at(*plan, "effects"))
     if (flag_at(effect, "warning")) tell_notice(run, text_of(effect, "text"));
+  return text_of(*plan, "plan");
 }
 
 Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
@@ -67,14 +73,14 @@ Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   const upgrade::Wish wish{
       options.to, {}, options.accept_gap, options.accept_loss, options.skip_rehearsal};
   TRY_ASSIGN(const upgrade::Plan plan, upgrade::make_plan(wish, facts, view.leader.value));
+  std::string steps = preview_downgrade(run, plan.from, plan.to);
+  if (!steps.empty()) return tell_plan(run, steps);
   std::optional<upgrade::Lowering> lowering;
   if (const auto version = upgrade::version_needed_by(plan.to, facts)) {
     TRY_ASSIGN(lowering, lowering_to(run, *version));
   }
-  std::string steps;
   for (const cluster::CodedText& step : upgrade::describe_start(plan, lowering))
     steps += (steps.empty() ? "" : "; then ") + step.text;
-  tell_downgrade_warnings(run, plan.from, plan.to);
   return tell_plan(run, steps);
 }
 
@@ -252,7 +258,7 @@ Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
   if (options.skip_shadow_reads) body.set("skip_shadow_reads", json::Value::boolean(true));
   TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
   if (const json::Array& nodes = items_at(state, "nodes"); !nodes.empty())
-    tell_downgrade_warnings(run, text_of(nodes.front(), "release"), options.to);
+    preview_downgrade(run, text_of(nodes.front(), "release"), options.to);
   TRY_ASSIGN(const json::Value answer, ask_upgrade(run, options, "", body));
   if (options.wait) return wait_for_upgrade(run, wait_max);
   return print(run, answer,

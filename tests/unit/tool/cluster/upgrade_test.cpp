@@ -25,6 +25,29 @@ TEST_F(UpgradeCommandTest, FinalizeRaisesAVersionThatStayedBehind) {
   EXPECT_EQ(node_.backend.admin[0].version, 2U);
 }
 
+TEST_F(UpgradeCommandTest, TheNodesPlanADowngradeBetweenReleasesThatTheToolDoesNotKnow) {
+  node_.backend.cluster_view.cluster_version = record::newest_version() + 1;
+  for (std::uint64_t node = 1; node <= 3; ++node)
+    api::put_row(node_.backend, upgrade::rows, upgrade::node_key(node),
+                 to_value(upgrade::Host{.node = node,
+                                        .release = "99.0.1",
+                                        .installed = {"99.0.0", "99.0.1"},
+                                        .ready_since = 1'700'000'000'000}));
+  http::ServerOptions options;
+  options.listen = {"127.0.0.1", 0};
+  options.threads = 1;
+  const auto later = http::Server::start(
+      options, sys::system_clock(),
+      [this](http::Request request, const http::Responder& responder) {
+        if (request.target != "/v1/upgrade?dry_run=true")
+          return node_.router(std::move(request), responder);
+        responder.answer(http::json_response(200, R"({"plan":"keep the version","effects":[]})"));
+      });
+  EXPECT_EQ(ok({"downgrade", "--to", "99.0.0", "--dry-run", "--endpoint",
+                to_string(later.value()->endpoint())}),
+            "would keep the version\n");
+}
+
 TEST_F(UpgradeCommandTest, TheReportOfAPausedUpgradeListsEveryNode) {
   api::open_upgrade(node_.backend);
   ok({"upgrade", "pause"});
