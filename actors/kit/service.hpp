@@ -242,7 +242,7 @@ class Kinds {
 // All of the above is C++ and CAF, whose layouts change from release to release: a library is made
 // for one of them, and refused by every other. This is not `inline`, because the dynamic linker
 // would then give all libraries the value of the first one that was loaded.
-constexpr char interface_release[] = "0.7.0";
+constexpr char interface_release[] = "0.8.0";
 using AddServices = void (*)(Kinds& kinds);
 
 }  // namespace mainstay::service

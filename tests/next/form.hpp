@@ -1,7 +1,7 @@
-// What the test release "next" (0.8.0) has before it is made: one more version of the cluster.
+// What the test release "next" (0.9.0) has before it is made: one more version of the cluster.
 // There a record tells in `origin_region` which node took it, as 1 + its id, or 1 when it is from
 // before. Earlier versions have 0 there, so that going back forgets the nodes. `-DMAINSTAY_NEXT=ON`
-// makes it version 5 of the programs; tests give it to a store or a simulated node as the form of
+// makes it version 6 of the programs; tests give it to a store or a simulated node as the form of
 // version 2.
 #pragma once
 

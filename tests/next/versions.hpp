@@ -15,8 +15,8 @@
 namespace mainstay::next {
 
 // The same number as in CMakeLists.txt of this folder.
-inline constexpr std::string_view release = "0.8.0";
-inline constexpr record::ClusterVersion version = 5;
+inline constexpr std::string_view release = "0.9.0";
+inline constexpr record::ClusterVersion version = 6;
 
 static_assert(1 + record::own_forms.size() < version,
               "this tree has reached the cluster version of the test release: raise that version");

@@ -10,11 +10,11 @@
 namespace mainstay::record {
 
 // How each version writes records.
-inline constexpr std::array own_forms{same_form, same_form, same_form};
+inline constexpr std::array own_forms{same_form, same_form, same_form, same_form};
 
 // The first release that knows each version.
 inline constexpr std::array<std::string_view, own_forms.size()> own_releases{"0.5.1", "0.6.0",
-                                                                             "0.7.0"};
+                                                                             "0.7.0", "0.8.0"};
 
 static_assert(!own_releases.back().empty(), "each version needs a release");
 

@@ -17,6 +17,7 @@ from tests.system.lab.cases import run_tests
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.upgrade.released_pair_test import ADAPTER, MAPPING
+from tests.system.upgrade.release_numbers import THIS_VERSION
 
 from .harness import OPTIONS
 
@@ -36,7 +37,7 @@ class AuthorsCase(unittest.TestCase):
 
     def start(self):
         self.cluster.start()
-        self.wait_for_version(4)
+        self.wait_for_version(THIS_VERSION)
         self.admin = self.client()
         self.cluster.declare("parts")
 
@@ -213,7 +214,7 @@ class MixedClusterTest(AuthorsCase):
         wait_until(lambda: [member.role for member in self.admin.cluster().members] == 3 * ["voter"], PATIENCE, "three voters")
         for node in (2, 3):
             self.restart(node, new)
-        self.change_version(4)  # This needs equal state hashes.
+        self.change_version(THIS_VERSION)  # This needs equal state hashes.
         parts.delete("changed")
         for node in nodes:
             self.assertEqual([ADMIN, ADMIN], self.authors("kept", node))

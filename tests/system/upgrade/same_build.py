@@ -18,7 +18,7 @@ from tests.system.lab.process import SLOWNESS, wait_until
 
 from .hosts import GOOD, Hosts
 
-RELEASES = ("0.7.1", "0.7.2")
+RELEASES = ("0.8.1", "0.8.2")
 
 
 class Outcome(typing.NamedTuple):

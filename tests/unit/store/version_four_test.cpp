@@ -36,7 +36,8 @@ TEST_F(VersionFourTest, RefusalsKeepTheirTextAndTheirHashThroughChangesOfTheVers
       const record::Outcome first = submit(commands).outcomes.at(0).outcomes.at(0);
       ASSERT_FALSE(first.detail.empty());
       EXPECT_FALSE(first.replayed);
-      change_version(static_cast<record::ClusterVersion>(random_.between(3, 4)));
+      change_version(
+          static_cast<record::ClusterVersion>(random_.between(3, record::newest_version())));
       if (random_.next() % 10 == 0) reopen();
       expect_replay(commands[0], first, is_text_hashed);
     }
@@ -78,7 +79,7 @@ TEST_F(VersionFourTest, ADowngradeThatWouldDropTheRetentionWindowHasNoEffect) {
   set.operation = "retention";
   submit({set});
   change_version(2);
-  EXPECT_EQ(records().version(), 4U);
+  EXPECT_EQ(records().version(), record::newest_version());
   change_version(3);
   EXPECT_EQ(records().version(), 3U);
 }

@@ -21,6 +21,7 @@ TEST(OlderRelease, OnlyTheWayBackToAReleaseThatResetsCollectionsWarns) {
 TEST(OlderRelease, APeerMustHaveAVersionThatTheReleaseKnows) {
   EXPECT_EQ(warning_codes("0.7.0", "0.6.0", 4),
             "resets_collections forgets_authors peer_version_newer ");
+  EXPECT_EQ(warning_codes("0.8.0", "0.7.0", 5), "peer_version_newer ");
   EXPECT_EQ(warning_codes("0.7.0", "0.6.0", 3), "resets_collections forgets_authors ");
 }
 
