@@ -55,9 +55,8 @@ Findings check_terms(const SourceFile& file);
 // --- the tree as a whole (tree.cpp) ---
 
 Findings check_top_level(const Tree& tree);
-// runtime/x/y.cpp has tests/unit/x/y_test.cpp, actors/x has a test in tests/actor/x, or
-// untested.txt says why not.
-Findings check_twins(const Tree& tree, const Table& untested);
+// docs/architecture.md has one row for each folder, and names only folders and files that exist.
+Findings check_source_map(const Tree& tree);
 // Every .cpp is built: the nearest CMakeLists.txt upwards names it.
 Findings check_dead_files(const Tree& tree);
 // Every document with commands is run by a test, or console.txt says why not.

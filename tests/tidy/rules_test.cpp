@@ -201,33 +201,29 @@ TEST(TopLevel, IsClosed) {
   EXPECT_THAT(paths(check_top_level(tree)), ElementsAre("notes.txt", "utils/x.cpp"));
 }
 
-TEST(Twins, AreDemandedForRuntimeAndActors) {
-  const Tree tree = tree_of({{"runtime/base/log.cpp", ""},
-                             {"runtime/base/ids.cpp", ""},
-                             {"tests/unit/base/ids_test.cpp", ""},
-                             {"actors/kit/supervisor.cpp", ""},
-                             {"actors/node/node.cpp", ""},
-                             {"tests/actor/node/node_test.cpp", ""}});
-  EXPECT_THAT(paths(check_twins(tree, {})),
-              ElementsAre("actors/kit/supervisor.cpp", "runtime/base/log.cpp"));
+TEST(SourceMap, NeedsARowForEachFolder) {
+  const Tree tree =
+      tree_of({{"docs/architecture.md", "| `docs` | Not `runtime/a`. |\n| `runtime/` | Logic. |\n"},
+               {".github/workflows/a.yml", ""},
+               {"runtime/a/b/c.cpp", ""},
+               {"tests/unit/a/c_test.cpp", ""}});
+  EXPECT_THAT(paths(check_source_map(tree)),
+              ElementsAre(".github", "runtime/a", "runtime/a/b", "tests", "tests/unit"));
+  EXPECT_THAT(paths(check_source_map(tree_of({{"docs/a.md", ""}}))), ElementsAre("docs"));
 }
 
-TEST(Twins, MayBeExcusedWithAReasonAsLongAsItIsTrue) {
-  const Tree tree = tree_of({{"runtime/base/log.cpp", ""},
-                             {"runtime/base/ids.cpp", ""},
-                             {"tests/unit/base/ids_test.cpp", ""}});
-  EXPECT_THAT(check_twins(tree, parse_table("runtime/base/log.cpp: nothing to test")), IsEmpty());
-  EXPECT_THAT(check_twins(tree, parse_table("runtime/base/log.cpp: tests/unit/base/ids_test.cpp")),
-              IsEmpty());
-  EXPECT_THAT(
-      paths(check_twins(tree, parse_table("runtime/base/log.cpp: tests/unit/base/gone_test.cpp"))),
-      ElementsAre("runtime/base/log.cpp"));
-  EXPECT_THAT(paths(check_twins(tree, parse_table("runtime/base/log.cpp:"))),
-              ElementsAre("runtime/base/log.cpp"));
-  EXPECT_THAT(
-      paths(check_twins(
-          tree, parse_table("runtime/base/log.cpp: x\nruntime/base/ids.cpp: x\ngone.cpp: x"))),
-      ElementsAre("runtime/base/ids.cpp", "gone.cpp"));
+TEST(SourceMap, NamesOnlyWhatExists) {
+  const auto fault_of = [](const std::string& line) {
+    std::string messages;
+    for (const Finding& finding :
+         check_source_map(tree_of({{"docs/architecture.md", "| `docs` | Pages. |\n" + line}})))
+      messages += finding.message;
+    return messages;
+  };
+  EXPECT_EQ(fault_of("See `docs/`, `docs/architecture.md`, `/v1/doctor` and `main`."), "");
+  EXPECT_EQ(fault_of("| `gone` | Nothing. |"), "gone is not a folder");
+  EXPECT_EQ(fault_of("| `docs` | Again. |"), "docs has a second row");
+  EXPECT_EQ(fault_of("See `docs/gone.md`."), "docs/gone.md does not exist");
 }
 
 TEST(DeadFiles, AreThoseThatNoListNames) {

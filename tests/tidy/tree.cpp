@@ -3,6 +3,7 @@
 #include <cctype>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include "tests/tidy/rules.hpp"
 
@@ -17,12 +18,6 @@ const SourceFile* find(const Tree& tree, std::string_view path) {
   return at != tree.end() && at->path == path ? &*at : nullptr;
 }
 
-bool any_in(const Tree& tree, const std::string& folder, std::string_view ending) {
-  return std::any_of(tree.begin(), tree.end(), [&](const SourceFile& file) {
-    return in_folder(file.path, folder) && file.path.ends_with(ending);
-  });
-}
-
 Table table_of(const Tree& tree, std::string_view path) {
   const SourceFile* file = find(tree, path);
   return file == nullptr ? Table{} : parse_table(file->text);
@@ -34,10 +29,18 @@ std::string trimmed(std::string_view text) {
   return std::string{text.substr(first, text.find_last_not_of(" \t\r") - first + 1)};
 }
 
-// "runtime/store/log_store.cpp" -> "tests/unit/store/log_store_test.cpp"
-std::string unit_test_of(const std::string& source) {
-  const std::string inner = source.substr(std::string_view{"runtime/"}.size());
-  return "tests/unit/" + inner.substr(0, inner.size() - 4) + "_test.cpp";
+// The source map has all folders of the node's code, and the upper levels of the others.
+bool needs_row(const std::string& folder) {
+  return in_folder(folder, "runtime") || in_folder(folder, "actors") ||
+         std::count(folder.begin(), folder.end(), '/') <= (folder.starts_with('.') ? 0 : 1);
+}
+
+std::set<std::string> folders_of(const Tree& tree) {
+  std::set<std::string> folders;
+  for (const SourceFile& file : tree)
+    for (auto at = file.path.find('/'); at != std::string::npos; at = file.path.find('/', at + 1))
+      folders.insert(file.path.substr(0, at));
+  return folders;
 }
 
 // "TEST_F(Suite, Test) {" -> "Suite.Test"
@@ -65,19 +68,21 @@ void add_tests_of(const SourceFile& file, std::set<std::string>& tests) {
     for (const std::string& line : file.lines) add_python_test_of(line, suite, tests);
 }
 
-// Words in backquotes of the form Suite.Test; file names and the like begin with a small letter.
-std::vector<std::string> tests_named_in(const std::string& line) {
-  std::vector<std::string> names;
+std::vector<std::string> code_spans_in(const std::string& line) {
+  std::vector<std::string> spans;
   for (std::size_t at = line.find('`'); at != std::string::npos; at = line.find('`', at)) {
     const std::size_t end = line.find('`', at + 1);
     if (end == std::string::npos) break;
-    const std::string word = line.substr(at + 1, end - at - 1);
-    if (std::isupper(static_cast<unsigned char>(word[0])) != 0 &&
-        word.find('.') != std::string::npos)
-      names.push_back(word);
+    spans.push_back(line.substr(at + 1, end - at - 1));
     at = end + 1;
   }
-  return names;
+  return spans;
+}
+
+// The form is Suite.Test. File names and the like begin with a small letter.
+bool names_test(const std::string& span) {
+  return std::isupper(static_cast<unsigned char>(span[0])) != 0 &&
+         span.find('.') != std::string::npos;
 }
 
 }  // namespace
@@ -98,8 +103,9 @@ Table parse_table(std::string_view text) {
 }
 
 Findings check_top_level(const Tree& tree) {
-  static const std::set<std::string> folders{".ci",  "actors",  "bench",   "clients", "config",
-                                             "docs", "release", "runtime", "schemas", "tests"};
+  static const std::set<std::string> folders{".ci",     ".github", "actors", "bench",
+                                             "clients", "config",  "docs",   "release",
+                                             "runtime", "schemas", "tests"};
   static const std::set<std::string> files{".clang-format",   ".clang-tidy",    ".gitignore",
                                            "CHANGELOG.md",    "CMakeLists.txt", "CMakePresets.json",
                                            "CONTRIBUTING.md", "LICENSE",        "README.md",
@@ -117,39 +123,29 @@ Findings check_top_level(const Tree& tree) {
   return findings;
 }
 
-Findings check_twins(const Tree& tree, const Table& untested) {
+Findings check_source_map(const Tree& tree) {
+  const std::string path = "docs/architecture.md";
+  const SourceFile* page = find(tree, path);
+  const std::set<std::string> folders = folders_of(tree);
+  std::set<std::string> without_row = folders;
   Findings findings;
-  std::set<std::string> excused;
-  for (const Row& row : untested) excused.insert(row.key);
-  for (const SourceFile& file : tree) {
-    if (!file.path.ends_with(".cpp")) continue;
-    std::string wanted;
-    bool there = true;
-    if (in_folder(file.path, "runtime")) {
-      wanted = unit_test_of(file.path);
-      there = find(tree, wanted) != nullptr;
-    } else if (in_folder(file.path, "actors")) {
-      const std::string actor = file.path.substr(7, file.path.find('/', 7) - 7);
-      wanted = "a *_test.cpp in tests/actor/" + actor;
-      there = any_in(tree, "tests/actor/" + actor, "_test.cpp");
+  for (std::size_t i = 0; page != nullptr && i < page->lines.size(); ++i) {
+    bool is_row = page->lines[i].starts_with("| `");
+    for (std::string name : code_spans_in(page->lines[i])) {
+      if (name.ends_with('/')) name.pop_back();
+      if (std::exchange(is_row, false)) {
+        if (without_row.erase(name) == 0)
+          findings.push_back(
+              {path, i + 1, "source map",
+               name + (folders.contains(name) ? " has a second row" : " is not a folder")});
+      } else if (folders.contains(name.substr(0, name.find('/'))) && !folders.contains(name) &&
+                 find(tree, name) == nullptr) {
+        findings.push_back({path, i + 1, "source map", name + " does not exist"});
+      }
     }
-    const bool is_excused = excused.erase(file.path) != 0;
-    if (!there && !is_excused)
-      findings.push_back(
-          {file.path, 0, "twins",
-           "has no test: write " + wanted + ", or say why not in tests/tidy/untested.txt"});
-    if (there && is_excused)
-      findings.push_back(
-          {file.path, 0, "twins", "has a test now: take it out of tests/tidy/untested.txt"});
   }
-  for (const std::string& path : excused)
-    findings.push_back(
-        {path, 0, "twins", "is in tests/tidy/untested.txt and not in the tree: take it out"});
-  for (const Row& row : untested)
-    if (row.value.empty() || (in_folder(row.value, "tests") && find(tree, row.value) == nullptr))
-      findings.push_back(
-          {row.key, 0, "twins",
-           "tests/tidy/untested.txt does not say why, or names a test that is not there"});
+  for (const std::string& folder : without_row)
+    if (needs_row(folder)) findings.push_back({folder, 0, "source map", "needs a row in " + path});
   return findings;
 }
 
@@ -204,8 +200,8 @@ Findings check_evidence(const Tree& tree) {
     if (in_folder(file.path, "tests")) add_tests_of(file, tests);
   const SourceFile* page = find(tree, "docs/contributing/evidence.md");
   for (std::size_t i = 0; page != nullptr && i < page->lines.size(); ++i)
-    for (const std::string& name : tests_named_in(page->lines[i]))
-      if (tests.count(name) == 0)
+    for (const std::string& name : code_spans_in(page->lines[i]))
+      if (names_test(name) && tests.count(name) == 0)
         findings.push_back({page->path, i + 1, "evidence", "there is no test " + name});
   return findings;
 }
@@ -227,7 +223,7 @@ Findings check_tree(const Tree& tree) {
     take(check_terms(file));
   }
   take(check_top_level(tree));
-  take(check_twins(tree, table_of(tree, "tests/tidy/untested.txt")));
+  take(check_source_map(tree));
   take(check_dead_files(tree));
   take(check_links(tree));
   take(check_evidence(tree));
