@@ -56,14 +56,12 @@ std::string read_credential(DefinitionTable& table, const std::string& name,
                             const sys::Path& directory) {
   const std::string file = table.text(name, "");
   if (file.empty()) return {};
-  const auto content = sys::read_file(directory / file, credential_bytes_max);
+  const auto content = sys::read_text_file(directory / file, credential_bytes_max);
   if (!content) {
     table.problem(name, content.error().message);
     return {};
   }
-  std::string_view text = *content;
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  text = trimmed(text, " \t\r\n");
+  const std::string_view text = trimmed(*content, " \t\r\n");
   if (text.empty() || has_control(text))
     table.problem(name, "the file '" + file + "' must contain one line of UTF-8 text");
   return std::string{text};

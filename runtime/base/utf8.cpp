@@ -43,6 +43,32 @@ std::string beginning_of(std::string_view text, std::size_t bytes_max) {
   return std::string{text.substr(0, end)};
 }
 
+bool has_utf16_mark(std::string_view bytes) {
+  return bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF");
+}
+
+// This does not use iconv, whose module for UTF-16 a host may lack.
+std::string editor_text(std::string bytes) {
+  if (bytes.starts_with("\xEF\xBB\xBF")) return bytes.substr(3);
+  if (!has_utf16_mark(bytes) || bytes.size() % 2 != 0) return bytes;
+  const std::size_t high = bytes[0] == '\xFF' ? 1 : 0;
+  const auto unit_at = [&bytes, high](std::size_t at) {
+    return static_cast<unsigned char>(bytes[at + high]) * 256U +
+           static_cast<unsigned char>(bytes[at + 1 - high]);
+  };
+  std::string text;
+  for (std::size_t at = 2; at < bytes.size(); at += 2) {
+    std::uint32_t value = unit_at(at);
+    if (value >= 0xd800 && value <= 0xdfff) {
+      at += 2;
+      if (value >= 0xdc00 || at == bytes.size() || (unit_at(at) & 0xfc00) != 0xdc00) return bytes;
+      value = 0x10000 + ((value & 0x3ff) << 10 | (unit_at(at) & 0x3ff));
+    }
+    append_utf8(text, value);
+  }
+  return text;
+}
+
 void append_utf8(std::string& text, std::uint32_t value) {
   const auto follow = [&text, value](unsigned shift) {
     text += static_cast<char>(0x80 | (value >> shift & 0x3f));

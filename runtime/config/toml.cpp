@@ -4,6 +4,7 @@
 
 #include <toml++/toml.h>
 
+#include "runtime/base/utf8.hpp"
 #include "runtime/config/options.hpp"
 
 namespace mainstay::config {
@@ -16,7 +17,7 @@ std::string position(const std::string& file, const toml::source_region& source)
 
 Result<toml::table> parse(const std::string& file_name, const std::string& text) {
   try {
-    return toml::parse(text, file_name);
+    return toml::parse(editor_text(text), file_name);
   } catch (const toml::parse_error& error) {
     return fail(Errc::invalid_argument, position(file_name, error.source()) +
                                             ": invalid TOML: " + std::string{error.description()});

@@ -106,7 +106,7 @@ Result<OneAdapter> read_adapter(const std::string& file) {
   OneAdapter one;
   DefinitionSource source;
   TRY_ASSIGN(one.definition, read_definition(file, source, [](const std::string& name) {
-               return sys::read_file(name, definition_bytes_max);
+               return sys::read_text_file(name, definition_bytes_max);
              }));
   auto kinds = std::make_shared<AdapterKinds>();
   add_built_in_kinds(*kinds);

@@ -92,7 +92,7 @@ std::vector<std::string> DefinitionFiles::begin_reading(const Stamps& found) {
 Result<std::string> DefinitionFiles::read(const std::string& file) {
   // Before its content: what is written meanwhile is seen with the next look.
   read_[file] = stamp_of(file);
-  return sys::read_file(file, file_bytes_max);
+  return sys::read_text_file(file, file_bytes_max);
 }
 
 Result<void*> open_library(const std::string& path) {

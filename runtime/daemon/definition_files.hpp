@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/base/exceptions.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
@@ -78,7 +79,11 @@ template <class Definitions, class Take>
 void take_each(const std::vector<std::string>& files, const Definitions& before, Definitions& next,
                const Take& take) {
   for (const std::string& file : files) {
-    const Result<void> taken = take(file, next);
+    const Result<void> taken = catching(
+        [&] { return take(file, next); },
+        [&](const std::string& what) {
+          return fail(Errc::invalid_argument, file + ": cannot read the definition: " + what);
+        });
     if (taken) continue;
     const std::string name = sys::Path{file}.stem().string();
     const auto known = find_definition(before, name);

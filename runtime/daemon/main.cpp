@@ -8,6 +8,7 @@
 #include "runtime/daemon/console_files.hpp"
 #include "runtime/daemon/daemon.hpp"
 #include "runtime/daemon/signals.hpp"
+#include "runtime/tls/digest.hpp"
 
 namespace {
 
@@ -41,6 +42,10 @@ int main(int argc, char** argv) {
     else
       mainstay::print_to_stderr(mainstay::LogLevel::error, invocation.output);
     return invocation.exit_code;
+  }
+  if (const auto digests = mainstay::tls::check_digests(); !digests) {
+    mainstay::print_to_stderr(mainstay::LogLevel::error, digests.error().message + "\n");
+    return exit_code_of(digests.error().code);
   }
   if (invocation.check) return check(invocation.loaded, invocation.file);
   const mainstay::config::Config& config = invocation.loaded.config;

@@ -4,14 +4,27 @@
 #include <utility>
 
 #include "runtime/sys/clock.hpp"
+#include "runtime/sys/file.hpp"
 
 namespace mainstay::files {
 
 CurlHandle::CurlHandle() {
   static const CURLcode once = curl_global_init(CURL_GLOBAL_DEFAULT);
-  ASSERT(once == CURLE_OK);
-  curl_ = curl_easy_init();
-  ASSERT(curl_ != nullptr);
+  if (once == CURLE_OK) curl_ = curl_easy_init();
+}
+
+void CurlHandle::check(CURLoption option, CURLcode code) const {
+  if (code == CURLE_OK || rejected_.code != CURLE_OK) return;
+  const curl_easyoption* known = curl_easy_option_by_id(option);
+  rejected_ = {code, "this host's libcurl rejects the option " +
+                         (known != nullptr ? known->name : std::to_string(option)) + ": " +
+                         curl_easy_strerror(code)};
+}
+
+void CurlHandle::note_pem_file(CURLoption option, const char* path) const {
+  if (path != nullptr &&
+      (option == CURLOPT_CAINFO || option == CURLOPT_SSLCERT || option == CURLOPT_SSLKEY))
+    pem_files_[option] = path;
 }
 
 CurlHandle::~CurlHandle() {
@@ -71,6 +84,9 @@ CurlHandle::Done CurlHandle::perform() {
   why_[0] = '\0';
   set(CURLOPT_ERRORBUFFER, static_cast<char*>(why_));
   set(CURLOPT_NOSIGNAL, 1L);
+  if (curl_ == nullptr)
+    return {CURLE_FAILED_INIT, "libcurl cannot start. Check this host's OpenSSL configuration"};
+  if (rejected_.code != CURLE_OK) return rejected_;
   moved_at_ = sys::monotonic_now();
   const CURLcode code = curl_easy_perform(curl_);
   // Closing a connection later must not count as a stalled transfer.
@@ -78,7 +94,10 @@ CurlHandle::Done CurlHandle::perform() {
   if (code == CURLE_ABORTED_BY_CALLBACK)
     return {CURLE_OPERATION_TIMEDOUT, "the transfer stalled: no data moved for " +
                                           std::to_string(stall_max_.count()) + " ms"};
-  return {code, why_[0] != '\0' ? why_ : curl_easy_strerror(code)};
+  Done done{code, why_[0] != '\0' ? why_ : curl_easy_strerror(code)};
+  if (code != CURLE_OK)
+    for (const auto& [option, path] : pem_files_) done.why += sys::utf16_advice(path);
+  return done;
 }
 
 std::string CurlHandle::header(const char* name) const {
@@ -88,7 +107,9 @@ std::string CurlHandle::header(const char* name) const {
 }
 
 void CurlHandle::reset() {
-  curl_easy_reset(curl_);
+  if (curl_ != nullptr) curl_easy_reset(curl_);
+  rejected_ = {};
+  pem_files_.clear();
   curl_slist_free_all(lines_);
   lines_ = nullptr;
 }

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
 #include <curl/curl.h>
 
@@ -20,9 +22,11 @@ class CurlHandle {
   CurlHandle(const CurlHandle&) = delete;
   CurlHandle& operator=(const CurlHandle&) = delete;
 
+  // If libcurl rejects the option, such as a protocol that it lacks, perform() fails until reset().
   template <class Value>
   void set(CURLoption option, Value value) const {
-    ASSERT(curl_easy_setopt(curl_, option, value) == CURLE_OK);
+    check(option, curl_easy_setopt(curl_, option, value));
+    if constexpr (std::is_same_v<Value, const char*>) note_pem_file(option, value);
   }
   template <class Value>
   void get(CURLINFO info, Value* value) const {
@@ -55,11 +59,15 @@ class CurlHandle {
   void reset();
 
  private:
+  void check(CURLoption option, CURLcode code) const;
+  void note_pem_file(CURLoption option, const char* path) const;
   static std::size_t give(char* to, std::size_t size, std::size_t count, void* self);
   static std::size_t take(char* from, std::size_t size, std::size_t count, void* self);
   static int watch(void* self, curl_off_t, curl_off_t down, curl_off_t, curl_off_t up);
 
   CURL* curl_ = nullptr;
+  mutable Done rejected_;
+  mutable std::map<CURLoption, std::string> pem_files_;
   curl_slist* lines_ = nullptr;
   std::string_view unsent_;
   std::string received_;

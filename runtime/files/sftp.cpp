@@ -169,7 +169,7 @@ std::string Sftp::url_of(const std::string& path) const {
 }
 
 std::string Sftp::known_hosts_file() {
-  auto text = sys::read_file(place_.known_hosts, key_file_bytes_max);
+  auto text = sys::read_text_file(place_.known_hosts, key_file_bytes_max);
   if (!text) return place_.known_hosts;
   KnownHosts& known = *known_hosts_;
   if (!known.selected || known.text != *text) {

@@ -12,6 +12,7 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/base64.hpp"
+#include "runtime/base/utf8.hpp"
 
 namespace mainstay::files {
 
@@ -119,6 +120,8 @@ HostKeys host_keys_of(std::string_view known_hosts, std::string_view address) {
 
 std::string private_key_problem(std::string_view key) {
   const std::string create = "Create a key with `ssh-keygen -t ed25519 -N ''`";
+  if (has_utf16_mark(key) || key.starts_with("\xEF\xBB\xBF"))
+    return "The file starts with a byte order mark. Save it as UTF-8 without a byte order mark";
   if (key.find("PuTTY-User-Key-File") != key.npos)
     return "The key is in PuTTY's format. Export it as an OpenSSH key without a passphrase";
   if (key.find("PRIVATE KEY-----") == key.npos)

@@ -43,9 +43,8 @@ Result<Rights> read_group(const std::string& file, const json::Member& group) {
 
 // Editors add line ends and byte order marks, which are not part of the secret.
 Result<std::string> read_secret(const sys::Path& file) {
-  TRY_ASSIGN(const std::string content, sys::read_file(file, settings_bytes_max));
-  const std::string_view text = trimmed(
-      std::string_view{content}.substr(content.starts_with("\xEF\xBB\xBF") ? 3 : 0), " \t\r\n");
+  TRY_ASSIGN(const std::string content, sys::read_text_file(file, settings_bytes_max));
+  const std::string_view text = trimmed(content, " \t\r\n");
   if (text.empty() || std::ranges::any_of(text, [](unsigned char c) { return c < ' '; }))
     return fail(Errc::invalid_argument, "the file must contain one line of UTF-8 text");
   return std::string{text};

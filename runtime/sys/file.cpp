@@ -11,6 +11,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "runtime/base/utf8.hpp"
+
 namespace mainstay::sys {
 namespace {
 
@@ -145,6 +147,19 @@ Result<std::string> read_file(const Path& path, std::size_t bytes_max) {
     return fail(Errc::too_large,
                 "'" + path.string() + "' is larger than " + std::to_string(bytes_max) + " bytes");
   return content;
+}
+
+Result<std::string> read_text_file(const Path& path, std::size_t bytes_max) {
+  TRY_ASSIGN(std::string bytes, read_file(path, bytes_max));
+  return editor_text(std::move(bytes));
+}
+
+std::string utf16_advice(const Path& path) {
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(path, ignored)) return {};  // Opening a pipe may block.
+  const auto file = File::open(path, File::Mode::read);
+  if (!file || !has_utf16_mark(file->read_at(0, 2).value_or(""))) return {};
+  return ". The file '" + path.string() + "' is encoded as UTF-16. Save it as UTF-8";
 }
 
 Result<void> write_file_durably(const Path& path, std::string_view content) {

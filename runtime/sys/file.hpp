@@ -58,6 +58,10 @@ class File {
 
 // The whole content. Errors: not_found; too_large above `bytes_max`.
 Result<std::string> read_file(const Path& path, std::size_t bytes_max);
+// The same for a file that a person edits. See editor_text() in runtime/base/utf8.hpp.
+Result<std::string> read_text_file(const Path& path, std::size_t bytes_max);
+// A sentence to append to the error of a library that cannot read UTF-16. Empty for other files.
+std::string utf16_advice(const Path& path);
 
 // Replaces the file by `content` so that after a crash at any moment it holds the old content or
 // the new one, whole: written beside it as "<path>.tmp", synced, renamed, directory synced.

@@ -7,7 +7,6 @@
 #include <iconv.h>
 
 #include "runtime/base/ascii.hpp"
-#include "runtime/base/assert.hpp"
 
 namespace mainstay::text {
 
@@ -80,13 +79,16 @@ std::optional<Charset> charset_of(std::string_view name) {
   if (known.starts_with("iso8859")) {
     const std::string part = known.substr(7);
     const std::string iconv_name = "ISO-8859-" + part;
-    if (is_whole_number(part) && Converter::knows(iconv_name))
+    // A host may lack the module of a standard encoding. Its name is still valid.
+    const bool is_standard = (part.size() == 1 && part != "0") || part == "15";
+    if (is_whole_number(part) && (is_standard || Converter::knows(iconv_name)))
       return same("iso-8859-" + part, iconv_name);
     return std::nullopt;
   }
   if (is_whole_number(known)) {
-    if (!Converter::knows("CP" + known)) return std::nullopt;
-    const bool windows = known == "874" || (known.size() == 4 && known.starts_with("125"));
+    const bool windows =
+        known == "874" || (known.size() == 4 && known >= "1250" && known <= "1258");
+    if (!windows && !Converter::knows("CP" + known)) return std::nullopt;
     return same((windows ? "windows-" : "cp") + known, "CP" + known);
   }
   // Whatever else the library knows: KOI8-R, MACINTOSH, IBM273 …
@@ -98,9 +100,16 @@ std::optional<Charset> charset_of(std::string_view name) {
   return same(lower(typed), typed);
 }
 
+Failure missing_module(const std::string& iconv_name) {
+  return fail(Errc::invalid_argument,
+              "this host cannot load the iconv module for the encoding " + iconv_name +
+                  ". Install the C library's gconv modules (on Red Hat systems, the package "
+                  "glibc-gconv-extra), and restart Mainstay");
+}
+
 Converter::Converter(const std::string& to, const std::string& from)
     : handle_{iconv_open(to.c_str(), from.c_str())} {
-  ASSERT(handle_ != reinterpret_cast<iconv_t>(-1));  // NOLINT: as iconv says that it failed
+  if (handle_ == reinterpret_cast<iconv_t>(-1)) handle_ = nullptr;  // NOLINT: iconv's failure
 }
 
 Converter::~Converter() {
@@ -108,13 +117,11 @@ Converter::~Converter() {
 }
 
 bool Converter::knows(const std::string& name) {
-  iconv_t handle = iconv_open("UTF-8", name.c_str());
-  if (handle == reinterpret_cast<iconv_t>(-1)) return false;  // NOLINT: as above
-  iconv_close(handle);
-  return true;
+  return Converter{"UTF-8", name}.is_open();
 }
 
 Converter::Stop Converter::convert(std::string_view& in, std::string& out) {
+  if (!is_open()) return Stop::wrong;
   std::array<char, 16 * 1024> buffer;
   while (true) {
     char* from = const_cast<char*>(in.data());  // NOLINT: iconv reads it only
@@ -131,6 +138,7 @@ Converter::Stop Converter::convert(std::string_view& in, std::string& out) {
 }
 
 void Converter::finish(std::string& out) {
+  if (!is_open()) return;
   std::array<char, 64> buffer;
   char* to = buffer.data();
   std::size_t to_left = buffer.size();

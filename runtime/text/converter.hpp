@@ -1,10 +1,12 @@
-// iconv of the C library, one direction at a time; internal to this folder.
+// iconv of the C library, one direction at a time.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+
+#include "runtime/base/result.hpp"
 
 namespace mainstay::text {
 
@@ -16,12 +18,14 @@ struct Charset {
   bool pairs = false;  // two bytes a character, as East Asia has
 };
 std::optional<Charset> charset_of(std::string_view name);
+// The error for an encoding that iconv cannot load on this host.
+Failure missing_module(const std::string& iconv_name);
 
 class Converter {
  public:
   enum class Stop : std::uint8_t { end, cut, wrong };  // cut: within a character
 
-  // REQUIRES: both are names of iconv.
+  // Takes names of iconv. If iconv cannot load one, the converter is not open and converts nothing.
   Converter(const std::string& to, const std::string& from);
   Converter(const Converter&) = delete;
   Converter& operator=(const Converter&) = delete;
@@ -32,6 +36,7 @@ class Converter {
   }
   ~Converter();
 
+  bool is_open() const { return handle_ != nullptr; }
   static bool knows(const std::string& name);
 
   // Appends what `in` says to `out` and takes it off `in`, up to what stops it.

@@ -109,7 +109,10 @@ bool can_be(const Charset& charset, std::string_view bytes, bool last) {
   if (surely_utf8(bytes, charset.pairs)) return false;
   if (windows_byte(bytes, charset) != std::string_view::npos) return false;
   std::string text;
-  const Converter::Stop stop = Converter{"UTF-8", charset.reading}.convert(bytes, text);
+  Converter converter{"UTF-8", charset.reading};
+  // The decoder then reports the missing module. Another encoding could give the wrong text.
+  if (!converter.is_open()) return true;
+  const Converter::Stop stop = converter.convert(bytes, text);
   return stop == Converter::Stop::end || (stop == Converter::Stop::cut && !last);
 }
 
@@ -208,6 +211,7 @@ Result<void> Decoder::take(std::string_view bytes, bool last, std::string& out) 
     begun_ = true;
   }
   if (!settled_) TRY(settle(last));
+  if (converter_ && !converter_->is_open()) return missing_module(charset_.reading);
   return convert(last, out);
 }
 

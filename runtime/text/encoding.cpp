@@ -11,7 +11,8 @@ Failure unknown(std::string_view name) {
   return fail(Errc::invalid_argument,
               "'" + std::string{name} +
                   "' is not a known encoding. Common encodings are utf-8, utf-16, windows-1252, "
-                  "iso-8859-1, gbk, gb18030, big5, shift_jis, euc-kr");
+                  "iso-8859-1, gbk, gb18030, big5, shift_jis, euc-kr. Other encodings need their "
+                  "iconv module on this host");
 }
 
 }  // namespace
@@ -26,6 +27,7 @@ Result<std::string> from_utf8(std::string_view text, std::string_view encoding) 
   const auto charset = charset_of(encoding);
   if (!charset) return unknown(encoding);
   Converter converter{charset->writing, "UTF-8"};
+  if (!converter.is_open()) return missing_module(charset->writing);
   std::string out;
   if (converter.convert(text, out) == Converter::Stop::end) {
     converter.finish(out);

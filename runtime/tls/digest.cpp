@@ -22,6 +22,15 @@ std::string hex(const unsigned char* bytes, std::size_t size) {
 
 }  // namespace
 
+Result<void> check_digests() {
+  unsigned char digest[EVP_MAX_MD_SIZE];
+  const unsigned char key[32] = {};
+  if (HMAC(EVP_sha256(), key, sizeof key, key, sizeof key, digest, nullptr) != nullptr) return {};
+  return fail(Errc::invalid_argument,
+              "this host's OpenSSL does not provide SHA-256. Install the providers that "
+              "openssl.cnf names, or activate the provider 'default' there");
+}
+
 std::string sha256_hex(std::string_view text) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned int size = 0;

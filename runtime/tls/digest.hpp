@@ -4,7 +4,12 @@
 #include <string>
 #include <string_view>
 
+#include "runtime/base/result.hpp"
+
 namespace mainstay::tls {
+
+// Fails if this host's OpenSSL has no provider for the digests below. Programs check this at start.
+Result<void> check_digests();
 
 // 64 lower-case hexadecimal digits.
 std::string sha256_hex(std::string_view text);

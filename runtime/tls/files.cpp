@@ -29,7 +29,8 @@ Result<Object> load_pem(const fs::path& path, const char* what, Read read) {
   Object object{read(bio.get(), nullptr, nullptr, nullptr)};
   if (object) return object;
   take_openssl_errors();
-  return fail(Errc::invalid_argument, "'" + path.string() + "' contains no " + what + " (PEM)");
+  return fail(Errc::invalid_argument,
+              "'" + path.string() + "' contains no " + what + " (PEM)" + sys::utf16_advice(path));
 }
 
 // The context owns the certificates.
@@ -74,8 +75,8 @@ Result<KeyPtr> load_key(const fs::path& path) {
 }
 
 Failure bad_file(const fs::path& path, const std::string& what) {
-  return fail(Errc::invalid_argument,
-              "'" + path.string() + "' " + what + ": " + take_openssl_errors());
+  return fail(Errc::invalid_argument, "'" + path.string() + "' " + what + ": " +
+                                          take_openssl_errors() + sys::utf16_advice(path));
 }
 
 Result<void> require_file(const fs::path& path) {

@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/client/operation_id.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/file.hpp"
@@ -199,6 +200,12 @@ Result<std::string> value_of(const Run& run, const std::string& value, const std
                 "a value is required. Give it as an argument, use `-` to read it from standard "
                 "input, or use --file to read it from a file");
   return value;
+}
+
+Result<std::string> json_text_of(const Run& run, const std::string& value,
+                                 const std::string& file) {
+  TRY_ASSIGN(std::string bytes, value_of(run, value, file));
+  return editor_text(std::move(bytes));
 }
 
 std::string header_of(const http::Reply& reply, std::string_view name) {

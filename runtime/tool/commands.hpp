@@ -100,6 +100,8 @@ Result<std::uint64_t> newest_revision(Run& run);
 
 // A value given as an argument, - for standard input, or --file. Errors: invalid_argument.
 Result<std::string> value_of(const Run& run, const std::string& value, const std::string& file);
+// The same for JSON, which an editor may have saved with a byte order mark or as UTF-16.
+Result<std::string> json_text_of(const Run& run, const std::string& value, const std::string& file);
 
 std::string header_of(const http::Reply& reply, std::string_view name);
 std::string collection_target(const std::string& collection);

@@ -58,7 +58,7 @@ std::string expand_home(const std::string& path, const config::Settings& environ
 }
 
 Result<std::string> read_token(const std::string& path) {
-  TRY_ASSIGN(std::string text, sys::read_file(path, file_bytes_max));
+  TRY_ASSIGN(std::string text, sys::read_text_file(path, file_bytes_max));
   text.erase(text.find_last_not_of(" \t\r\n") + 1);
   if (text.empty())
     return fail(Errc::invalid_argument, path + " is empty, but it must contain a token");

@@ -6,6 +6,7 @@
 
 #include "runtime/config/command_line.hpp"
 #include "runtime/sys/random.hpp"
+#include "runtime/tls/digest.hpp"
 #include "runtime/tool/tool.hpp"
 
 namespace {
@@ -24,6 +25,10 @@ int main(int count, char** arguments) {
   using namespace mainstay;
   keep_standard_streams();
   std::signal(SIGPIPE, SIG_IGN);  // a closed pipe is output that was not written
+  if (const auto digests = tls::check_digests(); !digests) {
+    std::cerr << "mainstay: " << digests.error().message << '\n';
+    return exit_code_of(digests.error().code);
+  }
   const std::vector<std::string> words{arguments + (count > 0 ? 1 : 0), arguments + count};
   const tool::World world{std::cin,
                           std::cout,

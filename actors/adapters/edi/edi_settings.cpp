@@ -100,7 +100,7 @@ Result<EdiAdapterOptions> take_edi_options(Settings& settings, const std::string
   }
   options.guides = edi::usual_guides();
   for (const std::string& name : settings.texts("guides")) {
-    const auto text = sys::read_file(std::filesystem::path{directory} / name, guide_bytes_max);
+    const auto text = sys::read_text_file(std::filesystem::path{directory} / name, guide_bytes_max);
     const auto guides = text ? edi::parse_guides(*text) : Failure{text.error()};
     if (!guides)
       settings.wrong("guides", name + ": " + guides.error().message);

@@ -1,9 +1,12 @@
 #include "actors/adapters/http/body_text.hpp"
 
 #include <algorithm>
+#include <atomic>
 
 #include "actors/adapters/http/links.hpp"
+#include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/text/converter.hpp"
 #include "runtime/text/decoder.hpp"
 
 namespace mainstay::adapters {
@@ -25,8 +28,7 @@ bool is_utf8(std::string_view text) {
 }
 
 bool has_mark(std::string_view text) {
-  return text.starts_with("\xEF\xBB\xBF") || text.starts_with("\xFF\xFE") ||
-         text.starts_with("\xFE\xFF");
+  return text.starts_with("\xEF\xBB\xBF") || has_utf16_mark(text);
 }
 
 // "application/json; charset=GBK"
@@ -39,12 +41,22 @@ std::string charset_in(std::string_view content_type) {
   return std::string{charset.substr(0, charset.find_first_of("\"; "))};
 }
 
+// The body will be rejected as invalid JSON, which does not tell the operator what to install.
+void warn_of_missing_module(const std::string& encoding) {
+  static std::atomic_flag warned;
+  const auto charset = text::charset_of(encoding);
+  if (charset && !text::Converter::knows(charset->reading) && !warned.test_and_set())
+    log_warn("adapter", "cannot read an HTTP body: {}",
+             text::missing_module(charset->reading).value().message);
+}
+
 }  // namespace
 
 std::string utf8_body(std::string body, const http::Headers& headers) {
   if (!has_mark(body) && is_utf8(body)) return body;
-  auto text =
-      text::to_utf8(body, {.declared = charset_in(headers.find("Content-Type").value_or(""))});
+  const std::string declared = charset_in(headers.find("Content-Type").value_or(""));
+  auto text = text::to_utf8(body, {.declared = declared});
+  if (!text) warn_of_missing_module(has_utf16_mark(body) ? "utf-16" : declared);
   return text ? std::move(text->text) : body;
 }
 

@@ -6,6 +6,7 @@
 #include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/since.hpp"
 #include "runtime/base/base64.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/tls/digest.hpp"
@@ -88,14 +89,19 @@ bool is_signed(const std::vector<std::string>& signatures, const std::vector<std
 std::vector<std::string> keys_in(std::string text) {
   constexpr std::string_view standard = "whsec_";
   constexpr std::size_t bytes_min = 16;  // of a key: a short one is no secret
-  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
-  while (text.ends_with('\n') || text.ends_with('\r')) text.pop_back();
+  const auto line = [](const std::string& all) {
+    return all.substr(0, all.find_last_not_of("\r\n") + 1);
+  };
+  std::vector<std::string> keys;
+  if (has_utf16_mark(text)) keys.push_back(line(text));  // A binary key may start like UTF-16.
+  text = line(editor_text(std::move(text)));
   if (text.empty()) return {};
   std::string said = text.starts_with(standard)
                          ? bytes_of_base64(std::string_view{text}.substr(standard.size()))
                          : "";
-  if (said.size() < bytes_min) return {std::move(text)};
-  return {std::move(text), std::move(said)};
+  keys.push_back(std::move(text));
+  if (said.size() >= bytes_min) keys.push_back(std::move(said));
+  return keys;
 }
 
 std::optional<std::string> wrong_signature(const http::Request& request,

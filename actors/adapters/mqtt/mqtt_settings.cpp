@@ -81,7 +81,7 @@ std::string file_path(Settings& from, std::string_view name, const std::string& 
 
 Result<void> read_password(LinkOptions& link, const std::string& path) {
   if (path.empty()) return {};
-  TRY_ASSIGN(std::string text, sys::read_file(path, password_bytes_max));
+  TRY_ASSIGN(std::string text, sys::read_text_file(path, password_bytes_max));
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
   link.password = std::move(text);
   return {};

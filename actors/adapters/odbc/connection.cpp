@@ -41,11 +41,10 @@ auto finished_in(Millis timeout, Work work) {
 
 Result<std::string> with_password(const ConnectionOptions& options) {
   if (options.password_file.empty()) return options.connection;
-  auto password = sys::read_file(options.password_file, password_bytes_max);
+  auto password = sys::read_text_file(options.password_file, password_bytes_max);
   if (!password)
     return fail(Errc::unauthorized,
                 "cannot read the file of the setting 'password_file': " + password.error().message);
-  if (password->starts_with("\xEF\xBB\xBF")) password->erase(0, 3);
   password->erase(password->find_last_not_of("\r\n") + 1);
   const std::string start = options.connection + (options.connection.ends_with(';') ? "" : ";");
   if (password->find_first_of(";{}=+% ") == std::string::npos) return start + "PWD=" + *password;

@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 
 #include "actors/adapters/common/settings.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/sys/file.hpp"
 
 namespace mainstay::adapters {
 
@@ -19,9 +20,9 @@ constexpr std::size_t password_bytes_max = 1'024;
 
 // The first line of a file. Errors: not_found.
 Result<std::string> read_password(const std::filesystem::path& path) {
-  std::ifstream file{path};
-  std::string line;
-  if (!file || !std::getline(file, line) || line.size() > password_bytes_max)
+  const std::string text = sys::read_text_file(path, limits::mib).value_or("");
+  std::string line = text.substr(0, text.find_first_of("\r\n"));
+  if (text.empty() || line.size() > password_bytes_max)
     return fail(Errc::not_found, "cannot read a password from " + path.string());
   return line;
 }

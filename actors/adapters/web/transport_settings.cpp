@@ -51,8 +51,7 @@ TransportOptions take_transport(Settings& settings, const std::string& directory
 
 Result<std::string> read_secret(const std::string& file) {
   constexpr std::size_t bytes_max = 64U << 10;
-  TRY_ASSIGN(std::string secret, sys::read_file(file, bytes_max));
-  if (secret.starts_with("\xEF\xBB\xBF")) secret.erase(0, 3);
+  TRY_ASSIGN(std::string secret, sys::read_text_file(file, bytes_max));
   while (!secret.empty() && (secret.back() == '\n' || secret.back() == '\r')) secret.pop_back();
   return secret;
 }

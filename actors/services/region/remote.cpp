@@ -40,10 +40,7 @@ RemoteSettings take_remote_settings(DefinitionTable& table) {
 
 // Editors add a byte order mark and a line break.
 Result<std::string> read_link_token(const std::string& file) {
-  TRY_ASSIGN(const std::string content, sys::read_file(file, token_file_bytes_max));
-  std::string_view text = content;
-  if (constexpr std::string_view mark = "\xEF\xBB\xBF"; text.starts_with(mark))
-    text.remove_prefix(mark.size());
+  TRY_ASSIGN(const std::string text, sys::read_text_file(file, token_file_bytes_max));
   const auto is_visible = [](char c) { return c > ' ' && c < '\x7f'; };
   const auto first = std::ranges::find_if(text, is_visible);
   const auto last = std::find_if_not(first, text.end(), is_visible);

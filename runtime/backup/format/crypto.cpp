@@ -61,6 +61,18 @@ std::string digest_of(std::string_view text, const EVP_MD* kind) {
 
 }  // namespace
 
+Result<void> check_algorithms() {
+  const DerivationPtr curve{EVP_PKEY_CTX_new_from_name(nullptr, "X25519", nullptr)};
+  const CipherPtr context{EVP_CIPHER_CTX_new()};
+  if (curve &&
+      EVP_CipherInit_ex(context.get(), EVP_chacha20_poly1305(), nullptr, nullptr, nullptr, 1) == 1)
+    return {};
+  ERR_clear_error();
+  return fail(Errc::invalid_argument,
+              "encrypted backups need X25519 and ChaCha20-Poly1305, which this host's OpenSSL does "
+              "not provide. Activate the provider 'default' in openssl.cnf");
+}
+
 std::string random_bytes(std::size_t count) {
   ASSERT(count % sizeof(std::uint64_t) == 0);
   std::string bytes;

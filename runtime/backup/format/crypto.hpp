@@ -7,11 +7,17 @@
 #include <string>
 #include <string_view>
 
+#include "runtime/base/result.hpp"
+
 namespace mainstay::backup::crypto {
 
 inline constexpr std::size_t key_bytes = 32;    // of X25519, HMAC and ChaCha20-Poly1305 alike
 inline constexpr std::size_t nonce_bytes = 12;  // of ChaCha20-Poly1305
 inline constexpr std::size_t tag_bytes = 16;    // that seal() adds
+
+// Fails if this host's OpenSSL lacks an algorithm of age, as it does in FIPS mode. The functions
+// for X25519 and ChaCha20-Poly1305 require that this check has passed.
+Result<void> check_algorithms();
 
 // From the operating system's generator. REQUIRES: a multiple of 8.
 std::string random_bytes(std::size_t count);

@@ -35,6 +35,7 @@ Result<Recipient> Recipient::parse(std::string_view text) {
     return fail(Errc::invalid_argument,
                 "a private key was given, but a public key (age1…) is required. Copy the public "
                 "key from the comment in the key file");
+  TRY(crypto::check_algorithms());
   const auto point = bytes_of_bech32(recipient_prefix, text);
   if (!point || point->size() != crypto::key_bytes ||
       !crypto::x25519(std::string(crypto::key_bytes, '\x01'), *point))
@@ -53,6 +54,7 @@ SecretKey SecretKey::generate() {
 }
 
 Result<SecretKey> SecretKey::parse(std::string_view text) {
+  TRY(crypto::check_algorithms());
   const auto secret = bytes_of_bech32(secret_prefix, text);
   if (!secret || secret->size() != crypto::key_bytes)
     return fail(Errc::invalid_argument,
@@ -69,6 +71,7 @@ Recipient SecretKey::recipient() const {
 }
 
 Result<void> write_key_file(const sys::Path& path, const SecretKey& key) {
+  TRY(crypto::check_algorithms());
   const std::string content = "# created: " + time_text(sys::system_clock().wall()) +
                               "\n# public key: " + key.recipient().text() + "\n" + key.text() +
                               "\n";
@@ -76,7 +79,7 @@ Result<void> write_key_file(const sys::Path& path, const SecretKey& key) {
 }
 
 Result<std::vector<SecretKey>> read_key_file(const sys::Path& path) {
-  TRY_ASSIGN(const std::string content, sys::read_file(path, key_file_bytes_max));
+  TRY_ASSIGN(const std::string content, sys::read_text_file(path, key_file_bytes_max));
   if (content.starts_with("age-encryption.org/") || content.starts_with("-----BEGIN AGE"))
     return bad_key_file(path, "is encrypted. Decrypt it with `age -d` first");
   std::vector<SecretKey> keys;

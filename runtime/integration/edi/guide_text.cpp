@@ -26,7 +26,7 @@ std::vector<Line> lines_of(std::string_view text) {
     const std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(text.size(), line.size() + 1));
     const std::size_t first = line.find_first_not_of(' ');
-    if (first == std::string_view::npos || line[first] == '#') continue;
+    if (line.find_first_not_of(" \t\r") == std::string_view::npos || line[first] == '#') continue;
     const bool goes_on = !lines.empty() && lines.back().words.back() == "\\";
     if (goes_on) lines.back().words.pop_back();
     if (!goes_on) lines.push_back({number, first / 2, {}});

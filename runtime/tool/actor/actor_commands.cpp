@@ -28,7 +28,7 @@ Result<int> call_actor(Run& run, const ActorOptions& options, bool is_async) {
   TRY_ASSIGN(const std::string target, actor_target(options, "/" + options.method));
   std::string body = "null";
   if (!options.body.empty() || !options.file.empty()) {
-    TRY_ASSIGN(body, value_of(run, options.body, options.file));
+    TRY_ASSIGN(body, json_text_of(run, options.body, options.file));
     TRY(cluster::mail::check_json(body, "body", cluster::mail::body_bytes_max));
   }
   if (run.plan)

@@ -87,7 +87,7 @@ bool is_for(const config::Config& configuration, const std::vector<DeployHost>& 
 }
 
 Result<std::string> token_in(const fs::path& folder) {
-  TRY_ASSIGN(std::string token, sys::read_file(folder / "token", token_bytes_max));
+  TRY_ASSIGN(std::string token, sys::read_text_file(folder / "token", token_bytes_max));
   token.erase(std::min(token.find_last_not_of(" \r\n") + 1, token.size()));
   return token;
 }

@@ -50,7 +50,7 @@ std::string with_toml_option(const std::string& toml, const std::string& section
 Result<bool> update_configuration(const SiteOptions& options, const std::filesystem::path& folder,
                                   const DeployHost& host, const std::string& name) {
   TRY_ASSIGN(const config::Config known, configuration_in(folder, host.node));
-  TRY_ASSIGN(const std::string before, sys::read_file(folder / name, site_file_bytes_max));
+  TRY_ASSIGN(const std::string before, sys::read_text_file(folder / name, site_file_bytes_max));
   const std::size_t place = host.node.value - 1;
   std::string after = before;
   if (!options.priorities.empty() && options.priorities[place] != known.node_priority)
@@ -103,13 +103,13 @@ Result<std::string> region_definition(const SiteOptions& options, const std::str
 Result<void> write_region_link(const SiteOptions& options, const std::filesystem::path& folder,
                                std::vector<std::string>& changed) {
   const auto known = [&folder](const std::string& name) {
-    const auto content = sys::read_file(folder / name, site_file_bytes_max);
+    const auto content = sys::read_text_file(folder / name, site_file_bytes_max);
     return content ? *content : std::string{};
   };
   TRY_ASSIGN(const config::Config first, configuration_in(folder, NodeId{1}));
-  TRY_ASSIGN(const std::string ca, sys::read_file(options.region_ca, site_file_bytes_max));
+  TRY_ASSIGN(const std::string ca, sys::read_text_file(options.region_ca, site_file_bytes_max));
   TRY_ASSIGN(const std::string token,
-             sys::read_file(options.region_token_file, site_file_bytes_max));
+             sys::read_text_file(options.region_token_file, site_file_bytes_max));
   TRY_ASSIGN(const std::string definition,
              region_definition(options, first.services_directory, known("services/region.toml")));
   TRY(sys::make_directory(folder / "services"));
@@ -181,14 +181,14 @@ Result<void> check_site_options(const SiteOptions& options, std::size_t hosts) {
   }
   if (options.region_endpoints.empty()) return {};
   for (const std::string& given : options.region_endpoints) TRY(region_endpoint_of(given));
-  TRY_ASSIGN(const std::string ca, sys::read_file(options.region_ca, site_file_bytes_max));
+  TRY_ASSIGN(const std::string ca, sys::read_text_file(options.region_ca, site_file_bytes_max));
   if (ca.find("BEGIN CERTIFICATE") == std::string::npos ||
       ca.find("PRIVATE KEY") != std::string::npos)
     return fail(Errc::invalid_argument,
                 "--region-ca: " + options.region_ca +
                     " must contain only certificates. Use the file ca.pem of the other region");
   TRY_ASSIGN(const std::string token,
-             sys::read_file(options.region_token_file, site_file_bytes_max));
+             sys::read_text_file(options.region_token_file, site_file_bytes_max));
   if (token.find("mst_") == std::string::npos)
     return fail(
         Errc::invalid_argument,

@@ -32,7 +32,7 @@ std::string preview_text(const json::Value& preview) {
 Result<int> preview_replay(Run& run, const PreviewOptions& options) {
   json::Value request = json::Value::object();
   if (!options.body.empty() || !options.file.empty()) {
-    TRY_ASSIGN(const std::string body, value_of(run, options.body, options.file));
+    TRY_ASSIGN(const std::string body, json_text_of(run, options.body, options.file));
     request.set("body", text(body));
   }
   TRY_ASSIGN(const json::Value preview,

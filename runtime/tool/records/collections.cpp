@@ -87,7 +87,7 @@ Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
 
 Result<int> declare(Run& run, const CollectionOptions& options) {
   if (options.value.empty() && options.file.empty()) return declare_if_absent(run, options);
-  TRY_ASSIGN(const std::string declaration, value_of(run, options.value, options.file));
+  TRY_ASSIGN(const std::string declaration, json_text_of(run, options.value, options.file));
   TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
   if (run.plan) {
     if (!stored) return tell_plan(run, "declare " + options.name);
@@ -105,7 +105,7 @@ Result<int> declare(Run& run, const CollectionOptions& options) {
 }
 
 Result<int> patch_declaration(Run& run, const CollectionOptions& options) {
-  TRY_ASSIGN(const std::string patch, value_of(run, options.value, options.file));
+  TRY_ASSIGN(const std::string patch, json_text_of(run, options.value, options.file));
   TRY_ASSIGN(const json::Value fields, json::parse(patch));
   TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
   TRY_ASSIGN(const auto to, record::changed_declaration(stored, record::declaration_patch(fields)));

@@ -25,7 +25,7 @@ struct LedgerOptions {
 using LedgerOptionsPtr = std::shared_ptr<LedgerOptions>;
 
 Result<int> post(Run& run, const LedgerOptions& options) {
-  TRY_ASSIGN(std::string body, value_of(run, options.value, options.file));
+  TRY_ASSIGN(std::string body, json_text_of(run, options.value, options.file));
   if (run.plan) {
     TRY_ASSIGN(const json::Value value, json::parse(body));
     const std::size_t many = items_at(value, "entries").size();

@@ -120,7 +120,7 @@ void add_record_commands(CLI::App& app, Run& run) {
   on(run, get_command, [&run, options] { return get(run, *options); });
 
   const auto write_value = [&run, options](http::Method method) -> Result<int> {
-    TRY_ASSIGN(std::string value, value_of(run, options->value, options->file));
+    TRY_ASSIGN(std::string value, json_text_of(run, options->value, options->file));
     return write(run, method, *options, std::move(value));
   };
   CLI::App* put_command = record_command(app, "put", "Create or replace a record.", options);

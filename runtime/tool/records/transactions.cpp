@@ -11,7 +11,7 @@ struct TransactionOptions {
 };
 
 Result<int> transact(Run& run, const TransactionOptions& options) {
-  TRY_ASSIGN(std::string body, value_of(run, options.value, options.file));
+  TRY_ASSIGN(std::string body, json_text_of(run, options.value, options.file));
   if (run.plan) {
     TRY_ASSIGN(const json::Value transaction, json::parse(body));
     return tell_plan(

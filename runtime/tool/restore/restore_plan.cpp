@@ -60,9 +60,7 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
 }
 
 Result<RestorePlan> read_restore_plan(const std::string& file, const config::Config& config) {
-  TRY_ASSIGN(std::string content, sys::read_file(file, restore_plan_bytes_max));
-  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
-  if (content.starts_with(byte_order_mark)) content.erase(0, byte_order_mark.size());
+  TRY_ASSIGN(const std::string content, sys::read_text_file(file, restore_plan_bytes_max));
   const auto plan = backup::restore_plan_in(json::parse(content).value_or(json::Value::object()));
   if (!plan)
     return fail(Errc::invalid_argument,
