@@ -6,6 +6,7 @@
 //   applied_test --rewrite  answers the commands in the transcript of this release anew
 //
 // A block is one command: its operation id, conditions ("if …"), actions, then the answer ("= …").
+// A line "by NAME NOTE" gives the command an author.
 // Instead of actions, a block may have a line "region …" (see region_command()). These lines hold
 // for all later blocks:
 //   time N, wait N   set or advance the leader's clock
@@ -23,6 +24,7 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/record/author.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -183,6 +185,9 @@ class Transcript {
       in >> command_.operation;
     } else if (word == "region") {
       command_ = region_command(in);
+    } else if (word == "by") {
+      in >> word;
+      command_.author = encode_author({.name = word, .note = rest_of(in)});
     } else if (word == "if") {
       read_condition(in, command_);
     } else {
@@ -232,6 +237,9 @@ class Transcript {
       const std::string value = clusters_.at(cluster_).value(action.collection, action.key);
       if (!value.empty() && value != action.value.view() && value.size() < 1000)
         text += "= stored " + value + "\n";
+      const auto row = clusters_.at(cluster_).state.find_record(action.collection, action.key);
+      if (const auto author = row ? decode_author(row->author.view()) : std::nullopt)
+        text += "= author " + std::string{author->name} + ": " + std::string{author->note} + "\n";
     }
     return text;
   }

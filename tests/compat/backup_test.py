@@ -8,6 +8,8 @@ import pathlib
 import unittest
 
 from tests.compat.releases import CLUSTER_VERSION, chosen_releases, extract
+from tests.compat.stored_actors import KIND, check_work_continues, install_actors
+from tests.compat.stored_backup import history_of
 from tests.compat.stored_plant import held_by
 from tests.compat.transcript import value_matches
 from tests.system.lab import scratch
@@ -40,6 +42,9 @@ class StoredBackupTest(unittest.TestCase):
         held = json.loads((place / "held.json").read_text(encoding="utf-8"))
         expected = user_data(held["before"][before] if before else held["newest"])
         self.assertTrue(expected["machines"]["records"] and expected["tools"]["balances"])
+        if KIND in expected:
+            install_actors(place / "services")
+            cluster.options["services.directory"] = str(place.resolve() / "services")
         cluster.prepare()
         restore(cluster, place / "repository", place / "recovery.key", *(["--before", before] if before else []))
         cluster.start()
@@ -47,6 +52,10 @@ class StoredBackupTest(unittest.TestCase):
         month = ("--month", held["availability"]["json"]["month"])
         self.assertEqual(held["availability"]["text"], cluster.run_tool("sla", *month))
         self.assertTrue(value_matches(held["availability"]["json"], json.loads(cluster.run_tool("sla", *month, "--json"))))
+        if "history" in held and not before:
+            self.assertEqual(held["history"], history_of(cluster))
+        if KIND in expected:
+            check_work_continues(self, cluster)
         cluster.stop()
 
     def check_catalogue(self, place, cluster, verify):

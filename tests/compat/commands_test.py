@@ -73,6 +73,9 @@ class CommandsTest(unittest.TestCase):
     def test_flows(self):
         self.check("flows")
 
+    def test_actors(self):
+        self.check("actors")
+
     def test_backup(self):
         self.check("backup")
 

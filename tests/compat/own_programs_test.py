@@ -1,6 +1,6 @@
 """Tests that need the programs of the releases themselves. ./check --all builds those programs and runs this module.
 
-    python3 -m tests.compat.own_programs_test --build DIR
+    python3 -m tests.compat.own_programs_test --build DIR [--release RELEASE]
 """
 import functools
 import json
@@ -14,7 +14,7 @@ from contextlib import closing
 from tests.compat.commands_test import check_transcript
 from tests.compat.plant_test import StoredPlantCase
 from tests.compat.regions_test import StoredRegionsCase
-from tests.compat.releases import CLUSTER_VERSION, RELEASED, RELEASES, build_of, releases_with, share_ports
+from tests.compat.releases import CLUSTER_VERSION, RELEASED, RELEASES, build_of, chosen_releases, releases_with, share_ports
 from tests.system.flows import harness
 from tests.system.lab import scratch
 from tests.system.lab.client import Client
@@ -22,10 +22,16 @@ from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.upgrade.release_numbers import THIS_VERSION
 
+CHOSEN = chosen_releases("commit")
+
+
+def chosen_from(first):
+    return [release for release in RELEASES[RELEASES.index(first):] if release in CHOSEN]
+
 
 class ReturnTest(StoredPlantCase):
     def test_the_release_runs_its_plant_again(self):
-        for release in RELEASES:
+        for release in CHOSEN:
             with self.subTest(release=release):
                 factory = self.upgraded(release)
                 self.change_version_and_return(factory)
@@ -41,28 +47,43 @@ class ReturnTest(StoredPlantCase):
 
 class MixedRegionsTest(StoredRegionsCase):
     def test_a_released_region_continues_with_a_current_one(self):
-        for release in releases_with("regions.tar.xz"):
+        for release in chosen_from("0.6.0"):
             for region in ("north", "south"):
                 with self.subTest(release=release, region=region):
                     self.check_pair(release, harness.OPTIONS.build, **{region: build_of(release) / "bin/mainstayd"})
 
 
 class ExamplesTest(unittest.TestCase):
-    """The last release's examples run with today's programs. Only their addresses, paths, secrets and intervals are adapted."""
+    """A release's examples run with today's programs. Only their addresses, paths, secrets and intervals are adapted."""
 
-    def setUp(self):
+    def copy_source(self, release):
         self.place = pathlib.Path(self.enterContext(scratch.directory("examples"))).resolve()
-        for folder in ("clients/demo", "config", "tests/system"):
-            shutil.copytree(build_of(RELEASES[-1]).parents[1] / folder, self.place / folder)
+        for folder in ("clients", "config", "docs", "tests/system"):
+            shutil.copytree(build_of(release).parents[1] / folder, self.place / folder)
+
+    def check_modules(self, first, *modules):
+        for release in chosen_from(first):
+            self.copy_source(release)
+            share_ports(self.place)
+            for module in modules:
+                with self.subTest(module, release=release):
+                    subprocess.run([sys.executable, "-B", "-m", f"tests.system.{module}", "--build",
+                                    pathlib.Path(harness.OPTIONS.build).resolve()], cwd=self.place, check=True)
 
     def test_the_example_adapters_pass_the_tests_of_their_release(self):
-        share_ports(self.place)
-        for module in ("examples_test", "erp_mocks_test", "configuration_test"):
-            with self.subTest(module):
-                subprocess.run([sys.executable, "-B", "-m", f"tests.system.examples.{module}", "--build",
-                                pathlib.Path(harness.OPTIONS.build).resolve()], cwd=self.place, check=True)
+        self.check_modules("0.6.0", "examples.examples_test", "examples.erp_mocks_test", "examples.configuration_test")
+
+    def test_the_example_actors_pass_the_tests_of_their_release(self):
+        self.check_modules("0.7.0", "actor_examples.examples_test")
 
     def test_the_example_services_of_the_release_run(self):
+        for release in chosen_from("0.6.0"):
+            with self.subTest(release=release):
+                self.copy_source(release)
+                self.check_services()
+            self.doCleanups()
+
+    def check_services(self):
         services = self.place / "config/examples/services"
         cluster = Cluster(self.place / "cluster", nodes=1, build=harness.OPTIONS.build, options={"services.directory": str(services)})
         self.addCleanup(cluster.stop)
@@ -88,7 +109,7 @@ class MixedTransferTest(unittest.TestCase):
     def check_transfer(self, senders, receiver):
         """Node 3 runs the program `receiver` and has lost its disk. The other nodes run `senders`."""
         directory = self.enterContext(scratch.directory("mixed-transfer"))
-        cluster = Cluster(directory, build=build_of(RELEASES[0]), options={"storage.snapshot_entries": 100})
+        cluster = Cluster(directory, build=build_of(CHOSEN[0]), options={"storage.snapshot_entries": 100})
         self.addCleanup(cluster.stop)
         cluster.start()
         cluster.declare("parts")
@@ -111,7 +132,7 @@ class MixedTransferTest(unittest.TestCase):
 
     def test_a_released_node_and_a_current_one_exchange_snapshot_files(self):
         current = pathlib.Path(harness.OPTIONS.build).resolve() / "bin/mainstayd"
-        for release in RELEASES:
+        for release in CHOSEN:
             released = build_of(release) / "bin/mainstayd"
             for senders, receiver in ((current, released), (released, current)):
                 with self.subTest(senders=senders, receiver=receiver):
@@ -119,15 +140,22 @@ class MixedTransferTest(unittest.TestCase):
                 self.doCleanups()
 
 
-# A released tool reads backups and describes upgrade plans by itself, and knows no cluster version after its own. The cluster is therefore
-# set to the tool's version before the commands that start with these words. The command ENDS_PLANS gets the newest version again.
+# These are the limits of older tools that docs/upgrade.md lists:
+# - A tool reads only backups of the cluster versions that it knows, so those transcripts run as before a finalization.
+#   tests/system/upgrade/released_tool_test.py checks how the tool fails afterwards.
+# - Tools before 0.7.0 also need their own version for plans. The command ENDS_PLANS gets the newest version again.
+# - The 0.7.0 tool plans at the newest version, but adds a step to a downgrade between two later releases.
 BEGINS_BACKUPS = "mainstay backup keygen --out recovery.key >"
-BEGIN_PLANS = ("mainstay upgrade check --to 9.0.1 >", "mainstay upgrade run --to 9.0.1 --plan", "mainstay downgrade --to 9.0.0 --plan")
+PLANS_DOWNGRADE = "mainstay downgrade --to 9.0.0 --plan"
+BEGIN_PLANS = ("mainstay upgrade check --to 9.0.1 >", "mainstay upgrade run --to 9.0.1 --plan", PLANS_DOWNGRADE)
 ENDS_PLANS = "mainstay upgrade check --to 9.9.9"
 
 
-def set_version_if_needed(tool, scene, step):
-    if scene.cluster is None or not step.command.startswith((BEGINS_BACKUPS, *BEGIN_PLANS, ENDS_PLANS)):
+def apply_limits(tool, scene, step):
+    if (tool, step.command) == ("0.7.0", PLANS_DOWNGRADE):
+        step.lines[0] = step.lines[0].replace("would ", "would lower the cluster version to 4, … of which 0 lose data; then ")
+    plans = (*BEGIN_PLANS, ENDS_PLANS) if CLUSTER_VERSION[tool] < 4 else ()
+    if scene.cluster is None or not step.command.startswith((BEGINS_BACKUPS, *plans)):
         return
     version = THIS_VERSION if step.command == ENDS_PLANS else CLUSTER_VERSION[tool]
     with closing(Client(scene.cluster.endpoints)) as client:
@@ -147,14 +175,14 @@ class ReleasedToolTest(unittest.TestCase):
 
     def test_the_transcripts_are_true_of_the_release(self):
         for release, name in self.transcripts():
-            if name != "upgrade":  # It needs the lab daemon, which a release does not include.
+            if release in CHOSEN and name != "upgrade":  # It needs the lab daemon, which a release does not include.
                 check_transcript(self, release, name, build_of(release), build_of(release))
 
     def test_the_released_tool_works_with_current_nodes(self):
         for release, name in self.transcripts():
-            for tool in RELEASES[RELEASES.index(release):]:
+            for tool in chosen_from(release):
                 with self.subTest(tool=tool):
-                    prepare = functools.partial(set_version_if_needed, tool)
+                    prepare = functools.partial(apply_limits, tool)
                     check_transcript(self, release, name, build_of(tool), harness.OPTIONS.build, prepare)
 
 

@@ -13,6 +13,7 @@ import unittest
 from contextlib import closing
 
 from tests.compat.releases import CLUSTER_VERSION, chosen_releases, unpack_source
+from tests.compat.stored_actors import KIND, check_work_continues
 from tests.compat.stored_plant import ORDERS, Held, StoredCluster, claim_port, held_by, unpack
 from tests.system.flows import harness
 from tests.system.flows.harness import OPTIONS, Factory
@@ -110,6 +111,8 @@ class StoredPlantCase(unittest.TestCase):
             printed = subprocess.check_output([sys.executable, "-B", "-c", CLIENT_JOB, *factory.cluster.endpoints], text=True,
                                               cwd=f"{source}/clients/python/src", timeout=60 * SLOWNESS)
         self.assertEqual("AB-1 2\n", printed)
+        if KIND in factory.held:
+            check_work_continues(self, factory.cluster)
 
 
 class StoredPlantTest(StoredPlantCase):

@@ -9,6 +9,7 @@ import unittest
 
 from tests.compat.plant_test import differences
 from tests.compat.releases import chosen_releases, extract
+from tests.compat.stored_actors import KIND, check_work_continues, install_actors
 from tests.compat.stored_regions import StoredRegions, receive, shown_by
 from tests.compat.transcript import value_matches
 from tests.system.lab import scratch
@@ -30,8 +31,11 @@ class StoredRegionsCase(unittest.TestCase):
         pair = StoredRegions(place, build, held["first_port"])
         self.addCleanup(pair.stop)
         (pair.north.services / "backup.toml").unlink()  # The repository from which south joined is not stored.
+        has_actors = KIND in held["north"]["collections"]
         pair.cut()
         for region in pair.both:
+            if has_actors:
+                install_actors(region.services)
             region.daemon = daemons.get(region.region, region.daemon)
             region.token = held["admin_token"]
             region.token_file.write_text(held["link_token"], encoding="ascii")
@@ -44,6 +48,12 @@ class StoredRegionsCase(unittest.TestCase):
             self.check_merged(region, pair.peer_of(region))
         [conflict] = held["south"]["conflicts"]
         self.check_continues(pair, conflict["id"])
+        if has_actors:  # South finishes the work that north has accepted.
+            wait_until(lambda: pair.north.run_tool("region", "hand-over", "--dry-run", check=False).returncode == 0, PATIENCE_SECONDS,
+                       "south can run the actors")
+            pair.north.give_homes("hand-over")
+            wait_until(lambda: pair.south.status()["is_primary"], PATIENCE_SECONDS, "south is the primary")
+            check_work_continues(self, pair.south)
         self.doCleanups()
 
     def check_holds(self, region, held):

@@ -7,6 +7,7 @@ import time
 
 from tests.compat.releases import unpack_source
 from tests.compat.transcript import step_matches
+from tests.system.alerts.receivers import WebServer
 from tests.system.lab import scratch
 from tests.system.lab.cluster import PATIENT_ELECTIONS, Cluster
 from tests.system.lab.process import SLOWNESS, Process, free_ports, wait_until
@@ -137,6 +138,12 @@ class Flows(Scene):
         self.cluster.start_node(1)
         self.cluster.wait_ready()
 
+    def define_alerts(self):
+        pager = WebServer()
+        self.cleanups.callback(pager.close)
+        definition = f'[channels.pager]\nkind = "webhook"\nurl = "{pager.url("webhook")}"\n'
+        (self.place / "services/alerts.conf").write_text(definition, encoding="utf-8")
+
     def open_backup(self):
         """Serves the newest backup at the address $UNUSED, and writes the output of that command to open.log."""
         command = 'exec mainstay restore open --from backups --identity recovery.key --listen "$UNUSED"'
@@ -156,4 +163,4 @@ class Upgrade(Scene):
 
 
 SCENES = {"offline": Scene, "records": Records, "members": Members, "flows": Flows, "backup": Flows, "upgrade": Upgrade,
-          "zones": Zones, "regions": Pair}
+          "zones": Zones, "regions": Pair, "actors": Flows}

@@ -11,6 +11,7 @@ import tarfile
 import time
 
 from tests.compat.releases import RELEASED
+from tests.compat.stored_actors import install_actors, leave_work
 from tests.compat.stored_plant import held_by, write_more
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups
@@ -27,6 +28,10 @@ def change_records(cluster, round_name):
     entry = {"id": round_name, "quantity": "0.125", "tool": "SAW", "from": {"place": "SHOP"}, "to": {"place": "H2"}}
     cluster.run_tool("ledger", "post", "tools", json.dumps(entry))
     return before
+
+
+def history_of(cluster):
+    return [json.loads(line) for line in cluster.run_tool("history", "machines", "M/1", "--authors", "--json").splitlines()]
 
 
 def measure_availability(cluster):
@@ -49,11 +54,13 @@ def make(build, release):
         cluster = Cluster(home / "cluster", nodes=1, build=build)
         backups = Backups(home / "backup", cluster)
         (backups.directory / "services/levels.toml").write_text('kind = "service-levels"\n', encoding="utf-8")
+        install_actors(backups.directory / "services")
         try:
             cluster.start()
             availability = measure_availability(cluster)
             backups.wait_restorable(time.time())
             write_more(cluster)
+            leave_work(cluster)
             cluster.run_tool("backup", "run", "--full", "--wait")
             before = {"after-full": change_records(cluster, "after-full")}
             backups.wait_restorable(time.time())
@@ -61,7 +68,7 @@ def make(build, release):
             change_records(cluster, "first-after-differential")
             before["after-differential"] = change_records(cluster, "after-differential")
             backups.wait_restorable(time.time())
-            held = {"newest": held_by(cluster, 1), "before": before, "availability": availability}
+            held = {"newest": held_by(cluster, 1), "before": before, "availability": availability, "history": history_of(cluster)}
         finally:
             cluster.stop()
         (backups.directory / "held.json").write_text(json.dumps(held, ensure_ascii=False, sort_keys=True), encoding="utf-8")

@@ -12,6 +12,7 @@ import tarfile
 import typing
 
 from tests.compat.releases import RELEASED, extract
+from tests.compat.stored_actors import install_actors, leave_work
 from tests.system.flows.harness import Factory, HubView
 from tests.system.lab import scratch
 from tests.system.lab.client import Answer, Client
@@ -21,7 +22,7 @@ from tests.system.lab.process import SLOWNESS, STORED_PORTS, _reserve, wait_unti
 HOME = "/srv/plant"  # stands in the stored configuration where the directory was
 ORDERS = 12
 # Not stored: what is made anew, or says nothing.
-LEFT_OUT = ("certs", ".in-use", "evidence")
+LEFT_OUT = ("certs", ".in-use", "evidence", "__pycache__")
 LOW_PORTS = range(1024, 2048)  # free_ports() never draws these.
 
 Held = dict[str, typing.Any]
@@ -37,19 +38,21 @@ def claim_port(port: int) -> int:
 
 
 def held_by(cluster: Cluster, node: int) -> Held:
-    """What a node shows of every collection: the declaration, each record with its version, revision and value, each balance."""
+    """What a node shows of every collection: the declaration, each record with its version, revision, value and author, each balance."""
     client = cluster.client([node])
     get = functools.partial(client.request, "GET", headers=cluster.authorization())
     found: Held = {}
+    knows_authors = not get("/v1/cluster").json()["release"].startswith(("0.5.", "0.6."))
+    query = "?limit=1000&authors=true" if knows_authors else "?limit=1000"
     for row in get("/v1/collections").json()["collections"]:
         name = row["name"]
         declared = get(f"/v1/collections/{name}").json()
         found[name] = {"declaration": declared["declaration"]}
         if declared["declaration"].get("kind") == "ledger":
-            found[name]["entries"] = pages(get, f"/v1/collections/{name}/entries", "entries", "id")
+            found[name]["entries"] = pages(get, f"/v1/collections/{name}/entries{query}", "entries", "id")
             found[name]["balances"] = balances(get, name)
         else:
-            found[name]["records"] = pages(get, f"/v1/collections/{name}/records", "records", "key")
+            found[name]["records"] = pages(get, f"/v1/collections/{name}/records{query}", "records", "key")
     client.close()
     return found
 
@@ -58,7 +61,7 @@ def pages(get: Get, path: str, member: str, key: str) -> Held:
     found: Held = {}
     after = ""
     while True:
-        page = get(f"{path}?limit=1000&after={quoted(after)}").json()
+        page = get(f"{path}&after={quoted(after)}").json()
         found |= {row[key]: row for row in page[member]}
         after = page.get("next")
         if not after:
@@ -88,7 +91,7 @@ def write_more(cluster: Cluster) -> None:
     client = Client(cluster.endpoints)
 
     def ask(method: str, path: str, body: object, status: int = 0) -> None:
-        answer = client.request(method, path, None if body is None else json.dumps(body))
+        answer = client.request(method, path, None if body is None else json.dumps(body), {"Mainstay-Note": quoted("盘点 7")})
         if status and answer.status != status or not status and answer.status >= 300:
             raise RuntimeError(f"{method} {path}: {answer.status} {answer.body!r}")
     schema = {"type": "object", "required": ["name"],
@@ -117,9 +120,13 @@ def make(build: str, release: str, first_port: int) -> None:
         for node, port in zip(factory.cluster.ids, range(first_port, first_port + 6, 2)):
             factory.cluster.set_ports(node, api=claim_port(port), peer=claim_port(port + 1))
         factory.hub = HubView(factory.cluster.endpoints)
+        services = pathlib.Path(place).resolve() / "services"
+        install_actors(services)
+        factory.cluster.options["services.directory"] = str(services)
         factory.start()
         try:
             write_more(factory.cluster)
+            leave_work(factory.cluster)
             factory.wait_settled()
             wait_until(lambda: len({json.dumps(held_by(factory.cluster, node), sort_keys=True) for node in factory.cluster.ids}) == 1, 30,
                        "three nodes that hold the same")

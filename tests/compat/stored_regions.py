@@ -11,6 +11,7 @@ import pathlib
 import tarfile
 
 from tests.compat.releases import RELEASED
+from tests.compat.stored_actors import install_actors, leave_work
 from tests.compat.stored_plant import claim_port, held_by
 from tests.system.lab import scratch
 from tests.system.lab.regions import MARKERS, Regions
@@ -75,9 +76,12 @@ def make(build, release, first_port):
     with scratch.directory("stored") as place:
         home = pathlib.Path(place)
         pair = StoredRegions(home, build, first_port)
+        for region in pair.both:
+            install_actors(region.services)
         try:
             pair.start()
             token = pair.north.make_token("admin")
+            leave_work(pair.north)
             write_shared(pair)
             write_unsent(pair)
             held = {"first_port": first_port, "admin_token": token, "link_token": pair.north.token_file.read_text(encoding="ascii"),

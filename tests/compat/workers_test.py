@@ -5,6 +5,7 @@ import pathlib
 import tarfile
 import unittest
 
+from tests.compat.stored_actors import WORKERS
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.process import wait_until
@@ -12,7 +13,6 @@ from tests.system.upgrade.hosts import GOOD, Hosts
 from tests.system.upgrade.regions_test import CURRENT
 
 OPTIONS = argparse.Namespace(build="build/check")
-WORKERS = pathlib.Path(__file__).resolve().parent / "workers"
 NEXT = "99.0.0"
 
 
