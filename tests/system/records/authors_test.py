@@ -186,7 +186,7 @@ class MixedClusterTest(AuthorsCase):
         self.cluster.start_node(node)
         self.cluster.wait_ready(PATIENCE)
 
-    def test_the_previous_release_imports_files_with_authors(self):
+    def test_a_release_without_authors_imports_files_with_authors(self):
         self.make_cluster(1)
         self.start()
         self.admin.collection("parts").put("P", {"n": 1})
@@ -198,7 +198,7 @@ class MixedClusterTest(AuthorsCase):
             self.cluster.run_tool("import", name, self.place / f"{name}.ndjson")
             self.assertEqual({"n": 1}, self.admin.collection(name).get("P").value)
 
-    def test_the_previous_release_shares_a_cluster_whose_rows_have_authors(self):
+    def test_a_release_without_authors_shares_a_cluster_whose_rows_have_authors(self):
         old = build_of("0.6.0") / "bin/mainstayd"
         self.make_cluster(3)
         self.start()

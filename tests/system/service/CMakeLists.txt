@@ -4,7 +4,10 @@ if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND 
   set_tests_properties(system_service_test system_service_containment_test PROPERTIES FIXTURES_REQUIRED installed_package)
   add_library(careless_service MODULE careless.cpp)
   target_link_libraries(careless_service PRIVATE mainstay_options mainstay_actors_kit mainstay_integration)
+  mainstay_use_pch(careless_service actors size)
   mainstay_system_test(system_supervision_test MODULE tests.system.service.supervision_test EACH_CASE LABELS system)
   mainstay_system_test(released_library_test MODULE tests.system.service.released_library_test EACH_CASE LABELS released)
+  mainstay_system_test(released_library_test.0.6.0 MODULE tests.system.service.released_library_test ARGS --release 0.6.0 EACH_CASE
+                       LABELS released)
 endif()
 mainstay_system_test(system_service_levels_test MODULE tests.system.service.levels_test TIMED LABELS system)

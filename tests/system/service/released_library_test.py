@@ -1,10 +1,10 @@
-"""The real 0.6.0 runs a user's service library, is upgraded, and returns."""
+"""A real release runs a user's service library, is upgraded, and returns. The option --release chooses it."""
 import shutil
 import time
 
 from clients.demo.plant.plant import Plant
 from tests.compat.backup_test import user_data
-from tests.compat.releases import CLUSTER_VERSION, build_of
+from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
 from tests.compat.stored_plant import held_by
 from tests.system.flows.harness import EXAMPLES, OWN_COLLECTIONS, Factory
 from tests.system.flows.hub_view import HubView
@@ -18,7 +18,7 @@ from tests.system.upgrade.release_numbers import THIS_VERSION
 
 from .careless import OPTIONS, CarelessCase, wait
 
-OLD = "0.6.0"
+OLD = chosen_releases("commit")[-1]
 
 
 class ReleasedLibraryTest(CarelessCase):

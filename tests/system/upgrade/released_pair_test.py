@@ -1,13 +1,13 @@
-"""A pair of regions with an adapter goes from the real 0.6.0 to this tree, rolls back, and also returns after finalizing.
+"""A pair of regions with an adapter goes from a real release to this tree, rolls back, and also returns after finalizing.
 
-    python3 -m tests.system.upgrade.released_pair_test --build DIR
+    python3 -m tests.system.upgrade.released_pair_test --build DIR [--release RELEASE]
 """
 import argparse
 import json
 import pathlib
 import unittest
 
-from tests.compat.releases import build_of
+from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
 from tests.system.lab import scratch
 from tests.system.lab.backups import restore
 from tests.system.lab.cases import run_tests
@@ -20,7 +20,8 @@ from .regions_test import CURRENT, QUICKLY
 from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD, OLD_VERSION = "0.6.0", 3
+OLD = chosen_releases("commit")[-1]
+OLD_VERSION, RESETS = CLUSTER_VERSION[OLD], OLD == "0.6.0"
 WARNING = "resets the standard collections"
 ADAPTER = """kind = "file"
 [settings]
@@ -104,7 +105,7 @@ class ReleasedPairTest(unittest.TestCase):
         self.told(self.north, "collection", "patch", "recipes", '{"retention": {"history_hours": 9000}}')
         for region in self.both:
             for more in (["--dry-run"], []):
-                self.assertIn(WARNING, self.told(region, "upgrade", "rollback", *more))
+                self.assertEqual(RESETS, WARNING in self.told(region, "upgrade", "rollback", *more))
             self.wait_ended(region)
         self.check_works(OLD, OLD_VERSION)
         self.assertEqual(9000, self.declared("recipes")["retention"]["history_hours"])
@@ -119,7 +120,7 @@ class ReleasedPairTest(unittest.TestCase):
         self.assertIn("from the other region", self.told(self.south, "downgrade", "--to", OLD, "--accept-gap", "--dry-run"))
         self.assertEqual(200, self.north.call_patiently("POST", "/v1/cluster/version", {"to": OLD_VERSION}).status)
         for region in self.both:
-            self.assertIn(WARNING, self.told(region, "downgrade", "--to", OLD, *QUICKLY))
+            self.assertEqual(RESETS, WARNING in self.told(region, "downgrade", "--to", OLD, *QUICKLY))
             self.told(region, "upgrade", "finalize")
             self.pair.wait_caught_up()
         self.check_works(OLD, OLD_VERSION)

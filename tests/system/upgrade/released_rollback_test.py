@@ -1,6 +1,6 @@
-"""The real 0.6.0 returns by itself although alerts are defined, and reads what this release has written.
+"""A real release returns by itself although alerts are defined, and reads what this release has written.
 
-    python3 -m tests.system.upgrade.released_rollback_test --build DIR
+    python3 -m tests.system.upgrade.released_rollback_test --build DIR [--release RELEASE]
 """
 import argparse
 import json
@@ -10,7 +10,7 @@ import unittest
 from contextlib import closing
 
 from clients.demo.plant.files import write_whole
-from tests.compat.releases import build_of
+from tests.compat.releases import build_of, chosen_releases
 from tests.system.alerts.receivers import WebServer
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups, restore
@@ -23,7 +23,7 @@ from .hosts import Hosts
 from .regions_test import CURRENT
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD = "0.6.0"
+OLD = chosen_releases("commit")[-1]
 PATIENCE = 300 * SLOWNESS
 
 

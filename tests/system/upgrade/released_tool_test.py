@@ -1,0 +1,94 @@
+"""The previous release's tool plans and performs every step of an upgrade, at the cluster version that the steps themselves leave.
+
+    python3 -m tests.system.upgrade.released_tool_test --build DIR
+"""
+import argparse
+import pathlib
+import time
+import unittest
+
+from tests.compat.releases import CLUSTER_VERSION, RELEASES, build_of
+from tests.compat.transcript import text_matches
+from tests.system.lab import scratch
+from tests.system.lab.backups import Backups
+from tests.system.lab.cases import run_tests
+from tests.system.lab.process import SLOWNESS, wait_until
+
+from .hosts import GOOD, Hosts
+from .regions_test import CURRENT, NEW
+from .release_numbers import THIS_VERSION
+
+OPTIONS = argparse.Namespace(build="build/check")
+OLD = RELEASES[-1]
+OLD_VERSION = CLUSTER_VERSION[OLD]
+PATIENCE = 300 * SLOWNESS
+LOWERS = f"lower the cluster version to {OLD_VERSION}, which rewrites up to <n> records and old versions, of which 0 lose data"
+
+
+class ReleasedToolTest(unittest.TestCase):
+    def setUp(self):
+        place = pathlib.Path(self.enterContext(scratch.directory("released-tool"))).resolve()
+        builds = {OLD: build_of(OLD), CURRENT: pathlib.Path(OPTIONS.build).resolve()}
+        programs = {release: f'exec "{build}/bin/mainstayd" "$@"' for release, build in builds.items()}
+        self.hosts = self.enterContext(Hosts(place / "cluster", OPTIONS.build, {**programs, NEW: GOOD}))
+        self.cluster, self.release = self.hosts.cluster, OLD
+        self.cluster.tool = builds[OLD] / "bin/mainstay"
+        self.backups = Backups(place, self.cluster)
+        self.hosts.start()
+
+    def step(self, words, plan, state, release, version):
+        printed = self.cluster.run_tool(*words, "--dry-run")
+        self.assertTrue(text_matches(f"would {plan}\n", printed), f"{words}: {printed}")
+        self.cluster.run_tool(*words, seconds=PATIENCE)
+
+        def has_arrived():
+            status = self.hosts.status()
+            return status["upgrade"]["state"] == state and all(
+                node.get("ready_since") and (node["release"], node["stored"]) == (release, version) for node in status["nodes"])
+        wait_until(has_arrived, PATIENCE, lambda: f"{state} with {release} and version {version}: {self.hosts.status()}")
+        self.release = release
+
+    def move(self, command, first_step, to, version):
+        self.hosts.wait_able(to)
+        self.step((*command.split(), "--to", to, "--watch", "1s", "--wait"),
+                  f"{first_step}; then take all nodes from release {self.release} to {to}, in the order <n> <n> <n>",
+                  "soaking", to, version)
+
+    def upgrade(self, to, version):
+        self.move("upgrade run", f"rehearse release {to} on node <n>", to, version)
+
+    def finalize(self, version):
+        self.step(("upgrade", "finalize"), "finalize the upgrade…", "ended", self.release, version)
+
+    def roll_back(self, to, version):
+        self.step(("upgrade", "rollback"), "roll all nodes back…", "ended", to, version)
+
+    def restore_new_backup(self):
+        self.backups.wait_restorable(time.time(), 120)
+        self.cluster.run_tool("backup", "run", "--full", "--wait")
+        return self.cluster.run_tool("restore", "plan", "--from", self.backups.repository, "--identity", self.backups.key,
+                                     "--nodes", 1, "--out", "-", check=False)
+
+    def test_it_upgrades_rolls_back_finalizes_and_downgrades(self):
+        self.upgrade(CURRENT, OLD_VERSION)
+        self.roll_back(OLD, OLD_VERSION)
+        self.upgrade(CURRENT, OLD_VERSION)
+        self.restore_new_backup().check_returncode()
+        self.finalize(THIS_VERSION)
+        refused = self.restore_new_backup()
+        self.assertNotEqual(0, refused.returncode, "the tool must not fall back to an older backup")
+        self.assertIn("(wrong_version)", refused.stderr)
+
+        self.upgrade(NEW, THIS_VERSION)
+        self.finalize(THIS_VERSION)
+        # As docs/upgrade.md says, the tool announces a step that the cluster does not take.
+        self.move("downgrade", LOWERS, CURRENT, THIS_VERSION)
+        self.finalize(THIS_VERSION)
+
+        self.move("downgrade", LOWERS, OLD, OLD_VERSION)
+        self.finalize(OLD_VERSION)
+        self.restore_new_backup().check_returncode()
+
+
+if __name__ == "__main__":
+    run_tests(OPTIONS)
