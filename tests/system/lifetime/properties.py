@@ -149,8 +149,7 @@ def changed_settings(world, site):
 def declarations_are_as_set(world):
     for site in world.current_sites():
         for collection, path, found in changed_settings(world, site):
-            if collection == "recipes" or not world.has("old-release"):  # Release 0.6.0 resets the standard collections.
-                yield f"{collection} {path}", f"it was set to {world.model.settings[collection, path]}, but {site.name} has {found}"
+            yield f"{collection} {path}", f"it was set to {world.model.settings[collection, path]}, but {site.name} has {found}"
 
 
 @check(SETTINGS)
@@ -169,7 +168,7 @@ def delivered_means_delivered(world):
                 yield f"trace of {number}", f"it says done, but the depot has {world.depot.order(number)} instead of {order}"
 
 
-@check(TRUE, "!shop-paused !old-release")
+@check(TRUE, "!shop-paused")
 def unusable_files_are_visible(world):
     for number, name in world.model.bad_files.items():
         if not is_reported(world, name) and name not in json.dumps(world.site.ask("/v1/adapters/shop")):
@@ -178,7 +177,7 @@ def unusable_files_are_visible(world):
             yield name, f"the trace does not admit that {number} may be in this file"
 
 
-@check(TRUE, "!old-release", audit_only=True)
+@check(TRUE, audit_only=True)
 def a_recall_finds_every_shipment(world):
     lots = {}
     for number, shipment in world.plant.store.all("wms", "shipment", "shipped"):

@@ -10,7 +10,6 @@ from ..sequence import event
 from ..site import record_path
 from .application import SAFE
 
-RUNNING = "actors !old-release"
 ACTOR_KINDS = ("order", "packing")
 
 
@@ -32,7 +31,7 @@ def place(world, key):
     return world.request("POST", f"/v1/actors/order/{key}/place", world.model.reservations[key].request, {"Idempotency-Key": key}).json()
 
 
-@event(f"{SAFE} !actors !old-release", sets="actors", weight=6)
+@event(f"{SAFE} !actors", sets="actors", weight=6)
 def deploy_actors(world, dice):
     for request in shop_setup("BOLT", "RECALLED"):
         world.request(*request)
@@ -43,7 +42,7 @@ def deploy_actors(world, dice):
     call_actors(world, dice)
 
 
-@event(f"{SAFE} {RUNNING}")
+@event(f"{SAFE} actors")
 def call_actors(world, dice):
     """Retries recent calls, and places orders that expire at once, overnight and after weeks."""
     reservations = world.model.reservations
@@ -57,7 +56,7 @@ def call_actors(world, dice):
         reservations[key].reply = place(world, key)
 
 
-@event(f"{SAFE} {RUNNING}")
+@event(f"{SAFE} actors")
 def pay_actors(world, dice):
     """Leaves out the orders whose payment would race with their timer."""
     for key, known in world.model.reservations.items():
@@ -71,7 +70,7 @@ def pay_actors(world, dice):
             world.request("PUT", record_path("payments", key), {"order": key})
 
 
-@event(f"{SAFE} {RUNNING} !soaking", weight=0.5)
+@event(f"{SAFE} actors !soaking", weight=0.5)
 def worker_crashes(world, dice):
     kind, site = dice.choice(ACTOR_KINDS), world.site
     pay_actors(world, dice)
@@ -81,7 +80,7 @@ def worker_crashes(world, dice):
     return kind
 
 
-@check(AGREE, RUNNING)
+@check(AGREE, "actors")
 def each_turn_counts_once(world):
     for site in world.current_sites():
         states, refunds, expected = site.records("order"), site.records("refunds"), collections.Counter()
@@ -98,7 +97,7 @@ def each_turn_counts_once(world):
                 yield f"{status} stock", f"it should be {expected[status]}, but {site.name} has {found}"
 
 
-@check(RECOVERS, RUNNING)
+@check(RECOVERS, "actors")
 def actors_have_no_dead_letters(world):
     for kind in ACTOR_KINDS:
         for letter in world.site.ask(f"/v1/services/{kind}/letters")["letters"]:

@@ -48,13 +48,11 @@ def set_conflict_rule(world, dice):
 @event(SAFE, weight=3)
 def lengthen_history(world, dice):
     collection = dice.choice(["recipes", "recipes", "orders"])
-    if world.has("old-version"):  # Before cluster version 4, the period applies only to later changes.
-        world.model.history.clear()
     days = 20 if world.model.history_hours(collection) < 20 * 24 else 7 * 365
     return change_declaration(world, collection, "retention/history_hours", days * 24)
 
 
-@event("!old-release")
+@event()
 def add_export(world, dice):
     collection = dice.choice(["items", "locations", "shipments"])
     world.model.exports.add(collection)
@@ -95,7 +93,7 @@ def rotate_token(world, _, **lifetime):
         world.request("DELETE", f"/v1/tokens/{token['id']}")
 
 
-@event(f"{SAFE} !old-release", weight=0.5)
+@event(SAFE, weight=0.5)
 def token_nears_expiry(world, dice):
     rotate_token(world, dice, expires=f"{datetime.datetime.fromtimestamp(world.clock.now() + HOUR, datetime.UTC):%Y-%m-%dT%H:%M:%SZ}")
 

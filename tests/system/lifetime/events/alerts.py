@@ -1,4 +1,4 @@
-"""The plant sends alerts to a webhook. The previous release sends none, but must run with the definition in place."""
+"""The plant sends alerts to a webhook."""
 import contextlib
 import time
 
@@ -22,7 +22,7 @@ def define_alerts(world, dice):
     return language
 
 
-@event("alerting !old-release !link-cut !peer-down !repository-away")
+@event("alerting !link-cut !peer-down !repository-away")
 def token_raises_an_alert(world, _):
     """The administrator revokes the token after the alert has arrived, and is told that the problem has ended."""
     name = f"scanner-{next(world.numbers)}"
@@ -36,7 +36,7 @@ def token_raises_an_alert(world, _):
     world.expect(HEARD, lambda: [(name, "the alert is not resolved")] if is_open() else [])
 
 
-@check(HEARD, "alerting !old-release")
+@check(HEARD, "alerting")
 def findings_are_sent(world):
     for site in world.current_sites():
         told = world.pager.open_alerts(site.name)

@@ -6,7 +6,7 @@ from ..sequence import event
 from .application import SAFE
 
 
-@check(TRUE, "!old-release", audit_only=True)
+@check(TRUE, audit_only=True)
 def answers_equal_the_plants_books(world):
     for site in world.sites:
         with world.plant.lock:
@@ -14,7 +14,7 @@ def answers_equal_the_plants_books(world):
         yield from found
 
 
-@check(TRUE, "!old-release")
+@check(TRUE)
 def the_shops_confirmed_orders_are_open(world):
     expected = {f"shop/{number}" for number, order in shop_orders(world.site).items()
                 if order.status == "confirmed" and any(order.quantities)}
@@ -24,7 +24,7 @@ def the_shops_confirmed_orders_are_open(world):
         yield "open orders", f"the list is wrong about {sorted(found ^ expected)}"
 
 
-@event(f"{SAFE} !old-release", weight=0.3)
+@event(SAFE, weight=0.3)
 def close_month(world, dice):
     """Posts an entry on each side of a past midnight in Shanghai. Its lot names the quantity that the month must show from now on."""
     item, quantity = f"P-{next(world.numbers)}", str(dice.randint(1, 99))
@@ -36,7 +36,7 @@ def close_month(world, dice):
     return item
 
 
-@check(TRUE, "!old-release")
+@check(TRUE)
 def closed_months_stay(world):
     for site in world.current_sites():
         if answer := site.ask("/v1/stock?ledger=spares&at=2020-01&zone=Asia/Shanghai"):

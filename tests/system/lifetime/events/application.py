@@ -8,8 +8,6 @@ from ..site import record_path
 from ..world import RECIPES
 from .business import change_order, place_order, sell
 
-# Release 0.6.0 drops an edit if the export's key stays the same.
-EDITS_ARE_SENT = "revisions|!old-release"
 SAFE = "!link-cut !peer-down !repository-away"
 WITHDRAWALS_SURVIVE = "two-regions|!repository-away"
 WITHDRAWAL = {"quantity": "1", "from": {"location": "STORE"}, "to": {"location": "LINE"}}
@@ -36,7 +34,7 @@ def edit_order(world, dice, edit, from_history=False):
     return f"{number} {after}"
 
 
-@event(EDITS_ARE_SENT, sets="needs-repair", weight=3)
+@event(sets="needs-repair", weight=3)
 def correct_order(world, dice):
     def correct(path, current):
         value = current.json()
@@ -46,14 +44,14 @@ def correct_order(world, dice):
     return edit_order(world, dice, correct)
 
 
-@event(EDITS_ARE_SENT, sets="needs-repair")
+@event(sets="needs-repair")
 def delete_order(world, dice):
     def delete(path, _):
         world.request("DELETE", path)
     return edit_order(world, dice, delete)
 
 
-@event(EDITS_ARE_SENT, sets="needs-repair", weight=2)
+@event(sets="needs-repair", weight=2)
 def restore_order(world, dice):
     def restore(path, current):
         value = current.json() if current.status == 200 else None
@@ -66,7 +64,7 @@ def restore_order(world, dice):
     return edit_order(world, dice, restore, from_history=True)
 
 
-@event(f"{SAFE} !old-release")
+@event(SAFE)
 def clean_up(world, dice):
     """Deletes the receipt of a purchase that the ERP has closed."""
     receipts = {("receipts", f"wms/R-{number}") for number, _ in world.plant.store.all("erp", "purchase", "closed")}
@@ -79,7 +77,7 @@ def clean_up(world, dice):
     return receipt[1]
 
 
-@event("!old-release !link-cut")
+@event("!link-cut")
 def declare_at_start(world, _):
     world.request("PUT", "/v1/collections/recipes", RECIPES)
 
@@ -91,8 +89,7 @@ def write_recipe(world, key, site):
     if record.value and world.is_safe() and not record.tolerated and not record.disputed:
         model.history[key, record.value] = world.clock.now()
     record.write(batch, world.is_safe())
-    if not world.has("old-version"):
-        model.etags[key][batch] = answer.headers["ETag"]
+    model.etags[key][batch] = answer.headers["ETag"]
 
 
 @event(weight=2)
@@ -147,7 +144,7 @@ def fence_writes(world, _):
             world.model.replacements += 1
 
 
-@event(EDITS_ARE_SENT, sets="needs-repair", weight=6)
+@event(sets="needs-repair", weight=6)
 def busy_hour(world, dice):
     """A little of all daily work, so that most outages and disasters meet each kind of write."""
     for work in (sell, change_order, place_order, correct_order, correct_order, edit_recipe, edit_recipe):
@@ -157,7 +154,7 @@ def busy_hour(world, dice):
         withdraw_tool(world, dice)
 
 
-@event("!old-release", weight=2)
+@event(weight=2)
 def follow_feed(world, _):
     """Updates a copy of the recipes from the change feed, and reloads it when the cluster says so."""
     model = world.model

@@ -5,10 +5,9 @@ from ..site import quote, record_path
 from .application import SAFE
 
 ADMIN = {"kind": "token", "name": "bootstrap"}
-NEVER_OLD = "!old-version !finalized"
 
 
-@event(f"{SAFE} !old-version", weight=2)
+@event(SAFE, weight=2)
 def approve(world, dice):
     """An application writes an approval with a token that is then revoked, and an operator may delete the approval."""
     world.request("PUT", "/v1/collections/approvals", {"retention": {"history_hours": 87600}})
@@ -31,7 +30,7 @@ def authors_of(site, collection, key):
     return [version.get("author") for version in (site.ask(f"{record_path(collection, key)}/history") or {"versions": []})["versions"]]
 
 
-@check(STAYS, "!old-release")
+@check(STAYS)
 def approvals_keep_their_authors(world):
     for site in world.current_sites():
         for key, expected in world.model.authors.items():
@@ -39,7 +38,7 @@ def approvals_keep_their_authors(world):
                 yield f"authors of {key}", f"they should be {expected}, but {site.name} has {found}"
 
 
-@check(TRUE, NEVER_OLD, audit_only=True)
+@check(TRUE, audit_only=True)
 def orders_name_who_wrote_them(world):
     of_shop = [{"kind": "adapter", "name": "shop"}, ADMIN, {**ADMIN, "via": "shop"}]
     writers = {("orders", f"shop/{number}"): of_shop for number in shop_orders(world.site)}

@@ -46,7 +46,7 @@ def reopen_order(world, dice):
     return revise(world, dice, ["draft", "cancelled"], lambda order: order._replace(status="confirmed"))
 
 
-@event("no-sequence !old-release", sets="needs-repair")
+@event("no-sequence", sets="needs-repair")
 def reopen_without_sequence(world, dice):
     for record in world.model.orders.values():
         if record.value and record.value.status == "cancelled":
@@ -67,7 +67,7 @@ def send_wrong_unit(world, dice):
     return send_bad_file(world, dice, "order", lambda text: text.replace('"pcs"', '"dozen"'))
 
 
-@event("!old-release", sets="needs-repair", weight=0.5)
+@event(sets="needs-repair", weight=0.5)
 def send_truncated_file(world, dice):
     return send_bad_file(world, dice, "order", lambda text: text[:-10] + "\n")
 

@@ -9,7 +9,7 @@ from ..sequence import event
 from ..site import record_path
 
 
-@event("!old-release", weight=0.5)
+@event(weight=0.5)
 def try_sample_order(world, dice):
     number, order = f"SAMPLE-{next(world.numbers)}", Order("confirmed", (dice.randint(1, 99),))
     sample = {"name": f"order-{number}.json", "content": base64.b64encode(Shop.text(number, 1, order).encode()).decode()}

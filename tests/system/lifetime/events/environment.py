@@ -74,7 +74,7 @@ def repository_returns(world, _):
         world.model.all_is_safe()
 
 
-@event("depot-lookup !old-release !depot-away !depot-paused !shop-paused")
+@event("depot-lookup !depot-away !depot-paused !shop-paused")
 def gateway_fails(world, dice):
     """The depot books an order and restarts. Meanwhile, its gateway responds in its place."""
     world.depot.gateway_errors = [502, 404]
@@ -82,7 +82,7 @@ def gateway_fails(world, dice):
     world.wait(lambda: not world.depot.gateway_errors and not world.site.ask("/v1/adapters/depot")["out"]["pending"], "the order is sent")
 
 
-@event("one-node !repository-away !soaking !old-release")
+@event("one-node !repository-away !soaking")
 def disk_runs_low(world, _):
     """A reserve that exceeds the disk stands for a full disk. The operator takes a backup, and then enlarges the disk."""
     cluster = world.site.cluster

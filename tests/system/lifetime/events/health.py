@@ -4,7 +4,7 @@ import re
 from ..properties import TRUE, check
 
 
-@check(TRUE, needs="!old-release")
+@check(TRUE)
 def diagnosis_matches_the_data_at_risk(world):
     exposure = world.site.ask("/v1/recovery")["exposure"]
     diagnosis = world.site.ask("/v1/doctor?strict=true")
@@ -15,7 +15,7 @@ def diagnosis_matches_the_data_at_risk(world):
         yield "backup", "the diagnosis calls a protected backup late"
 
 
-@check(TRUE, needs="!old-release")
+@check(TRUE)
 def metrics_count_the_dead_letters(world):
     text = world.site.call("GET", "/metrics").body.decode()
     shown = dict(re.findall(r'^mainstay_adapter_dead_letters\{adapter="(.*)"\} (\d+)$', text, re.MULTILINE))

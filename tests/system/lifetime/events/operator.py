@@ -54,7 +54,7 @@ def resume_depot(world, _):
     switch(world, "depot", "resume")
 
 
-@event("!old-release", weight=2)
+@event(weight=2)
 def resync(world, dice):
     adapters = ["shop", dice.choice(["erp", "mes", "wms"])]
     for adapter in adapters:

@@ -7,7 +7,7 @@ from .application import SAFE, write_recipe
 from .business import place_order
 
 
-@event(f"{SAFE} !old-release", weight=0.3)
+@event(SAFE, weight=0.3)
 def overload(world, dice):
     """The usual checks then show that the adapters, the backup and the region link have lost nothing."""
     collection = f"flood-{next(world.numbers)}"

@@ -9,8 +9,7 @@ from ..sequence import event
 from .application import SAFE
 from .operator import switch
 
-ALLOWED = f"{SAFE} !old-version !finalized"
-FLOWING = f"{ALLOWED} {DEPOT_WORKS} !shop-paused"
+FLOWING = f"{SAFE} {DEPOT_WORKS} !shop-paused"
 
 
 def deliver(world, number):
@@ -41,13 +40,13 @@ def purge_during_pause(world, dice):
     return purge_order(world, dice, pause=True)
 
 
-@event(f"{ALLOWED} !shop-paused")
+@event(f"{SAFE} !shop-paused")
 def deliver_purged_again(world, _):
     for number in world.model.purged:
         deliver(world, number)
 
 
-@event(ALLOWED)
+@event(SAFE)
 def shrink_operations(world, dice):
     age = dice.choice(["1s", "1d"])
     for adapter in ("depot", "erp", "mes", "wms"):

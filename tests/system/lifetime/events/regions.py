@@ -33,7 +33,7 @@ def standby_fails(world, _):
     world.standby.cluster.kill_all()
 
 
-@event("two-regions !peer-down !definitions-differ !old-version", sets="peer-down needs-repair taken-over", weight=4)
+@event("two-regions !peer-down !definitions-differ", sets="peer-down needs-repair taken-over", weight=4)
 def take_over(world, _):
     """The primary fails. If the link was cut, the standby lacks the writes of that time."""
     world.wait_replicated()
@@ -60,7 +60,7 @@ def hand_over(world, _):
     return f"to {world.site.name}"
 
 
-@event("two-regions link-cut|peer-down|definitions-differ !old-release")
+@event("two-regions link-cut|peer-down|definitions-differ")
 def hand_over_by_mistake(world, _):
     """The peer cannot do the work, so the primary must keep it."""
     if world.is_apart():

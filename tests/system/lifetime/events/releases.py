@@ -1,12 +1,11 @@
 """Moves between the previous release and this one. The flag `old-release` means that the previous release runs, and `old-version` that
-its cluster version applies. Events that meet a known fault of that release exclude these flags."""
+its cluster version applies. Events that need this release, or that read data which it may have written, exclude these flags."""
 import shutil
 
-from ..properties import changed_settings
 from ..sequence import event
 from ..world import Stuck, release_of
 
-RELEASED_CLUSTER_VERSION = 3
+RELEASED_CLUSTER_VERSION = 4
 # The upgrade checklist asks for a healthy cluster.
 HEALTHY = "!node-down !link-cut !peer-down !repository-away !depot-away !system-away !depot-paused !shop-paused"
 
@@ -42,16 +41,8 @@ def remove_new_release(world):
 
 @event(f"old-release {HEALTHY}", sets="soaking", clears="old-release", weight=8)
 def upgrade(world, _):
-    def forget_reset_settings():
-        for collection, path, _ in list(changed_settings(world, world.site)):
-            if collection != "recipes":
-                del world.model.settings[collection, path]
-        return True
-    world.wait(forget_reset_settings, "the declarations are read")
     world.install(world.build)
     move(world, world.build, "upgrade", "run")
-    if not world.has("one-node"):  # A node with the old release may have started an adapter meanwhile.
-        world.wait(forget_reset_settings, "the declarations are read")
 
 
 @event(f"soaking {HEALTHY}", sets="old-release", clears="soaking", weight=4)
@@ -74,4 +65,3 @@ def downgrade(world, _):
     move(world, world.released, "downgrade")
     finalize_all(world, world.released)
     remove_new_release(world)
-    world.model.etags.clear()

@@ -4,7 +4,7 @@ from ..sequence import event
 from .application import SAFE
 
 
-@event(f"{SAFE} !old-release", weight=0.3)
+@event(SAFE, weight=0.3)
 def import_report(world, dice):
     collection, first, second = f"report-{next(world.numbers)}", dice.randint(1, 99), dice.randint(1, 99)
     path, file = f"/v1/collections/{collection}", world.directory / f"{collection}.csv"

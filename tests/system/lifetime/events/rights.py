@@ -1,4 +1,4 @@
-"""Inspectors get narrow rights through a token or a sign-in. The previous release grants less of them, and never more."""
+"""Inspectors get narrow rights through a token or a sign-in."""
 import contextlib
 import datetime
 import json
@@ -17,7 +17,7 @@ def bearer(token):
     return {"Authorization": f"Bearer {token['token']}"}
 
 
-@event(f"{SAFE} !old-release", weight=0.5)
+@event(SAFE, weight=0.5)
 def grant_narrow_rights(world, _):
     """The new application starts by repeating the declaration of its collection."""
     def create():
@@ -28,7 +28,7 @@ def grant_narrow_rights(world, _):
     world.request("PUT", "/v1/collections/recipes", world.read("/v1/collections/recipes")["declaration"], bearer(token))
 
 
-@event(f"{SAFE} !old-release")
+@event(SAFE)
 def change_shift(world, dice):
     """The last inspector signs out, and the next one signs in at any site."""
     for token in world.model.inspectors:
@@ -48,8 +48,7 @@ def change_shift(world, dice):
 
 @check(EXACT)
 def inspectors_have_their_rights(world):
-    added = 403 if world.has("old-release") else 200
-    requests = {"GET /v1/collections/recipes": 200, "GET /v1/collections/tools/balances": added, "GET /v1/audit?limit=1": added,
+    requests = {"GET /v1/collections/recipes": 200, "GET /v1/collections/tools/balances": 200, "GET /v1/audit?limit=1": 200,
                 "POST /v1/collections/tools/entries": 403, "GET /v1/collections/count_decisions": 403}
     for token in world.model.inspectors[-3:]:
         expired = token["expires"] and datetime.datetime.fromisoformat(token["expires"]).timestamp() <= world.clock.now()

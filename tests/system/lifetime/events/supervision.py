@@ -22,7 +22,7 @@ def service_hangs(world, _):
     definition.unlink()
 
 
-@check(TRUE, "!old-release", audit_only=True)
+@check(TRUE, audit_only=True)
 def tree_shows_what_runs(world):
     for node in world.site.ask("/v1/nodes")["nodes"]:
         shown = {actor["name"] for actor in (node["report"] or {}).get("actors", [])}
