@@ -47,8 +47,8 @@ void tell_release_warnings(Run& run, const std::string& from, const std::string&
 }
 
 // Prints the warnings for a downgrade, and returns a node's plan for it. Only a node knows the
-// versions of the other region and of releases after this tool's. Its plan needs a higher role than
-// a check, so the result can be empty.
+// versions of the other region and of releases after this tool's. The result is empty if the token
+// may not request a plan.
 std::string preview_downgrade(Run& run, const std::string& from, const std::string& to) {
   if (!upgrade::is_older(to, from)) return "";
   const json::Value yes = json::Value::boolean(true);

@@ -386,7 +386,7 @@ Result<int> replay(Run& run, const FlowOptions& options) {
 }
 
 Result<int> edit(Run& run, const FlowOptions& options) {
-  TRY_ASSIGN(const std::string content, value_of(run, options.body, options.file));
+  TRY_ASSIGN(const std::string content, json_text_of(run, options.body, options.file));
   json::Value body = json::Value::object({{"body", text(content)}});
   add(body, "content_type", options.content_type);
   return change(run, options, http::Method::put, letter_target(options), body,
