@@ -1,15 +1,17 @@
 cmake_minimum_required(VERSION 3.25)
+include(config/cmake/MainstayCompiler.cmake)
 # C only for the checks of imported packages (CapnProto looks for libatomic in C).
-project(mainstay VERSION 0.7.0 DESCRIPTION "Actor-based runtime for operational records" LANGUAGES C CXX)
+project(mainstay VERSION 0.8.0 DESCRIPTION "Actor-based runtime for operational records" LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/config/cmake")
 
 option(MAINSTAY_TESTS "Build the tests" ON)
-option(MAINSTAY_BENCH "Build the benchmarks" ON)
+option(MAINSTAY_STAGES "Also register the tests of the further stages of ./check" OFF)
+option(MAINSTAY_BENCH "Build the benchmarks" OFF)
 option(MAINSTAY_FUZZ "Build the fuzzers (clang only)" OFF)
 option(MAINSTAY_COVERAGE "Count which lines the tests reach (clang only)" OFF)
 option(MAINSTAY_MUTANTS "Compile the planted bugs of tests/sim/mutants.def in (never install such a build)" OFF)
-option(MAINSTAY_NEXT "Build the test release 0.8.0 instead, which knows a later cluster version (tests/next)" OFF)
+option(MAINSTAY_NEXT "Build the test release 0.9.0 instead, which knows a later cluster version (tests/next)" OFF)
 set(MAINSTAY_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address,undefined' or 'thread'")
 
 set(MAINSTAY_KNOWN_FORMS versions/known_forms.cpp)
@@ -17,9 +19,11 @@ if(MAINSTAY_NEXT)
   include(tests/next/CMakeLists.txt)
 endif()
 
-include(MainstaySettings)     # language level, warnings, sanitizers, ccache, linker
+include(MainstaySettings)     # language level, warnings, hardening, sanitizers, ccache, linker
 include(MainstayDependencies) # one target per outside library
-include(MainstayTargets)      # mainstay_library(), precompiled headers
+include(MainstayCaf)          # CAF with hardening and with the thread sanitizer
+include(MainstayOptimization) # optimization levels, precompiled headers
+include(MainstayTargets)      # mainstay_library()
 
 if(MAINSTAY_TESTS)
   enable_testing()

@@ -24,7 +24,10 @@ step() {
 
 packages_of() {
   local group
-  for group in "$@"; do awk -v group="$group" '$1 == group { print $2 }' "$top/.ci/packages"; done
+  for group in "$@"; do
+    awk -v group="$group" -v here="$(this_system 2>/dev/null)" '$1 == group && (NF == 2 || $3 " " $4 == here) { print $2 }' \
+      "$top/.ci/packages"
+  done
 }
 
 installed() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]; }

@@ -10,7 +10,7 @@ all_stages=(
   "full         the tests of flows, backups and records at their full size"
   "tidy         clang-tidy of every file"
   "integration  adapters and backups against a real database, broker, ERP, S3 and SFTP server"
-  "asan         clang with ASan and UBSan, coverage by unit tests, and the fuzzers"
+  "asan         ASan and UBSan, also under torture and overload, coverage by unit tests, and the fuzzers"
   "tsan         the thread sanitizer"
   "coverage     coverage by the tests with real processes"
   "packages     the Debian packages and the container image"
@@ -90,7 +90,7 @@ build_once() {
   if $built; then return; fi
   step "packages" ensure_packages build check
   ensure_tools
-  step "configure" configure build/check -DMAINSTAY_TESTS=ON -DMAINSTAY_BENCH=ON
+  step "configure" configure build/check -DMAINSTAY_TESTS=ON -DMAINSTAY_STAGES=ON -DMAINSTAY_BENCH=ON
   step "build" build_in build/check
   built=true
 }
@@ -137,10 +137,12 @@ stage_asan() {
   step "clang with ASan, UBSan and coverage: tests" address_sanitizer_tests
   step "coverage by unit tests" reaches build/asan 90
   step "clang with ASan and UBSan: tests with real processes" address_sanitizer_system_tests
-  step "fuzz smoke" run_tests build/asan -L fuzz
+  step "clang with ASan and UBSan: torture, overload and lifetime" sanitized build/asan run_tests build/asan -L soak -j 1
+  step "fuzz smoke" sanitized build/asan run_tests build/asan -L fuzz
 }
 
 stage_tsan() {
+  step "packages of --all" ensure_packages all
   step "TSan: build" thread_sanitizer_build
   step "TSan: tests" thread_sanitizer_tests
 }
@@ -176,7 +178,7 @@ stage_upgrades() {
 }
 
 stage_lifetime() {
-  step "the previous release" released_daemon 0.6.0 "$(<tests/compat/released/0.6.0/commit)"
+  step "the previous release" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
   step "lifetime tests" run_group lifetime
 }
 

@@ -90,12 +90,13 @@ leave_services_off() {
 
 # --- clang-tidy ---
 
-# A build directory for clang-tidy alone: without precompiled headers, which clang cannot read from gcc; and with the plugin that makes it
+# A build directory for clang-tidy alone: without precompiled headers, which hide missing includes; and with the plugin that makes it
 # faster.
 tidy_directory() {
   local llvm
   llvm=$(dirname "$(dirname "$(readlink -f "$(command -v clang-tidy)")")")
-  configure build/tidy -DMAINSTAY_PCH=OFF -DCMAKE_UNITY_BUILD=OFF && build_in build/tidy --target mainstay_generated || return 1
+  configure build/tidy -DMAINSTAY_PCH=OFF -DCMAKE_UNITY_BUILD=OFF -DMAINSTAY_BENCH=ON &&
+    build_in build/tidy --target mainstay_generated || return 1
   [ build/tidy/own.so -nt config/cmake/tidy_own.cpp ] ||
     g++ -std=c++17 -O1 -fno-rtti -fPIC -shared -isystem "$llvm/include" config/cmake/tidy_own.cpp -o build/tidy/own.so
 }
@@ -104,12 +105,15 @@ tidy_directory() {
 tidy_files() { .ci/tidy build/tidy "$(jobs)"; }
 
 # Prints the C++ files that differ from the commit in .ci/tidy-base, up to which clang-tidy has passed. A clone cannot tell where a
-# submission began, so the tree records it. Without that commit, every file counts as changed.
+# submission began, so the tree records it. A shallow clone compares with its oldest commit instead.
 changed_files() {
-  git -C "$top" diff --name-only --diff-filter=d "$(<"$top/.ci/tidy-base")" -- '*.cpp' '*.hpp' '*.def' 2>/dev/null || {
-    cpp_files
-    return
-  }
+  local base
+  base=$(<"$top/.ci/tidy-base")
+  if ! git -C "$top" cat-file -e "$base" 2>/dev/null; then
+    say "clang-tidy needs the git history back to ${base:0:8} to find all changed files. To check every file: ./check --stage tidy" >&2
+    base=$(git -C "$top" rev-list --max-parents=0 --max-count=1 HEAD 2>/dev/null) || return 0
+  fi
+  git -C "$top" diff --name-only --diff-filter=d "$base" -- '*.cpp' '*.hpp' '*.def'
   git -C "$top" ls-files --others --exclude-standard -- '*.cpp' '*.hpp'
 }
 
@@ -132,10 +136,10 @@ one_of() {
   say "^($*)(\\.|\$)"
 }
 
-# One build with clang for its warnings, the sanitizers, the fuzzers and the coverage: each alone would cost as much.
+# One build with clang for the sanitizers, the fuzzers and the coverage: each alone would cost as much.
 address_sanitizer_build() {
   configure build/asan -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_SANITIZE=address,undefined -DMAINSTAY_FUZZ=ON \
-    -DMAINSTAY_COVERAGE=ON -DMAINSTAY_BENCH=OFF && build_in build/asan
+    -DMAINSTAY_COVERAGE=ON -DMAINSTAY_STAGES=ON && build_in build/asan
 }
 
 # sanitized DIR COMMAND...: runs it; what a sanitizer reports meanwhile, in whatever process, is shown and fails it.
@@ -166,7 +170,7 @@ address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R 
 
 # Without sanitizers, which would make hours of all tests with real processes; and only the programs that these start.
 coverage_build() {
-  configure build/coverage -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_COVERAGE=ON -DMAINSTAY_BENCH=OFF &&
+  configure build/coverage -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_COVERAGE=ON -DMAINSTAY_STAGES=ON &&
     build_in build/coverage --target {runtime,runtime/daemon,runtime/tool,actors,tests/harness,tests/system}/all mainstay-sim
 }
 
@@ -188,20 +192,21 @@ reaches() {
 }
 
 # Only what has threads: actors, HTTP, TLS, the stores, and real nodes.
-threaded_tests=(actor_{adapter_host,admin,gateway,kit,metrics,node,peer_link,replica,storage}_test http_test store_test tls_test)
-threaded_system_tests=(records_feed_test)
+threaded_tests=(actor_{adapter_host,admin,backup,gateway,kit,metrics,node,peer_link,replica,service_host,storage,upgrade}_test
+  alert_channels_test http_test oidc_test store_test tls_test)
+threaded_system_tests=(planted_faults_test records_feed_test system_actors_test.calls_messages_timers_and_changes_work_through_every_node
+  system_faults_test.a_node_far_behind_is_fed_a_snapshot system_backup_service_test.the_moment_before_a_bad_operation)
 
 thread_sanitizer_build() {
-  configure build/tsan -DMAINSTAY_BENCH=OFF -DMAINSTAY_SANITIZE=thread &&
-    build_in build/tsan --target "${threaded_tests[@]}" mainstayd mainstayd-lab mainstay
+  configure build/tsan -DMAINSTAY_STAGES=ON -DMAINSTAY_SANITIZE=thread &&
+    build_in build/tsan --target "${threaded_tests[@]}" planted_faults probe_actor mainstayd mainstayd-lab mainstay
 }
 
 # The sanitizer needs the addresses of the program at their usual place: without randomization, where that can be switched off.
 thread_sanitizer_tests() {
   local tests
   tests=$(one_of "${threaded_tests[@]}" "${threaded_system_tests[@]}")
-  # Thousands of frames are thousands of reports from inside CAF, each looked up before it is suppressed. Churn takes minutes.
-  local -x GTEST_FILTER='-*thousands_of_frames*:*holds_the_sender_to_its_credit:Churn.*'
+  local -x GTEST_FILTER='-Churn.*' # These cases take minutes.
   if setarch -R true 2>/dev/null; then
     setarch -R bash -c 'top=$1 test_results=$3 && . "$top/.ci/setup.sh" && . "$top/.ci/steps.sh" && . "$top/.ci/tests.sh" &&
       sanitized build/tsan run_tests build/tsan -R "$2"' - "$top" "$tests" "$test_results"

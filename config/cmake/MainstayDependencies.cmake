@@ -3,7 +3,7 @@
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
-find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json url)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 # Its package looks for libatomic by a test that compiles as C alone; the compiler of C++ brings that library, too.
 get_property(mainstay_languages GLOBAL PROPERTY ENABLED_LANGUAGES)
 if(NOT C IN_LIST mainstay_languages)

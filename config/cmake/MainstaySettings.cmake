@@ -1,4 +1,4 @@
-# Language level, warnings, sanitizers, compiler cache and linker: what every target of the project shares.
+# Language level, warnings, hardening, sanitizers, compiler cache and linker: what every target of the project shares.
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
@@ -8,15 +8,22 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "Build type" FORCE)
 endif()
-# -O2 without NDEBUG: assertions stay on in release builds. -g1 keeps line numbers at a fraction of the link time. Sanitizers find the same
-# with less, which compiles sooner: clang needs about 60 % of the time for -O0, and only the thread sanitizer is too slow then.
+# Without NDEBUG, assertions stay on in release builds. -g1 keeps line numbers at a fraction of the link time.
+# MainstayOptimization.cmake lowers the level of some targets in the default build type.
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
-if(MAINSTAY_SANITIZE STREQUAL "thread")
+if(MAINSTAY_SANITIZE OR MAINSTAY_COVERAGE)
   set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O1 -g1")
-elseif(MAINSTAY_SANITIZE)
-  set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O0 -g1")
-elseif(MAINSTAY_COVERAGE)
-  set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O1 -g1")
+endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_options(-fdebug-default-version=4) # Debian 12's Valgrind and dwz cannot read clang's DWARF 5.
+endif()
+
+# Hardening: an overwritten stack or an index outside a container ends the process instead of corrupting data.
+add_compile_options(-fstack-protector-strong -D_GLIBCXX_ASSERTIONS)
+# Fortification needs the optimizer, and would hide calls from the sanitizers. Some compilers define the macro themselves.
+if(NOT MAINSTAY_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+  add_compile_options("SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2")
 endif()
 
 find_program(MAINSTAY_CCACHE ccache)
@@ -24,7 +31,7 @@ if(MAINSTAY_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # Precompiled headers are only cacheable with these sloppiness settings (ccache manual, "Precompiled headers").
   set(CMAKE_CXX_COMPILER_LAUNCHER
       ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-      CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${MAINSTAY_CCACHE})
+      CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_PCH_EXTSUM=1 ${MAINSTAY_CCACHE})
 endif()
 
 # Unity builds include sources by their absolute path. Keeping that path out of __FILE__ lets clones in other directories share the cache.
@@ -44,9 +51,9 @@ if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
 
-# Warnings are errors only with the compilers that the project is checked with, so that a newer compiler's warnings do not stop a build.
+# Warnings are errors only with the compiler that the project is checked with, so that another compiler's warnings do not stop a build.
 set(checked_compiler OFF)
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 14)\\.")
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^Clang 14\\.")
   set(checked_compiler ON)
 endif()
 option(MAINSTAY_WERROR "Treat compiler warnings as errors" ${checked_compiler})
@@ -65,14 +72,17 @@ elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(mainstay_options INTERFACE -Wshadow=local -Wno-subobject-linkage)
 endif()
 if(MAINSTAY_PCH)
+  # A precompiled header needs the same flags as its users, and some outside libraries bring -pthread along.
+  add_compile_options(-pthread)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # Keeps the precompiled header visible in preprocessed text, else ccache cannot hash it (ccache manual, "Precompiled headers").
     target_compile_options(mainstay_options INTERFACE -fpch-preprocess)
   else()
-    # clang wants the same flags of all users, and some outside libraries bring -pthread along; ccache wants no time in what it hashes.
-    add_compile_options(-pthread "SHELL:-Xclang -fno-pch-timestamp")
+    add_compile_options("SHELL:-Xclang -fno-pch-timestamp") # ccache wants no time in what it hashes.
+    # CMake would also name its generated header by an absolute path, which keeps clones from sharing the cache. See mainstay_use_pch.
+    set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
   endif()
-  # A target with flags of its own (a sanitizer, say) falls back to the plain headers instead of failing.
+  # With gcc, a target with flags of its own falls back to the plain headers instead of failing.
   set(CMAKE_PCH_WARN_INVALID OFF)
 endif()
 if(MAINSTAY_MUTANTS)
@@ -92,12 +102,10 @@ endif()
 if(MAINSTAY_SANITIZE)
   add_compile_options(-fsanitize=${MAINSTAY_SANITIZE} -fno-sanitize-recover=all)
   if(MAINSTAY_SANITIZE MATCHES undefined)
-    # CAF 0.17 binds a reference to the empty tuple of an actor without arguments (init_fun_factory.hpp);
-    # a real use of a null is a crash anyway.
-    add_compile_options(-fno-sanitize=null)
+    add_compile_options(-fsanitize-recover=null) # The report fails the stage, and a real use of the pointer crashes anyway.
   endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # gcc 12 takes instrumented code for out of bounds (std::string inside Result); the plain build still fails on it.
+    # gcc 12 takes instrumented code for out of bounds (std::string inside Result).
     add_compile_options(-Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread -Wno-maybe-uninitialized)
     # Asio's fences; the thread sanitizer cannot see them, but no data is shared by them alone here.
     add_compile_options(-Wno-tsan)

@@ -1,6 +1,7 @@
-# mainstay_library(NAME [SOURCES ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
+# mainstay_library(NAME [SOURCES ...] [UNOPTIMIZED ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
 #   One static library per folder. NAME is the folder's layer name (base, consensus, actors_kit ...), the target mainstay_<NAME>,
 #   for users of the package mainstay::<NAME>. Includes are written from the top of the tree: "runtime/base/result.hpp".
+#   UNOPTIMIZED lists further sources, which never handle bulk data (MainstayOptimization.cmake).
 # mainstay_fuzzer(NAME [SOURCES ...] [DEPENDS ...])
 #   One libFuzzer program (only with MAINSTAY_FUZZ); ctest runs it for a short while, on the corpus in corpus/<NAME> if there is one.
 # mainstay_mutants_library(TARGET LAYERS ... [SOURCES ...])
@@ -13,58 +14,29 @@ set(MAINSTAY_INSTALL_TARGETS "" CACHE INTERNAL "")
 add_custom_target(mainstay_generated)
 add_custom_target(mainstay_fuzzers)
 
-# One precompiled header a kind of target, shared by all of that kind: the outside headers that nearly each of them includes anyway. Our own
-# are left out, so that a change to one rebuilds only who uses it. The flags must be those of the users, hence -fPIE for programs.
-set(MAINSTAY_STD_HEADERS <algorithm> <array> <chrono> <functional> <map> <memory> <optional> <string> <string_view> <unordered_map>
-                         <utility> <variant> <vector>)
-
-# Instrumented builds keep their own level: the thread sanitizer is too slow without optimization.
-set(MAINSTAY_TEST_OPTIMIZATION -O0)
-if(MAINSTAY_SANITIZE OR MAINSTAY_COVERAGE)
-  set(MAINSTAY_TEST_OPTIMIZATION "")
-endif()
-
-function(mainstay_pch KIND)
-  cmake_parse_arguments(ARG "PROGRAM" "" "HEADERS;DEPENDS" ${ARGN})
-  if(NOT MAINSTAY_PCH)
-    return()
-  endif()
-  set(target mainstay_pch_${KIND})
-  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_SOURCE_DIR}/config/cmake/pch.cpp)
-  target_link_libraries(${target} PRIVATE mainstay_options ${ARG_DEPENDS})
-  if(ARG_PROGRAM)
-    set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-    target_compile_options(${target} PRIVATE -fPIE ${MAINSTAY_TEST_OPTIMIZATION})
-  endif()
-  target_precompile_headers(${target} PRIVATE ${MAINSTAY_STD_HEADERS} ${ARG_HEADERS})
-endfunction()
-
-function(mainstay_use_pch TARGET KIND)
-  if(MAINSTAY_PCH)
-    target_precompile_headers(${TARGET} REUSE_FROM mainstay_pch_${KIND})
-  endif()
-endfunction()
-
-mainstay_pch(runtime HEADERS <tl/expected.hpp> DEPENDS tl::expected)
-mainstay_pch(actors HEADERS <tl/expected.hpp> <caf/all.hpp> DEPENDS tl::expected mainstay_caf)
-if(MAINSTAY_TESTS)
-  mainstay_pch(runtime_test PROGRAM HEADERS <tl/expected.hpp> <gmock/gmock.h> <gtest/gtest.h> DEPENDS tl::expected GTest::gmock)
-  mainstay_pch(actors_test PROGRAM HEADERS <tl/expected.hpp> <gmock/gmock.h> <gtest/gtest.h> <caf/all.hpp>
-               DEPENDS tl::expected GTest::gmock mainstay_caf)
-endif()
-
 function(mainstay_library NAME)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPENDS;PRIVATE_DEPENDS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SOURCES;UNOPTIMIZED;DEPENDS;PRIVATE_DEPENDS" ${ARGN})
   set(target mainstay_${NAME})
   if(ARG_SOURCES)
     add_library(${target} STATIC ${ARG_SOURCES})
     set(scope PUBLIC)
     target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:mainstay_options> ${ARG_PRIVATE_DEPENDS})
-    # Adapters are plain classes, without actors.
-    if(NAME MATCHES "^actors_" AND NOT NAME MATCHES "^actors_adapters_")
-      mainstay_use_pch(${target} actors)
+    set(kind runtime)
+    if(NAME STREQUAL "tool")
+      set(kind tool)
+    elseif(NAME MATCHES "^actors_" AND NOT NAME MATCHES "^actors_adapters_") # Adapters are plain classes, without actors.
+      set(kind actors)
+    endif()
+    if(NAME IN_LIST MAINSTAY_REQUEST_LAYERS)
+      mainstay_use_pch(${target} ${kind} speed)
     else()
-      mainstay_use_pch(${target} runtime)
+      mainstay_use_pch(${target} ${kind} size)
+    endif()
+    if(ARG_UNOPTIMIZED)
+      add_library(${target}_unoptimized OBJECT ${ARG_UNOPTIMIZED})
+      target_link_libraries(${target}_unoptimized PRIVATE mainstay_options ${ARG_DEPENDS} ${ARG_PRIVATE_DEPENDS})
+      mainstay_use_pch(${target}_unoptimized ${kind})
+      target_sources(${target} PRIVATE $<TARGET_OBJECTS:${target}_unoptimized>)
     endif()
   else()
     add_library(${target} INTERFACE)

@@ -1,4 +1,5 @@
-# Registers tests with ctest. A test's labels decide in which stage of ./check it runs (.ci/tests.sh).
+# Registers tests with ctest. A test's labels decide in which stage of ./check it runs (.ci/tests.sh). Unless MAINSTAY_STAGES is set,
+# plain ctest runs only the tests of plain ./check. The others then need `ctest -C Stages`, and whatever their stage installs.
 #
 # mainstay_add_test(NAME COMMAND ... [LABELS ...] [ENVIRONMENT ...] [DIRECTORY dir] [TIMEOUT s])
 #   Any command. It gets a temporary directory of its own, and exits with 77 if it skipped anything. A test with the label `timed`
@@ -37,9 +38,14 @@ function(mainstay_add_test NAME)
     list(APPEND TEST_LABELS smoke)
   endif()
   list(APPEND TEST_ENVIRONMENT MAINSTAY_TEST_SLOWNESS=${MAINSTAY_TEST_SLOWNESS})
-  add_test(NAME ${NAME} COMMAND ${CMAKE_SOURCE_DIR}/.ci/isolate ${TEST_COMMAND} WORKING_DIRECTORY ${TEST_DIRECTORY})
+  set(on_request "")
+  if(NOT MAINSTAY_STAGES AND NOT "smoke" IN_LIST TEST_LABELS AND TEST_LABELS MATCHES "system|timed|integration|released|lifetime|full")
+    set(on_request CONFIGURATIONS Stages)
+  endif()
+  add_test(NAME ${NAME} COMMAND ${CMAKE_SOURCE_DIR}/.ci/isolate ${TEST_COMMAND} WORKING_DIRECTORY ${TEST_DIRECTORY} ${on_request})
   set_tests_properties(${NAME} PROPERTIES TIMEOUT ${TEST_TIMEOUT} LABELS "${TEST_LABELS}" ENVIRONMENT "${TEST_ENVIRONMENT}"
-                                          SKIP_RETURN_CODE 77)
+                                          SKIP_RETURN_CODE 77
+                                          ENVIRONMENT_MODIFICATION PATH=path_list_append:${CMAKE_SOURCE_DIR}/build/tools)
   if("timed" IN_LIST TEST_LABELS)
     set_tests_properties(${NAME} PROPERTIES RUN_SERIAL TRUE)
   endif()
@@ -53,13 +59,12 @@ function(mainstay_test NAME)
   if(NOT ARG_NO_MAIN)
     target_link_libraries(${NAME} PRIVATE GTest::gtest_main)
   endif()
-  if(NOT ARG_OPTIMIZED)
-    target_compile_options(${NAME} PRIVATE ${MAINSTAY_TEST_OPTIMIZATION})
-    if(ARG_DEPENDS MATCHES "mainstay_actors_" AND NOT ARG_DEPENDS MATCHES "mainstay_actors_adapters_")
-      mainstay_use_pch(${NAME} actors_test)
-    else()
-      mainstay_use_pch(${NAME} runtime_test)
-    endif()
+  if(ARG_OPTIMIZED)
+    mainstay_use_pch(${NAME} runtime size)
+  elseif(ARG_DEPENDS MATCHES "mainstay_actors_" AND NOT ARG_DEPENDS MATCHES "mainstay_actors_adapters_")
+    mainstay_use_pch(${NAME} actors_test)
+  else()
+    mainstay_use_pch(${NAME} runtime_test)
   endif()
   # The same cases each time; the program started by hand draws new ones.
   math(EXPR cases "100 / ${MAINSTAY_TEST_SLOWNESS}")

@@ -52,6 +52,8 @@ if(NOT MAINSTAY_SANITIZE)
   target_link_libraries(mainstay_daemon_program INTERFACE PkgConfig::JEMALLOC)
 endif()
 target_link_libraries(mainstayd PRIVATE mainstay_daemon_program)
+mainstay_use_pch(mainstayd runtime speed)
+mainstay_link_first(mainstayd ${MAINSTAY_REQUEST_LAYERS})
 # Packages put libraries of its own into lib/ beside it (release/debian/rules). Unlike DT_RUNPATH, DT_RPATH counts for what these need, too.
 set_target_properties(mainstayd PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin"
                                            INSTALL_RPATH "$ORIGIN/lib" BUILD_WITH_INSTALL_RPATH ON)

@@ -1,5 +1,7 @@
 #include "runtime/sys/access.hpp"
 
+#include <tuple>
+
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,7 +17,8 @@ void inherit_access(const Path& path) {
   if (!same_owners && ::lchown(path.c_str(), owner, parent.st_gid) != 0) return;
   const ::mode_t shared = parent.st_mode & (S_ISDIR(own.st_mode) ? S_ISGID | S_IRWXG : S_IRGRP);
   if ((own.st_mode & shared) != shared)
-    ::fchmodat(AT_FDCWD, path.c_str(), (own.st_mode & ALLPERMS) | shared, AT_SYMLINK_NOFOLLOW);
+    std::ignore =
+        ::fchmodat(AT_FDCWD, path.c_str(), (own.st_mode & ALLPERMS) | shared, AT_SYMLINK_NOFOLLOW);
 }
 
 bool is_stored_inside(const std::filesystem::path& path, const std::filesystem::path& directory) {

@@ -15,38 +15,40 @@ endforeach()
 configure_file(${CMAKE_SOURCE_DIR}/config/cmake/deploy_files.cpp.in deploy_files.cpp @ONLY)
 
 mainstay_library(tool
-  SOURCES flow/asked_command.cpp backup/backup.cpp backup/backup_kit.cpp backup/backup_log.cpp backup/backup_prune.cpp backup/backup_run.cpp
-          backup/backup_sets.cpp lab/bench.cpp deploy/certs.cpp cluster/cluster.cpp records/collections.cpp cli/command_tree.cpp
-          commands.cpp cli/completion.cpp configuration.cpp context.cpp debug/debug_command.cpp doctor/doctor_command.cpp document.cpp
-          drill/drill.cpp drill/drill_moment.cpp drill/drill_record.cpp drill/drill_room.cpp drill/drill_site.cpp drill/drill_zone.cpp
-          records/export.cpp flow/flow.cpp held_signals.cpp records/import.cpp records/import_changes.cpp records/import_position.cpp
-          records/import_source.cpp records/import_writer.cpp backup/kit_page.cpp records/ledgers.cpp records/lists.cpp cluster/look.cpp
-          flow/map.cpp cluster/metrics.cpp records/operations.cpp print.cpp programs.cpp records/records.cpp restore/restore.cpp
-          restore/restore_history.cpp restore/restore_open.cpp restore/restore_records.cpp restore/restore_scratch.cpp
-          restore/restore_source.cpp restore/restore_take_over.cpp restore/restore_time.cpp scratch.cpp cluster/service.cpp cluster/sla.cpp
-          cli/spelling.cpp cluster/status.cpp cluster/tokens.cpp tool.cpp lab/torture.cpp records/transactions.cpp cluster/upgrade.cpp
-          lab/upgrade_exercise.cpp records/watch.cpp cluster/restart.cpp cluster/sparing.cpp cluster/cluster_time.cpp cluster/events.cpp
-          cluster/retention.cpp flow/flow_position.cpp flow/flow_repair.cpp cli/command_text.cpp cli/examples.cpp cli/help.cpp
-          cli/help_commands.cpp records/import_wording.cpp cli/usage_error.cpp ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp deploy/deploy.cpp
-          deploy/deploy_folder.cpp deploy/deploy_host.cpp deploy/deploy_sites.cpp local_node.cpp lab/demo.cpp
-          ${CMAKE_CURRENT_BINARY_DIR}/deploy_files.cpp restore/restore_plan.cpp restore/restore_rescue.cpp region/conflicts.cpp
-          drill/drill_region.cpp region/region.cpp region/region_compare.cpp region/region_pair.cpp region/region_status.cpp
-          cluster/member_plan.cpp debug/archive.cpp debug/redact.cpp doctor/collect_host.cpp doctor/collect_nodes.cpp
-          doctor/conditions_host.cpp doctor/data_directory.cpp doctor/findings.cpp doctor/processes.cpp flow/flow_letters.cpp
-          flow/flow_trace.cpp planned_action.cpp
-          cluster/status_tree.cpp backup/backup_retire.cpp cluster/alerts.cpp
-          actor/actor_commands.cpp actor/actor_new.cpp records/answers.cpp records/purge.cpp records/purge_archive.cpp records/authors.cpp
+  SOURCES backup/backup.cpp backup/backup_log.cpp backup/backup_sets.cpp commands.cpp debug/redact.cpp document.cpp
+          lab/bench.cpp print.cpp records/answers.cpp records/export.cpp records/import.cpp records/import_changes.cpp
+          records/import_position.cpp records/import_source.cpp records/import_writer.cpp records/lists.cpp records/purge.cpp
+          records/purge_archive.cpp records/watch.cpp region/region_compare.cpp restore/restore_history.cpp restore/restore_records.cpp
+          restore/restore_rescue.cpp
+  UNOPTIMIZED ${CMAKE_CURRENT_BINARY_DIR}/deploy_files.cpp ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp actor/actor_commands.cpp
+              actor/actor_new.cpp backup/backup_kit.cpp backup/backup_prune.cpp backup/backup_retire.cpp backup/backup_run.cpp
+              backup/kit_page.cpp cli/command_text.cpp cli/command_tree.cpp cli/completion.cpp cli/examples.cpp cli/help.cpp
+              cli/help_commands.cpp cli/spelling.cpp cli/usage_error.cpp cluster/alerts.cpp cluster/cluster.cpp cluster/cluster_time.cpp
+              cluster/events.cpp cluster/look.cpp cluster/member_plan.cpp cluster/metrics.cpp cluster/restart.cpp cluster/retention.cpp
+              cluster/service.cpp cluster/sla.cpp cluster/sparing.cpp cluster/status.cpp cluster/status_tree.cpp cluster/tokens.cpp
+              cluster/upgrade.cpp configuration.cpp context.cpp debug/debug_command.cpp deploy/certs.cpp deploy/deploy.cpp
+              deploy/deploy_folder.cpp deploy/deploy_host.cpp deploy/deploy_sites.cpp doctor/collect_host.cpp doctor/collect_nodes.cpp
+              doctor/conditions_host.cpp doctor/data_directory.cpp doctor/doctor_command.cpp doctor/findings.cpp doctor/processes.cpp
+              drill/drill.cpp drill/drill_moment.cpp drill/drill_record.cpp drill/drill_region.cpp drill/drill_room.cpp drill/drill_site.cpp
+              drill/drill_zone.cpp flow/asked_command.cpp flow/flow.cpp flow/flow_letters.cpp flow/flow_position.cpp flow/flow_repair.cpp
+              flow/flow_trace.cpp flow/map.cpp held_signals.cpp lab/demo.cpp lab/torture.cpp lab/upgrade_exercise.cpp local_node.cpp
+              planned_action.cpp programs.cpp records/authors.cpp records/collections.cpp records/import_wording.cpp records/ledgers.cpp
+              records/operations.cpp records/records.cpp records/transactions.cpp region/conflicts.cpp region/region.cpp
+              region/region_pair.cpp region/region_status.cpp restore/restore.cpp restore/restore_open.cpp restore/restore_plan.cpp
+              restore/restore_scratch.cpp restore/restore_source.cpp restore/restore_take_over.cpp restore/restore_time.cpp scratch.cpp
+              tool.cpp debug/archive.cpp
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
           mainstay_doctor mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture
                   mainstay_replica mainstay_store mainstay_tls mainstay_workbook mainstay_answers mainstay_actors_adapters_http
                   CLI11::CLI11 fmt::fmt PkgConfig::ARCHIVE)
-set_source_files_properties(programs.cpp PROPERTIES COMPILE_DEFINITIONS MAINSTAY_VERSION="${PROJECT_VERSION}")
-set_source_files_properties(actor/actor_new.cpp lab/demo.cpp PROPERTIES COMPILE_DEFINITIONS MAINSTAY_DATADIR="${CMAKE_INSTALL_DATADIR}")
-set_source_files_properties(lab/torture.cpp PROPERTIES COMPILE_DEFINITIONS MAINSTAY_LIBDIR="${CMAKE_INSTALL_LIBDIR}")
+target_compile_definitions(mainstay_tool_unoptimized PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}"
+                           MAINSTAY_DATADIR="${CMAKE_INSTALL_DATADIR}" MAINSTAY_LIBDIR="${CMAKE_INSTALL_LIBDIR}")
 
 add_executable(mainstay main.cpp)
 target_compile_definitions(mainstay PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mainstay PRIVATE mainstay_options mainstay_tool)
+mainstay_use_pch(mainstay tool size)
+mainstay_link_first(mainstay base sys record wire store http client text workbook backup integration history torture tool)
 set_target_properties(mainstay PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 install(TARGETS mainstay RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

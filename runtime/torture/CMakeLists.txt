@@ -10,15 +10,18 @@ mainstay_library(torture
   DEPENDS mainstay_base mainstay_client mainstay_config mainstay_history mainstay_http mainstay_sys
   PRIVATE_DEPENDS mainstay_actor mainstay_store mainstay_tls fmt::fmt)
 
-# The hook that is preloaded into nodes. Not in a build with sanitizers, whose own hooks must come first.
-if(NOT MAINSTAY_SANITIZE)
-  add_library(mainstay_torture_hook MODULE hook/hook.cpp)
-  target_include_directories(mainstay_torture_hook PRIVATE ${CMAKE_SOURCE_DIR})
-  target_compile_features(mainstay_torture_hook PRIVATE cxx_std_20)
-  # It defines what the C library's headers would make inline.
-  target_compile_options(mainstay_torture_hook PRIVATE -Wall -Wextra -O2 -fno-exceptions -fno-rtti -U_FORTIFY_SOURCE)
-  target_link_libraries(mainstay_torture_hook PRIVATE ${CMAKE_DL_LIBS})
-  set_target_properties(mainstay_torture_hook PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/lib/mainstay" PREFIX "")
-  install(TARGETS mainstay_torture_hook LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR}/mainstay)
-  add_dependencies(mainstay_torture mainstay_torture_hook)
+# The hook that is preloaded into nodes. It is not instrumented, because programs without a sanitizer inherit it too.
+add_library(mainstay_torture_hook MODULE hook/hook.cpp)
+target_include_directories(mainstay_torture_hook PRIVATE ${CMAKE_SOURCE_DIR})
+target_compile_features(mainstay_torture_hook PRIVATE cxx_std_20)
+# It defines what the C library's headers would make inline.
+target_compile_options(mainstay_torture_hook PRIVATE -Wall -Wextra -O2 -fno-exceptions -fno-rtti -U_FORTIFY_SOURCE -fno-sanitize=all)
+target_link_options(mainstay_torture_hook PRIVATE -fno-sanitize=all)
+if(MAINSTAY_COVERAGE)
+  target_compile_options(mainstay_torture_hook PRIVATE -fno-profile-instr-generate -fno-coverage-mapping)
+  target_link_options(mainstay_torture_hook PRIVATE -fno-profile-instr-generate)
 endif()
+target_link_libraries(mainstay_torture_hook PRIVATE ${CMAKE_DL_LIBS})
+set_target_properties(mainstay_torture_hook PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/lib/mainstay" PREFIX "")
+install(TARGETS mainstay_torture_hook LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR}/mainstay)
+add_dependencies(mainstay_torture mainstay_torture_hook)

@@ -32,6 +32,7 @@ set(MAINSTAY_HARNESS_SOURCES ${MAINSTAY_HARNESS_SOURCES} PARENT_SCOPE)
 
 add_library(mainstay_harness STATIC EXCLUDE_FROM_ALL ${MAINSTAY_HARNESS_SOURCES})
 target_link_libraries(mainstay_harness PRIVATE mainstay_options)
+mainstay_use_pch(mainstay_harness runtime size)
 target_link_libraries(mainstay_harness PUBLIC mainstay_base mainstay_consensus mainstay_history mainstay_record mainstay_replica
                                               mainstay_requests mainstay_store mainstay_wire)
 
@@ -52,3 +53,4 @@ add_executable(adapter_driver adapter_driver.cpp)
 target_link_libraries(adapter_driver PRIVATE mainstay_options mainstay_integration mainstay_actors_adapters_mqtt
                                              mainstay_actors_adapters_odbc mainstay_actors_adapters_postgres
                                              mainstay_actors_adapters_tryton)
+mainstay_use_pch(adapter_driver runtime)

@@ -89,6 +89,13 @@ class ScriptTest(unittest.TestCase):
         self.write("untracked.cpp", "")
         self.assertEqual(self.shell("changed_files").split(), ["first.hpp", "second.cpp", "untracked.cpp"])
 
+    def test_clang_tidy_says_that_a_shallow_clone_hides_changes(self):
+        self.commit(**{".ci/tidy-base": 40 * "1", "old.cpp": ""})
+        self.commit(**{"new.cpp": ""})
+        notice, *files = self.shell("changed_files").splitlines()
+        self.assertIn("needs the git history", notice)
+        self.assertEqual(files, ["new.cpp"])
+
     def test_every_test_is_in_exactly_one_group(self):
         # A ctest in the build directory itself would replace the log of the ctest that runs this test.
         self.write("CTestTestfile.cmake", f'subdirs("{pathlib.Path(OPTIONS.build).resolve()}")')

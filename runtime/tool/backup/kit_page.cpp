@@ -16,7 +16,7 @@ constexpr const char* indent = "       ";
 constexpr const char* kept_at = "kept at: ______________________________";
 
 // Who has only this page has copied the files to where they were.
-std::string options_of(const backup::PlaceOptions& place) {
+std::string flags_of(const backup::PlaceOptions& place) {
   std::string words;
   for (const auto& [option, value] : {std::pair{"--sftp-key", &place.key_file},
                                       {"--sftp-known-hosts", &place.known_hosts},
@@ -83,7 +83,7 @@ std::string keys_of(const std::vector<KitKey>& keys) {
 
 std::string repository_text(const KitRepository& one) {
   std::string text = fmt::format("[ ] The repository of the service {}: {}{}\n", one.service,
-                                 one.place.url, options_of(one.place));
+                                 one.place.url, flags_of(one.place));
   if (!one.problem.empty()) text += "     The repository could not be read: " + one.problem + "\n";
   if (!one.newest_set.empty())
     text += fmt::format(
@@ -131,7 +131,7 @@ std::string steps(const Kit& kit) {
   const std::string repository = kit.repositories.empty()
                                      ? "REPOSITORY"
                                      : shell_word(kit.repositories.front().place.url) +
-                                           options_of(kit.repositories.front().place);
+                                           flags_of(kit.repositories.front().place);
   const std::string recipient = kit.repositories.empty() || kit.repositories.front().keys.empty()
                                     ? "RECIPIENT"
                                     : kit.repositories.front().keys.front().recipient;

@@ -16,7 +16,7 @@ namespace mainstay::tool {
 
 namespace {
 
-constexpr std::size_t bar_columns = 40;
+constexpr std::size_t histogram_columns = 40;
 constexpr Millis start_step{1};  // those that are due are started together, this often at most
 
 struct BenchOptions {
@@ -149,7 +149,7 @@ std::string picture(const Histogram& histogram) {
   rows.reserve(bands.size());
   for (const Histogram::Band& band : bands)
     rows.push_back({millis_text(static_cast<double>(band.from)), std::to_string(band.count),
-                    std::string(band.count * bar_columns / most, '#')});
+                    std::string(band.count * histogram_columns / most, '#')});
   std::string text = table_text(rows);
   if (!text.empty()) text.pop_back();
   return text;

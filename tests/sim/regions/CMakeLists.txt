@@ -3,9 +3,11 @@ add_library(mainstay_region_sim OBJECT
   clients.cpp counterpart.cpp history.cpp hub_host.cpp link_host.cpp run.cpp site.cpp tables.cpp)
 set(layers mainstay_integration mainstay_placement mainstay_record mainstay_region mainstay_replica)
 target_link_libraries(mainstay_region_sim PRIVATE mainstay_options PUBLIC ${layers})
+mainstay_use_pch(mainstay_region_sim runtime size)
 
 add_executable(mainstay-region-sim main.cpp)
 target_link_libraries(mainstay-region-sim PRIVATE mainstay_options mainstay_region_sim CLI11::CLI11)
+mainstay_use_pch(mainstay-region-sim runtime size)
 
 mainstay_test(region_sim_test
   SOURCES region_sim_test.cpp

@@ -1,7 +1,11 @@
 add_executable(probe_actor probe_actor.cpp)
 target_link_libraries(probe_actor PRIVATE mainstay_options mainstay_actor)
-# A sanitized build does not limit the memory of workers.
-mainstay_system_test(system_actors_test MODULE tests.system.actors.actors_test EACH_CASE UNSANITIZED LABELS system)
+mainstay_use_pch(probe_actor runtime)
+mainstay_system_test(system_actors_test MODULE tests.system.actors.actors_test EACH_CASE LABELS system)
+if(MAINSTAY_SANITIZE) # Such a build does not limit the memory of workers.
+  set_tests_properties(system_actors_test.a_broken_cpp_worker_costs_one_call system_actors_test.a_broken_python_worker_costs_one_call
+                       PROPERTIES DISABLED TRUE)
+endif()
 if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND NOT MAINSTAY_FUZZ)
   mainstay_system_test(system_actors_manual_test MODULE tests.system.actors.manual_test EACH_CASE LABELS system
                        TIMED_CASES a_call_waits_for_a_kind_that_was_just_deployed)

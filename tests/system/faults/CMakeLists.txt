@@ -1,6 +1,7 @@
 # Real daemons under kill -9, SIGSTOP, SIGTERM, lost disks and damaged state.
 add_executable(forge_state forge_state.cpp)
 target_link_libraries(forge_state PRIVATE mainstay_options mainstay_store PkgConfig::LMDB)
+mainstay_use_pch(forge_state runtime)
 mainstay_system_test(system_faults_test MODULE tests.system.faults.faults_test
   ARGS --forge $<TARGET_FILE:forge_state> --simulator $<TARGET_FILE:mainstay-sim>
   EACH_CASE

@@ -9,7 +9,6 @@ import argparse
 import atexit
 import os
 import pathlib
-import re
 import shutil
 import subprocess
 import tempfile
@@ -46,8 +45,6 @@ class Package:
         if not self.prefix.exists():
             atexit.register(remove, build)
             install(build)
-        cache = pathlib.Path(build, "CMakeCache.txt").read_text(encoding="utf-8")
-        self.compiler = re.search(r"^CMAKE_CXX_COMPILER:\w+=(.*)$", cache, re.MULTILINE).group(1)
 
     def build(self, source, *targets):
         """Builds a copy of a CMake project, or only some of its targets, and returns the build directory.
@@ -59,7 +56,7 @@ class Package:
         environment = {**os.environ, "CCACHE_BASEDIR": str(self.work), "CCACHE_NOHASHDIR": "1",
                        "CCACHE_SLOPPINESS": "include_file_mtime,include_file_ctime"}
         run("cmake", "-S", place / "source", "-B", place / "build", "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={self.prefix}",
-            f"-DCMAKE_CXX_COMPILER={self.compiler}", "-DCMAKE_CXX_FLAGS=-O0", *launcher)
+            "-DCMAKE_CXX_FLAGS=-O0", *launcher)
         # One compiler at a time, because other tests run in parallel.
         run("cmake", "--build", place / "build", "--parallel", "1", "--target", *(targets or ["all"]), env=environment)
         return place / "build"

@@ -11,4 +11,6 @@ plant_at(ANSWERED _ZN8mainstay7metrics6Ledger8answeredENSt6chrono8durationIlSt5r
 plant_at(OBSERVE _ZN8mainstay7metrics9Histogram7observeEd)
 target_compile_definitions(mainstayd-lab PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mainstayd-lab PRIVATE mainstay_daemon_program)
+mainstay_use_pch(mainstayd-lab runtime speed)
+mainstay_link_first(mainstayd-lab ${MAINSTAY_REQUEST_LAYERS})
 mainstay_system_test(system_lab_test MODULE tests.system.lab.lab_test LABELS system)

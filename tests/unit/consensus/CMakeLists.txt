@@ -2,6 +2,7 @@
 add_library(consensus_fixture STATIC cluster_fixture.cpp)
 target_include_directories(consensus_fixture PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(consensus_fixture PRIVATE mainstay_options PUBLIC mainstay_consensus)
+mainstay_use_pch(consensus_fixture runtime_test)
 
 mainstay_test(consensus_test
   SOURCES core_test.cpp election_test.cpp formation_test.cpp input_ring_test.cpp invariants_test.cpp

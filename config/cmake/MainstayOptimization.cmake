@@ -1,0 +1,75 @@
+# How much each target is optimized, and which precompiled header it uses. The optimizer takes most of the build time, so the default build
+# type has three levels. In other build types, such as the packages' Release, the whole product has the level of that type.
+#
+#   speed  the layers that every request passes through
+#   size   the rest of the product, including adapters, imports and backups
+#   none   tests, and the tool's commands that handle no bulk data
+set(MAINSTAY_REQUEST_LAYERS base sys consensus record wire store replica requests tls http metrics api
+                            actors_kit actors_storage actors_peer_link actors_replica actors_gateway)
+
+if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+  set(MAINSTAY_FLAGS_none -O0 -U_FORTIFY_SOURCE) # Fortification needs the optimizer.
+  set(MAINSTAY_FLAGS_size -Os)
+  if(MAINSTAY_SANITIZE)
+    set(MAINSTAY_FLAGS_size -O0) # Instrumented code takes much longer to optimize.
+  endif()
+endif()
+
+# Each kind of precompiled header holds pch.hpp and these headers.
+set(MAINSTAY_PCH_runtime "")
+set(MAINSTAY_PCH_actors <caf/all.hpp>)
+set(MAINSTAY_PCH_tool <CLI/CLI.hpp>)
+set(MAINSTAY_PCH_runtime_test ${CMAKE_CURRENT_LIST_DIR}/pch_test.hpp)
+set(MAINSTAY_PCH_actors_test ${MAINSTAY_PCH_runtime_test} <caf/all.hpp>)
+
+function(mainstay_add_pch NAME KIND LEVEL)
+  add_library(${NAME} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/pch.cpp)
+  target_include_directories(${NAME} PRIVATE ${CMAKE_SOURCE_DIR})
+  target_compile_options(${NAME} PRIVATE ${MAINSTAY_FLAGS_${LEVEL}})
+  target_link_libraries(${NAME} PRIVATE mainstay_options tl::expected fmt::fmt)
+  if(KIND MATCHES "^actors")
+    target_link_libraries(${NAME} PRIVATE mainstay_caf)
+  endif()
+  target_precompile_headers(${NAME} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/pch.hpp ${MAINSTAY_PCH_${KIND}})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    # clang stores absolute paths in a precompiled header, so clones cannot share one. They can still share object files: ccache hashes the
+    # .sum file instead, and sees the headers themselves in the preprocessor's output.
+    set(header ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${NAME}.dir/cmake_pch.hxx)
+    set_target_properties(${NAME} PROPERTIES CXX_COMPILER_LAUNCHER "")
+    file(CONFIGURE OUTPUT ${header}.pch.sum CONTENT ${NAME})
+    # clang rejects the file after a system header has changed. An upgraded header has the date of its package, which can be older.
+    if(EXISTS /var/lib/dpkg/status)
+      set_property(SOURCE ${header}.cxx APPEND PROPERTY OBJECT_DEPENDS /var/lib/dpkg/status)
+    endif()
+  endif()
+endfunction()
+
+# mainstay_use_pch(TARGET KIND [LEVEL]) compiles the target at this level, with a precompiled header of this kind. The default is `none`.
+function(mainstay_use_pch TARGET KIND)
+  set(level ${ARGN})
+  if(NOT level)
+    set(level none)
+  endif()
+  target_compile_options(${TARGET} PRIVATE ${MAINSTAY_FLAGS_${level}})
+  if(MAINSTAY_PCH)
+    set(pch mainstay_pch_${KIND}_${level})
+    if(NOT TARGET ${pch})
+      mainstay_add_pch(${pch} ${KIND} ${level})
+    endif()
+    target_compile_options(${TARGET} PRIVATE -fPIC) # Programs then have the same flags as libraries.
+    target_precompile_headers(${TARGET} REUSE_FROM ${pch})
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang") # These options show the precompiled headers' text to ccache.
+      get_target_property(headers ${pch} PRECOMPILE_HEADERS)
+      list(TRANSFORM headers REPLACE "^<?([^>]+)>?$" "SHELL:-include \"\\1\"")
+      target_compile_options(${TARGET} PRIVATE ${headers})
+    endif()
+  endif()
+endfunction()
+
+# mainstay_link_first(PROGRAM LAYER...) puts these layers before all libraries. The linker keeps the first copy of an inline function or a
+# template, so the layers would otherwise call copies that were optimized less.
+function(mainstay_link_first PROGRAM)
+  foreach(layer IN LISTS ARGN)
+    target_sources(${PROGRAM} PRIVATE $<TARGET_OBJECTS:mainstay_${layer}>)
+  endforeach()
+endfunction()

@@ -1,0 +1,22 @@
+// What the precompiled header of the tests adds to pch.hpp.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace mainstay::precompiled {
+
+inline void use_matchers(const std::string& text, const std::vector<std::string>& list) {
+  EXPECT_EQ(text, list.front());
+  EXPECT_EQ(list.size(), 1U);
+  EXPECT_EQ(list, std::vector<std::string>{});
+  EXPECT_THAT(text, testing::Not(testing::HasSubstr("")));
+  EXPECT_THAT(text, testing::StartsWith(""));
+  EXPECT_THAT(list, testing::IsEmpty());
+  EXPECT_THAT(list, testing::ElementsAre("", ""));
+}
+
+}  // namespace mainstay::precompiled
