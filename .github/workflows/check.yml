@@ -1,0 +1,41 @@
+name: check
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: check-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container:
+      image: debian:12
+      # The tests create namespaces, and need an init process that reaps orphans.
+      options: --privileged --init
+    env:
+      CCACHE_DIR: /var/cache/ccache
+    steps:
+      # Without git, the checkout would be an archive. The linters need the history to find new files.
+      - name: Install git
+        run: |
+          apt-get update -q
+          apt-get install -qy --no-install-recommends ca-certificates git zstd
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/cache@v4
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: ccache-${{ github.sha }}
+          restore-keys: ccache-
+      - run: .ci/run
