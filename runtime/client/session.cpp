@@ -182,7 +182,7 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
     const auto left = std::chrono::duration_cast<Millis>(end - clock_.monotonic());
     if (left <= Millis{0}) break;
     const Millis wait = endpoints.size() > 1
-                            ? std::min(left, std::clamp(left / 2, attempt_min, terms.attempt_max))
+                            ? std::min({left, std::max(left / 2, attempt_min), terms.attempt_max})
                             : left;
     const std::size_t place = (first + attempts) % endpoints.size();
     auto reply = attempt(endpoints[place], call, wait);

@@ -1,5 +1,6 @@
 #include "runtime/config/toml.hpp"
 
+#include <algorithm>
 #include <sstream>
 
 #include <toml++/toml.h>
@@ -15,9 +16,42 @@ std::string position(const std::string& file, const toml::source_region& source)
   return file + ":" + std::to_string(source.begin.line) + ":" + std::to_string(source.begin.column);
 }
 
-Result<toml::table> parse(const std::string& file_name, const std::string& text) {
+// The position of the last character of the string that starts at `at`.
+std::size_t end_of_toml_string(std::string_view text, std::size_t at) {
+  const char quote = text[at];
+  const std::string quotes(text.substr(at, 3) == std::string(3, quote) ? 3 : 1, quote);
+  for (at += quotes.size(); at < text.size() && !text.substr(at).starts_with(quotes); ++at)
+    if (quote == '"' && text[at] == '\\') ++at;
+  return std::min(text.find_first_not_of(quote, at), text.size()) - 1;
+}
+
+// toml++ does not limit the parts of a dotted key, and recurses once for each of them.
+Result<void> check_nesting(const std::string& file_name, std::string_view text) {
+  constexpr int depth_max = 512;  // Twice the limit that toml++ has for brackets.
+  std::vector<int> open{0};       // The depth inside each open bracket.
+  int depth = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (c == '"' || c == '\'') at = end_of_toml_string(text, at);
+    if (c == '#') at = std::min(text.find('\n', at), text.size()) - 1;
+    if (c == '.') ++depth;
+    if (c == '[' || c == '{') open.push_back(++depth);
+    if ((c == ']' || c == '}') && open.size() > 1) open.pop_back();
+    if (c == '\n' || c == ',') depth = open.back();
+    if (depth > depth_max)
+      return fail(Errc::invalid_argument,
+                  file_name + ":" +
+                      std::to_string(std::ranges::count(text.substr(0, at), '\n') + 1) +
+                      ": invalid TOML: tables or lists are nested too deeply");
+  }
+  return {};
+}
+
+Result<toml::table> parse(const std::string& file_name, const std::string& bytes) {
+  const std::string text = editor_text(bytes);
+  TRY(check_nesting(file_name, text));
   try {
-    return toml::parse(editor_text(text), file_name);
+    return toml::parse(text, file_name);
   } catch (const toml::parse_error& error) {
     return fail(Errc::invalid_argument, position(file_name, error.source()) +
                                             ": invalid TOML: " + std::string{error.description()});

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "actors/adapters/common/settings.hpp"
+#include "runtime/base/exceptions.hpp"
 #include "runtime/integration/position_extension.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -124,8 +125,12 @@ std::vector<std::string> texts_in(const Value* array) {
 Result<PollPosition> parse_poll_position(const std::string& text, const std::vector<Poll>& polls) {
   if (text.empty()) return PollPosition{};
   const integration::PositionParts parts = integration::split_position(text);
-  return parts.extension.empty() ? set_position_in(parts.position, polls)
-                                 : saved_position_in(parts.extension);
+  if (parts.extension.empty()) return set_position_in(parts.position, polls);
+  return catching([&parts] { return saved_position_in(parts.extension); },
+                  [](const std::string& what) {
+                    return fail(Errc::invalid_argument,
+                                "the saved read position is damaged: " + what);
+                  });
 }
 
 std::string to_string(const PollPosition& position) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -60,7 +61,7 @@ double written_at(const std::string& version) {
 // "1000": an id; "2026-01-01": when it was made.
 Result<void> add_bound(Value& domain, std::string_view bound, std::string_view comparison) {
   if (bound.empty()) return {};
-  if (is_whole_number(bound)) {
+  if (is_whole_number(bound) && bound.size() <= std::numeric_limits<Id>::digits10) {
     domain.items().push_back(
         clause("id", comparison, Value::number(std::stoll(std::string{bound}))));
     return {};

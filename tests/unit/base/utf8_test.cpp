@@ -34,5 +34,14 @@ TEST(Utf8, WritesWhatItReads) {
   }
 }
 
+TEST(EditorText, DropsTheMarkAndConvertsOnlyWellFormedUtf16) {
+  for (const char* saved : {"螺😁", "\xEF\xBB\xBF螺😁", "\xFF\xFE\xBA\x87\x3D\xD8\x01\xDE",
+                            "\xFE\xFF\x87\xBA\xD8\x3D\xDE\x01"})
+    EXPECT_EQ(editor_text(saved), "螺😁");
+  for (const char* other : {"", "\xFF", "\xFF\xFEx", "\xFF\xFE\x3D\xD8", "\xFF\xFE\x3D\xD8xx",
+                            "\xFF\xFE\x01\xDE\x01\xDE"})
+    EXPECT_EQ(editor_text(other), other);
+}
+
 }  // namespace
 }  // namespace mainstay

@@ -189,5 +189,9 @@ TEST_F(SessionTest, ACommandIsSentAgainOnlyWhenItWasNotDone) {
   EXPECT_EQ(first_.asked() + second_.asked(), 2U);
 }
 
+TEST_F(SessionTest, AnAttemptMayBeShorterThanTheUsualMinimum) {
+  EXPECT_TRUE(open({}).seek(write_, {.deadline = Millis{60'000}, .attempt_max = Millis{249}}));
+}
+
 }  // namespace
 }  // namespace mainstay::client

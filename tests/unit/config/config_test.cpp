@@ -9,6 +9,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/config/options.hpp"
+#include "runtime/config/toml.hpp"
 
 namespace mainstay::config {
 namespace {
@@ -259,6 +260,20 @@ TEST(Config, MutatedFilesAreTakenOrRefusedNeverMore) {
     auto loaded = load_file(text);
     EXPECT_TRUE(loaded || !loaded.error().message.empty());
   }
+}
+
+TEST(Toml, ADeepKeyIsRejectedButDotsInValuesAreNot) {
+  std::string deep, numbers;
+  for (int i = 0; i < 200'000; ++i) deep += "a.";
+  for (int i = 0; i < 600; ++i) numbers += "[1.5],";
+  for (const std::string& text : {"\n" + deep + "a = 1", "b = '''x'''' # \"\n[" + deep + "a]"})
+    EXPECT_EQ(read_table("f", text).error().message,
+              "f:2: invalid TOML: tables or lists are nested too deeply");
+  const std::string dots(600, '.');
+  for (const std::string& value :
+       {"\"\\\"" + dots + "\"", "'''\n'" + dots + "'''", "'' # " + dots, "[" + numbers + "]",
+        std::string(256, '[') + std::string(256, ']')})
+    EXPECT_TRUE(read_table("f", "a = " + value)) << value;
 }
 
 }  // namespace

@@ -10,3 +10,6 @@ target_compile_definitions(daemon_test PRIVATE LINE_PRINTER="$<TARGET_FILE:line_
                                                MAINSTAY_RELEASE="${PROJECT_VERSION}")
 add_dependencies(daemon_test line_printer no_adapter)
 mainstay_test(sample_files_test SOURCES sample_files_test.cpp DEPENDS mainstay_daemon mainstay_daemon_adapters mainstay_integration)
+mainstay_test(windows_files_test
+  SOURCES windows_files_test.cpp
+  DEPENDS mainstay_actors_adapters_mqtt mainstay_actors_adapters_tryton mainstay_backup mainstay_daemon_adapters)

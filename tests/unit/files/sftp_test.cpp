@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/files/web.hpp"
+
 namespace mainstay::files {
 namespace {
 
@@ -44,6 +46,17 @@ TEST(Sftp, UrlsAreChecked) {
   for (const char* wrong : {"", "ftp://user@host/dir", "sftp://host/dir", "sftp://user@host",
                             "sftp://user:secret@host/dir", "sftp://@host/dir"})
     EXPECT_FALSE(check_sftp_url(wrong)) << wrong;
+}
+
+TEST(Curl, ARejectedOptionFailsOnlyItsOwnCall) {
+  Web web{{}};
+  const auto error_of = [&web](const std::string& url) {
+    return web.call({"GET", url, {}, {}}).error().message;
+  };
+  // libcurl accepts at most 8 MB for an option.
+  EXPECT_NE(error_of("http://[?" + std::string(9'000'000, 'x')).find("rejects the option URL"),
+            std::string::npos);
+  EXPECT_EQ(error_of("http://[").find("rejects the option"), std::string::npos);
 }
 
 }  // namespace

@@ -83,7 +83,8 @@ TEST(OdbcPosition, IsSetAsAStartForEachType) {
   const std::vector<Poll> polls{poll_by(PollMode::timestamp, 0)};
   PollPosition position = parse_poll_position(R"({"order": "2026-01-31 08:00"})", polls).value();
   EXPECT_EQ(position.tables["order"].window.start, "2026-01-31T08:00:00");
-  for (const char* wrong : {"17", R"({"other":1})", R"({"order":"soon"})", R"({"order":[]})"})
+  for (const char* wrong : {"17", R"({"other":1})", R"({"order":"soon"})", R"({"order":[]})",
+                            R"({}#extension:{"tables":1})", R"({}#extension:{"read":[[]]})"})
     EXPECT_EQ(parse_poll_position(wrong, polls).error().code, Errc::invalid_argument) << wrong;
   position.tables["order"].pass = Pass{window_at("b", Behind{"1", "2", 3}), true, {"x", "y"}};
   position.read_type = "order";

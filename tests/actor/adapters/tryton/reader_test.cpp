@@ -375,6 +375,7 @@ TEST_F(TrytonReaderTest, ABackfillReadsARangeWithTheSameVersions) {
                 ->messages.size(),
             5U);
   EXPECT_FALSE(reader.backfill({.type = "order", .from = "x", .to = ""}, "", 9));
+  EXPECT_FALSE(reader.backfill({.type = "order", .from = std::string(20, '9'), .to = ""}, "", 9));
   EXPECT_FALSE(reader.backfill({.type = "nothing", .from = "", .to = ""}, "", 9));
 }
 

@@ -1,6 +1,7 @@
 #include "runtime/backup/format/keys.hpp"
 
 #include <gmock/gmock.h>
+#include <openssl/evp.h>
 
 #include "runtime/backup/format/codings.hpp"
 #include "tests/unit/backup/backup_fixture.hpp"
@@ -76,6 +77,19 @@ TEST_F(KeysTest, AgeKeygenAgrees) {
   ASSERT_TRUE(theirs) << theirs.error().message;
   EXPECT_EQ(output_of("age-keygen -y " + file("theirs").string()),
             theirs->front().recipient().text() + "\n");
+}
+
+TEST(KeysInFipsMode, AreRejectedWithTheMissingAlgorithms) {
+  const SecretKey key = SecretKey::generate();
+  const std::string public_text = key.recipient().text();
+  ASSERT_EQ(EVP_set_default_properties(nullptr, "fips=yes"), 1);
+  const auto recipient = Recipient::parse(public_text);
+  const auto secret = SecretKey::parse(key.text());
+  const auto written = write_key_file("", key);
+  ASSERT_EQ(EVP_set_default_properties(nullptr, ""), 1);
+  ASSERT_FALSE(recipient || secret || written);
+  EXPECT_EQ(written.error(), recipient.error());
+  EXPECT_NE(recipient.error().message.find("X25519"), std::string::npos);
 }
 
 }  // namespace

@@ -210,5 +210,15 @@ TEST(EdiGuide, TextsOfGuidesAreChecked) {
             "move the group to the end of the line");
 }
 
+TEST(GuideText, BlankLinesMayHaveWindowsLineEnds) {
+  const auto guides = parse_guides(
+                          "\r\nset x12 810 IN /header/number\r\nBIG! header date \\\r\n  "
+                          "number!\r\n\r\n \t\r\nIT1+ lines line\r\n\r")
+                          .value();
+  ASSERT_EQ(guides.at(0).segments.size(), 2U);
+  EXPECT_EQ(guides[0].segments[0].elements.at(1).name, "number");
+  EXPECT_EQ(guides[0].segments[1].elements.at(0).name, "line");
+}
+
 }  // namespace
 }  // namespace mainstay::edi
