@@ -44,6 +44,23 @@ mainstay_test(sparkplug_smoke_test
   SOURCES sparkplug_smoke_test.cpp
   DEPENDS mainstay_fuzz_feed_sparkplug)
 
+# All other parsers, in the groups of parsers.hpp: one fuzzer for each group, and parsers_smoke_test.
+set(parser_layers actor_engine alerts backup cluster daemon_adapters doctor files integration_edi oidc store workbook actors_service_host
+                  actors_services)
+foreach(kind common edi file folder http mqtt odbc postgres sql tryton web)
+  list(APPEND parser_layers actors_adapters_${kind})
+endforeach()
+list(TRANSFORM parser_layers PREPEND mainstay_)
+add_library(mainstay_fuzz_parsers STATIC EXCLUDE_FROM_ALL
+            parsers.cpp parsers_of_files.cpp parsers_of_messages.cpp parsers_of_settings.cpp parsers_of_storage.cpp)
+target_link_libraries(mainstay_fuzz_parsers PRIVATE mainstay_options ${parser_layers} mainstay_tls ZLIB::ZLIB PUBLIC mainstay_base)
+target_compile_definitions(mainstay_fuzz_parsers PRIVATE MAINSTAY_SOURCE="${CMAKE_SOURCE_DIR}")
+mainstay_use_pch(mainstay_fuzz_parsers actors)
+
+mainstay_test(parsers_smoke_test
+  SOURCES parsers_smoke_test.cpp
+  DEPENDS mainstay_fuzz_parsers)
+
 mainstay_fuzzer(codec_fuzzer SOURCES codec_fuzzer.cpp DEPENDS mainstay_fuzz_feed)
 mainstay_fuzzer(frame_fuzzer SOURCES frame_fuzzer.cpp DEPENDS mainstay_fuzz_feed)
 mainstay_fuzzer(http_fuzzer SOURCES http_fuzzer.cpp DEPENDS mainstay_fuzz_feed_text)
@@ -55,11 +72,19 @@ mainstay_fuzzer(head_fuzzer SOURCES head_fuzzer.cpp DEPENDS mainstay_fuzz_feed_b
 mainstay_fuzzer(mapping_fuzzer SOURCES mapping_fuzzer.cpp DEPENDS mainstay_fuzz_feed_mapping)
 mainstay_fuzzer(sparkplug_fuzzer SOURCES sparkplug_fuzzer.cpp DEPENDS mainstay_fuzz_feed_sparkplug)
 if(MAINSTAY_FUZZ)
+  foreach(group edi file workbook definition storage response message value)
+    mainstay_fuzzer(${group}_fuzzer SOURCES parsers_fuzzer.cpp DEPENDS mainstay_fuzz_parsers)
+    target_compile_definitions(${group}_fuzzer PRIVATE MAINSTAY_PARSERS=${group}_parsers)
+  endforeach()
   # Coverage feedback from everything between the fuzzer and the decoders: what -fsanitize=fuzzer-no-link is short for, which would need
   # precompiled headers of its own. Programs without libFuzzer find hooks that do nothing in the address sanitizer.
   foreach(target mainstay_base mainstay_text mainstay_record mainstay_wire mainstay_schemas mainstay_compat_samples mainstay_fuzz_feed
                  mainstay_config mainstay_http mainstay_fuzz_feed_text mainstay_api mainstay_fuzz_feed_body mainstay_integration
-                 mainstay_fuzz_feed_mapping mainstay_actors_adapters_mqtt mainstay_fuzz_feed_sparkplug)
-    target_compile_options(${target} PRIVATE -fsanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table)
+                 mainstay_fuzz_feed_mapping mainstay_fuzz_feed_sparkplug mainstay_fuzz_parsers ${parser_layers})
+    set(coverage -fsanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table)
+    target_compile_options(${target} PRIVATE ${coverage})
+    if(TARGET ${target}_unoptimized)
+      target_compile_options(${target}_unoptimized PRIVATE ${coverage})
+    endif()
   endforeach()
 endif()
