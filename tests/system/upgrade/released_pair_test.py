@@ -101,7 +101,7 @@ class ReleasedPairTest(unittest.TestCase):
         self.north.declare("recipes")
         self.upgrade()
         self.assertEqual(customized, self.declared("items"))
-        self.assertEqual("last_writer_wins", self.declared("orders")["conflict"])
+        self.assertEqual("last_writer_wins" if OLD == "0.6.0" else "keep_both", self.declared("orders")["conflict"])
         self.told(self.north, "collection", "patch", "recipes", '{"retention": {"history_hours": 9000}}')
         for region in self.both:
             for more in (["--dry-run"], []):

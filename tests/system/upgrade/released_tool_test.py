@@ -44,7 +44,8 @@ class ReleasedToolTest(unittest.TestCase):
         def has_arrived():
             status = self.hosts.status()
             return status["upgrade"]["state"] == state and all(
-                node.get("ready_since") and (node["release"], node["stored"]) == (release, version) for node in status["nodes"])
+                node.get("ready_since") and node["release"] == release
+                and (self.cluster.view(node["node"]) or {}).get("cluster_version") == version for node in status["nodes"])
         wait_until(has_arrived, PATIENCE, lambda: f"{state} with {release} and version {version}: {self.hosts.status()}")
         self.release = release
 
