@@ -140,7 +140,7 @@ Result<Path> Path::parse(std::string_view text) {
     const char* end = name.data() + name.size();
     std::size_t index = 0;
     const auto [rest, error] = std::from_chars(name.data(), end, index);
-    const bool plain = name.size() == 1 || name.front() != '0';
+    const bool plain = name.size() == 1 || !name.starts_with('0');
     if (error == std::errc{} && rest == end && plain) step.index = index;
     step.name = std::move(name);
     path.steps_.push_back(std::move(step));

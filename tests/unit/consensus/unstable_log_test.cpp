@@ -60,7 +60,7 @@ struct Machine {
     for (Index index = 1; index <= log.stored(); ++index) {
       RC_ASSERT(disk.term(index) == model[index - 1]);
       for (std::size_t i = written; i < writing.size(); ++i)
-        RC_ASSERT(!writing[i].truncate_from || *writing[i].truncate_from > log.stored());
+        RC_ASSERT((!writing[i].truncate_from || *writing[i].truncate_from > log.stored()));
     }
     for (Index index = 1; index <= model.size(); ++index)
       RC_ASSERT(log.term(index) == model[index - 1]);
