@@ -91,6 +91,7 @@ class Reader {
     at_ = found == std::string_view::npos ? text_.size() : found + end.size();
   }
   void skip_character() {
+    if (at_ == text_.size()) return;
     at_ = std::min(text_.size(), at_ + std::max<std::size_t>(1, code_point_at(text_, at_).bytes));
   }
 

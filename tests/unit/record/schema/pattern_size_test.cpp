@@ -63,6 +63,7 @@ TEST(PatternSize, EveryFormOfACharacterIsOne) {
                           R"(\ba\b)",
                           "(?i)a"})
     EXPECT_EQ(size_of(one).width, 1u) << one;
+  EXPECT_EQ(size_of(R"([+-[:]\Q:]\)").width, 1u) << "read as one class that ends in a backslash";
 }
 
 TEST(PatternSize, RepetitionsAreWrittenOut) {
