@@ -18,6 +18,8 @@ if(MAINSTAY_SANITIZE STREQUAL "thread")
   file(GLOB_RECURSE caf_sources ${caf}/source/libcaf_core/src/*.cpp ${caf}/source/libcaf_io/src/*.cpp)
   add_library(sanitized_caf STATIC ${caf_sources})
   set_target_properties(sanitized_caf PROPERTIES CXX_STANDARD 14 UNITY_BUILD_BATCH_SIZE 16)
+  # This file repeats a private name of its neighbor.
+  set_property(SOURCE ${caf}/source/libcaf_io/src/io/network/native_socket.cpp PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
   target_compile_options(sanitized_caf PRIVATE -w)
   target_include_directories(sanitized_caf PRIVATE ${caf}/include)
   set_target_properties(mainstay_caf PROPERTIES INTERFACE_LINK_LIBRARIES "sanitized_caf;Threads::Threads")

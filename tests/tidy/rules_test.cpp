@@ -315,6 +315,7 @@ TEST(Exceptions, TakeOneRuleFromOneFileAndMustBeNeeded) {
        "// TO"
        "DO\n\tint a;\n"},
       {"tests/tidy/layers.txt", "bench : *\n"},
+      {"docs/architecture.md", "| `bench` |\n| `docs` |\n| `tests` |\n| `tests/tidy` |\n"},
   };
   auto with = [&](const std::string& exceptions) {
     auto all = files;
