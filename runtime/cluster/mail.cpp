@@ -218,7 +218,8 @@ std::optional<Row> find_letter(const record::StateReader& view, std::string_view
 json::Value letter_value(const std::string& kind, const Row& letter) {
   using json::Value;
   const auto time = [](std::uint64_t millis) {
-    return Value::string(time_text(WallTime{Millis{millis}}));
+    constexpr std::uint64_t millis_max = WallTime::duration::max() / Millis{1};
+    return Value::string(time_text(WallTime{Millis{std::min(millis, millis_max)}}));
   };
   return Value::object({{"id", Value::string(letter_id(letter))},
                         {"service", Value::string(kind)},

@@ -1,5 +1,6 @@
 #include "runtime/tls/openssl.hpp"
 
+#include <algorithm>
 #include <array>
 #include <ctime>
 
@@ -64,7 +65,9 @@ std::vector<std::string> hosts_of(X509& certificate) {
 WallTime wall_time_of(const ASN1_TIME* time) {
   std::tm broken_down{};
   if (ASN1_TIME_to_tm(time, &broken_down) != 1) return WallTime{};
-  return std::chrono::system_clock::from_time_t(::timegm(&broken_down));
+  // WallTime ends in 2262, but a certificate that never expires has the year 9999 (RFC 5280).
+  const std::chrono::seconds since_1970{::timegm(&broken_down)};
+  return WallTime{std::clamp<std::chrono::seconds>(since_1970, {}, std::chrono::years{285})};
 }
 
 std::string text_of_verify_result(long result) {

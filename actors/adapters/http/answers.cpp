@@ -239,8 +239,11 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
                                          std::chrono::month{static_cast<unsigned>(month) + 1},
                                          std::chrono::day{day}};
   if (!found || !date.ok()) return std::nullopt;
-  return std::chrono::sys_days{date} + std::chrono::hours{hour} + std::chrono::minutes{minute} +
-         std::chrono::seconds{second};
+  const std::chrono::seconds since_1970 = std::chrono::sys_days{date}.time_since_epoch() +
+                                          std::chrono::hours{hour} + std::chrono::minutes{minute} +
+                                          std::chrono::seconds{second};
+  // WallTime ends in 2262, and must also hold the difference between two such dates.
+  return WallTime{std::clamp<std::chrono::seconds>(since_1970, {}, std::chrono::years{285})};
 }
 
 std::optional<Millis> retry_after(const http::Headers& headers, WallTime now) {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "runtime/cluster/mail.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 
 namespace mainstay::cluster::dead_letters {
@@ -58,6 +59,11 @@ TEST_F(DeadLettersTest, KeepValuesOfAnySizeAndDepthAndLeaveNothingBehind) {
   ASSERT_FALSE(refusal_of(removal(*node.state, letter)));
   EXPECT_EQ(node.state->find_collection(collection)->live, 0U);
   EXPECT_EQ(refusal_of(retry(letter)), Errc::precondition_failed) << "it does not come back";
+}
+
+TEST(MailLetter, ATimeThatIsTooLateDoesNotOverflow) {
+  const json::Value shown = mail::letter_value("order", {.name = "", .queue = "d/99999999999999"});
+  EXPECT_EQ(shown.find("failed_at")->text(), "2262-04-11T23:47:16.854Z");
 }
 
 }  // namespace

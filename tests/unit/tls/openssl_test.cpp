@@ -18,5 +18,11 @@ TEST(Openssl, a_certificate_without_an_identity_is_refused) {
   EXPECT_EQ(identity_of(*empty).error().code, Errc::invalid_argument);
 }
 
+TEST(CertificateTime, TheYear9999IsInTheFuture) {
+  const std::unique_ptr<ASN1_TIME, Freer<ASN1_TIME_free>> never{ASN1_TIME_new()};
+  ASSERT_EQ(ASN1_TIME_set_string(never.get(), "99991231235959Z"), 1);
+  EXPECT_GT(wall_time_of(never.get()), WallTime{std::chrono::years{200}});
+}
+
 }  // namespace
 }  // namespace mainstay::tls

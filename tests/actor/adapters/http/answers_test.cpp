@@ -92,6 +92,9 @@ TEST(Answers, RetryAfterIsSecondsOrADate) {
   const Millis day{86'400'000};
   EXPECT_EQ(retry_after(fields({{"Retry-After", "99999999999999999999"}}), asked_at), day);
   EXPECT_EQ(retry_after(fields({{"Retry-After", "Sun, 06 Nov 2094 08:49:37 GMT"}}), asked_at), day);
+  EXPECT_EQ(retry_after(fields({{"Retry-After", "Fri, 31 Dec 9999 23:59:59 GMT"}}), asked_at), day);
+  EXPECT_EQ(retry_after(fields({{"Retry-After", "Mon, 01 Jan 1601 00:00:00 GMT"}}), asked_at),
+            Millis{0});
   for (const char* broken : {"", "soon", "-1", "Sun, 99 Nov 1994 08:49:37 GMT"})
     EXPECT_EQ(retry_after(fields({{"Retry-After", broken}}), asked_at), std::nullopt) << broken;
 }
