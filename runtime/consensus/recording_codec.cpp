@@ -166,7 +166,11 @@ class Reader {
     good_ = good_ && size <= limits::frame_bytes_max;
     return good_ ? size : 0;
   }
-  void one(Bytes& payload) { payload = Bytes{std::string(size(), '\0')}; }
+  // Only sizes are recorded, so a small file can describe gigabytes of payloads.
+  void one(Bytes& payload) {
+    static const Bytes zeros{std::string(limits::frame_bytes_max, '\0')};
+    payload = zeros.slice(0, size());
+  }
   void one(std::string& text) { text = take(size()); }
   void one(MembershipPtr& membership) {
     bool there = false;

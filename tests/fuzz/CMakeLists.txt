@@ -57,9 +57,31 @@ target_link_libraries(mainstay_fuzz_parsers PRIVATE mainstay_options ${parser_la
 target_compile_definitions(mainstay_fuzz_parsers PRIVATE MAINSTAY_SOURCE="${CMAKE_SOURCE_DIR}")
 mainstay_use_pch(mainstay_fuzz_parsers actors)
 
+# This group has its own library, because it links the tool and replaces the functions that reach servers and child processes.
+add_library(mainstay_fuzz_exchanges STATIC EXCLUDE_FROM_ALL parsers_of_exchanges.cpp)
+target_link_libraries(mainstay_fuzz_exchanges PRIVATE mainstay_options ${parser_layers} mainstay_consensus mainstay_tool PkgConfig::CURL
+                      PUBLIC mainstay_fuzz_parsers)
+mainstay_use_pch(mainstay_fuzz_exchanges runtime)
+function(replace_in_exchanges NAME)
+  string(CONCAT symbol ${ARGN})
+  target_compile_definitions(mainstay_fuzz_exchanges PRIVATE WRAP_${NAME}="__wrap_${symbol}")
+  target_link_options(mainstay_fuzz_exchanges INTERFACE LINKER:--wrap=${symbol})
+endfunction()
+replace_in_exchanges(HTTP_SEND _ZN8mainstay8adapters13HttpTransport4sendEbRKNS_6config8EndpointERKNS_4http4CallE
+                     NSt6chrono8durationIlSt5ratioILl1ELl1000EEEE)
+replace_in_exchanges(CURL_SET curl_easy_setopt)
+replace_in_exchanges(CURL_PERFORM curl_easy_perform)
+replace_in_exchanges(CURL_GET curl_easy_getinfo)
+replace_in_exchanges(CHILD_START _ZN8mainstay3sys12ChildProcess5startENS1_7OptionsE)
+replace_in_exchanges(CHILD_FINGERPRINT _ZN8mainstay3sys12ChildProcess11fingerprintB5cxx11ERKNS1_7OptionsE)
+replace_in_exchanges(CHILD_SEND _ZN8mainstay3sys12ChildProcess4sendENSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE
+                     NSt6chrono10time_pointINS8_3_V212steady_clockENS8_8durationIlSt5ratioILl1ELl1000000000EEEEEE)
+replace_in_exchanges(CHILD_RECEIVE _ZN8mainstay3sys12ChildProcess7receiveB5cxx11Em
+                     NSt6chrono10time_pointINS2_3_V212steady_clockENS2_8durationIlSt5ratioILl1ELl1000000000EEEEEE)
+
 mainstay_test(parsers_smoke_test
   SOURCES parsers_smoke_test.cpp
-  DEPENDS mainstay_fuzz_parsers)
+  DEPENDS mainstay_fuzz_exchanges)
 
 mainstay_fuzzer(codec_fuzzer SOURCES codec_fuzzer.cpp DEPENDS mainstay_fuzz_feed)
 mainstay_fuzzer(frame_fuzzer SOURCES frame_fuzzer.cpp DEPENDS mainstay_fuzz_feed)
@@ -72,15 +94,16 @@ mainstay_fuzzer(head_fuzzer SOURCES head_fuzzer.cpp DEPENDS mainstay_fuzz_feed_b
 mainstay_fuzzer(mapping_fuzzer SOURCES mapping_fuzzer.cpp DEPENDS mainstay_fuzz_feed_mapping)
 mainstay_fuzzer(sparkplug_fuzzer SOURCES sparkplug_fuzzer.cpp DEPENDS mainstay_fuzz_feed_sparkplug)
 if(MAINSTAY_FUZZ)
-  foreach(group edi file workbook definition storage response message value)
+  foreach(group edi file workbook definition storage response message value exchange)
     mainstay_fuzzer(${group}_fuzzer SOURCES parsers_fuzzer.cpp DEPENDS mainstay_fuzz_parsers)
     target_compile_definitions(${group}_fuzzer PRIVATE MAINSTAY_PARSERS=${group}_parsers)
   endforeach()
+  target_link_libraries(exchange_fuzzer PRIVATE mainstay_fuzz_exchanges)
   # Coverage feedback from everything between the fuzzer and the decoders: what -fsanitize=fuzzer-no-link is short for, which would need
   # precompiled headers of its own. Programs without libFuzzer find hooks that do nothing in the address sanitizer.
   foreach(target mainstay_base mainstay_text mainstay_record mainstay_wire mainstay_schemas mainstay_compat_samples mainstay_fuzz_feed
                  mainstay_config mainstay_http mainstay_fuzz_feed_text mainstay_api mainstay_fuzz_feed_body mainstay_integration
-                 mainstay_fuzz_feed_mapping mainstay_fuzz_feed_sparkplug mainstay_fuzz_parsers ${parser_layers})
+                 mainstay_fuzz_feed_mapping mainstay_fuzz_feed_sparkplug mainstay_fuzz_parsers mainstay_fuzz_exchanges ${parser_layers})
     set(coverage -fsanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table)
     target_compile_options(${target} PRIVATE ${coverage})
     if(TARGET ${target}_unoptimized)

@@ -32,6 +32,7 @@ Parsers storage_parsers();
 Parsers response_parsers();
 Parsers message_parsers();
 Parsers value_parsers();
+Parsers exchange_parsers();
 
 // An input with several parts, such as settings and a file, has this line between them.
 inline const std::string divider = "\n---\n";

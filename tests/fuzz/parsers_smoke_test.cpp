@@ -58,5 +58,18 @@ TEST(ParsersSmoke, Value) {
   smoke(value_parsers());
 }
 
+TEST(ParsersSmoke, Exchange) {
+  smoke(exchange_parsers());
+}
+
+TEST(ParsersSmoke, TrytonLoginNeedsANumericUserId) {
+  const Parser rpc = exchange_parsers().at(2);
+  ASSERT_EQ(rpc.name, "Tryton RPC");
+  for (const char* id : {"\"admin\"", "18446744073709551615"}) {
+    std::string input = rpc.samples[0];
+    EXPECT_FALSE(rpc.feed(input.replace(input.find('7'), 1, id))) << id;
+  }
+}
+
 }  // namespace
 }  // namespace mainstay::fuzz

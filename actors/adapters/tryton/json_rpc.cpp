@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 
 #include <fmt/format.h>
 
@@ -214,7 +215,9 @@ Result<void> JsonRpc::login() {
   if (key.empty() || user_id.empty())
     return fail(Errc::corrupt,
                 "cannot log in, because the ERP's login response contains no session ID");
-  user_id_ = std::stoll(user_id);
+  if (std::from_chars(user_id.data(), user_id.data() + user_id.size(), user_id_).ec != std::errc{})
+    return fail(Errc::corrupt,
+                "cannot log in, because the ERP's login response contains no valid user ID");
   session_ = base64(options_.user + ":" + user_id + ":" + key);
   TRY_ASSIGN(context_, attempt("model.res.user.get_preferences",
                                {Value::boolean(true), Value::object()}, true));
