@@ -16,8 +16,9 @@ if(MAINSTAY_SANITIZE STREQUAL "thread")
     execute_process(COMMAND ${CMAKE_CURRENT_LIST_DIR}/caf_source.sh ${caf} COMMAND_ERROR_IS_FATAL ANY)
   endif()
   file(GLOB_RECURSE caf_sources ${caf}/source/libcaf_core/src/*.cpp ${caf}/source/libcaf_io/src/*.cpp)
-  add_library(sanitized_caf STATIC ${caf_sources})
-  set_target_properties(sanitized_caf PROPERTIES CXX_STANDARD 14 UNITY_BUILD_BATCH_SIZE 16)
+  add_library(sanitized_caf SHARED ${caf_sources}) # The node replaces one of its functions.
+  target_link_options(sanitized_caf INTERFACE LINKER:-rpath,${CMAKE_BINARY_DIR})
+  set_target_properties(sanitized_caf PROPERTIES CXX_STANDARD 14 UNITY_BUILD_BATCH_SIZE 16 DEFINE_SYMBOL "")
   # This file repeats a private name of its neighbor.
   set_property(SOURCE ${caf}/source/libcaf_io/src/io/network/native_socket.cpp PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
   target_compile_options(sanitized_caf PRIVATE -w)

@@ -1,6 +1,5 @@
 #include "actors/storage/applier.hpp"
 
-#include <atomic>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -129,19 +128,14 @@ TEST_F(ApplierTest, WhatIsQueuedIsAppliedInOneGoAndToldOnce) {
 TEST_F(ApplierTest, WhatItAppliesGathersUntilSomebodyReads) {
   start();
   log_and_apply(1, 5);
-  // The reader waits in a thread of its own until the applier has run, and comes again if that took
-  // too long for it.
-  std::atomic<bool> is_told = false;
-  const auto deadline = std::chrono::steady_clock::now() + 10s;
-  std::thread reader{[&] {
-    while (!is_told && std::chrono::steady_clock::now() < deadline) {
-      const auto view = store->records().read();
-      is_told = view && (*view)->state().counters().applied_index == 5;
-    }
-  }};
-  while (!is_told && std::chrono::steady_clock::now() < deadline) settle();
-  reader.join();
-  EXPECT_TRUE(is_told);
+  // The test scheduler is not thread-safe, so the applier can run only after the reader gives up.
+  EXPECT_FALSE(store->records().read());
+  settle();
+  {
+    const auto view = store->records().read();
+    ASSERT_TRUE(view);
+    EXPECT_EQ((*view)->state().counters().applied_index, 5U);
+  }
   int awaited = 0;
   store->records().on_awaited([&] {
     ++awaited;
