@@ -12,7 +12,7 @@ option(MAINSTAY_FUZZ "Build the fuzzers (clang only)" OFF)
 option(MAINSTAY_COVERAGE "Count which lines the tests reach (clang only)" OFF)
 option(MAINSTAY_MUTANTS "Compile the planted bugs of tests/sim/mutants.def in (never install such a build)" OFF)
 option(MAINSTAY_NEXT "Build the test release 0.9.0 instead, which knows a later cluster version (tests/next)" OFF)
-set(MAINSTAY_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address,undefined' or 'thread'")
+set(MAINSTAY_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address', 'address,undefined' or 'thread'")
 
 set(MAINSTAY_KNOWN_FORMS versions/known_forms.cpp)
 if(MAINSTAY_NEXT)

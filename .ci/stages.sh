@@ -137,8 +137,9 @@ stage_asan() {
   step "clang with ASan, UBSan and coverage: tests" address_sanitizer_tests
   step "coverage by unit tests" reaches build/asan 90
   step "clang with ASan and UBSan: tests with real processes" address_sanitizer_system_tests
-  step "clang with ASan and UBSan: torture, overload and lifetime" sanitized build/asan run_tests build/asan -L soak -j 1
   step "fuzz smoke" sanitized build/asan run_tests build/asan -L fuzz
+  step "clang with ASan: build" soak_build
+  step "clang with ASan: torture, overload and lifetime" soak_tests
 }
 
 stage_tsan() {

@@ -168,6 +168,14 @@ address_sanitizer_tests() {
 
 address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R "$(one_of "${sanitized_system_tests[@]}")"; }
 
+# Nodes of the build above are too slow to keep a leader under torture's load. This one has only the address sanitizer, and is optimized.
+soak_build() {
+  configure build/soak -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_SANITIZE=address -DMAINSTAY_STAGES=ON &&
+    build_in build/soak --target mainstayd mainstay mainstay-starter planted_faults
+}
+
+soak_tests() { sanitized build/soak run_tests build/soak -R "$(one_of planted_faults_test soak_test)" -j 1; }
+
 # Without sanitizers, which would make hours of all tests with real processes; and only the programs that these start.
 coverage_build() {
   configure build/coverage -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_COVERAGE=ON -DMAINSTAY_STAGES=ON &&

@@ -10,7 +10,7 @@ set(MAINSTAY_REQUEST_LAYERS base sys consensus record wire store replica request
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
   set(MAINSTAY_FLAGS_none -O0 -U_FORTIFY_SOURCE) # Fortification needs the optimizer.
   set(MAINSTAY_FLAGS_size -Os)
-  if(MAINSTAY_SANITIZE)
+  if(MAINSTAY_SANITIZE AND NOT MAINSTAY_SANITIZE STREQUAL "address") # The soak tests use that sanitizer alone, and need the speed.
     set(MAINSTAY_FLAGS_size -O0) # Instrumented code takes much longer to optimize.
   endif()
 endif()

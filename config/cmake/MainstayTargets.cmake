@@ -66,8 +66,9 @@ function(mainstay_fuzzer NAME)
   if(NOT IS_DIRECTORY ${corpus})
     set(corpus "")
   endif()
-  add_test(NAME fuzz_${NAME} COMMAND ${NAME} -max_total_time=10 -seed=1 -rss_limit_mb=1024 -artifact_prefix=${found}/crash- ${found}
-                                     ${corpus})
+  # In programs of this size, the entropic schedule takes more time than the parsers.
+  add_test(NAME fuzz_${NAME} COMMAND ${NAME} -max_total_time=10 -seed=1 -entropic=0 -rss_limit_mb=1024 -artifact_prefix=${found}/crash-
+                                     ${found} ${corpus})
   set_tests_properties(fuzz_${NAME} PROPERTIES TIMEOUT 120 LABELS fuzz)
 endfunction()
 

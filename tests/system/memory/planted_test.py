@@ -1,6 +1,6 @@
 """The hardening and the sanitizers report faults that are planted in an actor. Each build runs the class for its own checks.
 
-    python3 -m tests.system.memory.planted_test --build DIR Hardened|Address|Thread
+    python3 -m tests.system.memory.planted_test --build DIR Hardened|Address|Undefined|Thread
 """
 import argparse
 import os
@@ -53,7 +53,9 @@ class Address(Planted):
     def test_a_heap_overflow(self):
         self.expect("heap", "heap-buffer-overflow")
 
-    def test_undefined_behavior(self):
+
+class Undefined(Planted):
+    def test_an_integer_overflow(self):
         self.expect("integer", "signed integer overflow")
 
 

@@ -16,7 +16,7 @@ from tests.system.lab.cases import run_tests
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.flood import Flood
 
-OPTIONS = argparse.Namespace(build="build/asan")
+OPTIONS = argparse.Namespace(build="build/soak")
 MINUTES = 10
 CHECKS_OF_SPEED = {"answered within 1 s", "no long gap without a write", "overload is shed without an election"}
 
