@@ -79,11 +79,12 @@ template <class Definitions, class Take>
 void take_each(const std::vector<std::string>& files, const Definitions& before, Definitions& next,
                const Take& take) {
   for (const std::string& file : files) {
-    const Result<void> taken = catching(
-        [&] { return take(file, next); },
-        [&](const std::string& what) {
-          return fail(Errc::invalid_argument, file + ": cannot read the definition: " + what);
-        });
+    const Result<void> taken =
+        catching([&] { return take(file, next); },
+                 [&](const std::string& what) {
+                   return fail(Errc::invalid_argument,
+                               (file + ": cannot read the definition: ").append(what));
+                 });
     if (taken) continue;
     const std::string name = sys::Path{file}.stem().string();
     const auto known = find_definition(before, name);

@@ -20,7 +20,7 @@ int unguarded = 0;
 std::atomic<bool> handled{false};
 
 [[gnu::noinline]] void overflow_stack(bool size_is_visible) {
-  char buffer[8];
+  char buffer[8] = {};
   escaped = buffer;
   if (size_is_visible)
     std::memset(buffer, 1, past_the_end);

@@ -54,6 +54,7 @@ TEST(Curl, ARejectedOptionFailsOnlyItsOwnCall) {
     return web.call({"GET", url, {}, {}}).error().message;
   };
   // libcurl accepts at most 8 MB for an option.
+  // NOLINTNEXTLINE(bugprone-string-constructor): the text must exceed the limit of libcurl
   EXPECT_NE(error_of("http://[?" + std::string(9'000'000, 'x')).find("rejects the option URL"),
             std::string::npos);
   EXPECT_EQ(error_of("http://[").find("rejects the option"), std::string::npos);
