@@ -19,6 +19,7 @@ for page in disaster-recovery doctor integration/definition integration/reconcil
   zones alerts backup; do
   copy_page "$page" "${page##*/}"
 done
+copy_page integration/api hub-api
 for page in alerts disaster-recovery operations sites upgrade; do
   copy_page "zh-CN/$page" "$page-zh"
 done

@@ -1,5 +1,6 @@
 """Runs the example of durable actors in which an order reserves stock, and kills its worker on request."""
 import contextlib
+import itertools
 import json
 import os
 import pathlib
@@ -17,6 +18,8 @@ from .plant.files import write_whole
 from .plant.store import Document
 
 EXAMPLES = pathlib.Path(__file__).resolve().parent.parent / "actor/examples"
+TREES = "Alder Birch Cedar Elm Hazel Juniper Larch Maple Rowan Willow".split()
+TRADES = "Brewing Dairy Engineering Foods Heating Hydraulics Irrigation Marine Plumbing Tools".split()
 
 
 def install_example(name: str, services: pathlib.Path) -> None:
@@ -66,6 +69,14 @@ class Shop:
     def _place(self, order: str) -> None:
         self._write("POST", f"/v1/actors/order/{order}/place", {"item": "BOLT", "quantity": 4})
 
+    def _name_customers(self) -> None:
+        """The sample ERP sends only the codes C-100 to C-199."""
+        parties = [{"party": f"C-{number}", "role": "customer", "name": " ".join(words)}
+                   for number, words in enumerate(itertools.product(TREES, TRADES), 100)]
+        puts = [{"put": {"collection": "parties", "key": f"shop/{party['party']}", "value": party}} for party in parties]
+        wait_until(lambda: self.api.request("GET", "/v1/collections/parties")[0] == 200, "the adapters to declare their collections")
+        self._write("POST", "/v1/transactions", {"operations": puts})
+
     def open(self) -> None:
         """Deploys the example, and leaves one order waiting, so that the console has a timer to show."""
         install_example("order", self.cluster.services)
@@ -74,6 +85,7 @@ class Shop:
         wait_until(lambda: self.api.request("GET", "/v1/collections/locations")[0] == 200, "the adapters to declare their collections")
         for code in ("STORE", "RESERVED"):
             self._write("PUT", f"/v1/collections/locations/records/shop%2F{code}", {"location": code, "type": "zone"})
+        self._name_customers()
         wait_until(lambda: self.api.request("GET", "/v1/actors/order/WEB-1")[0] == 200, "the actors to start")
         self._place("WEB-1")
 

@@ -1,11 +1,11 @@
 // Everything that a page may use.
 export { ApiError, type Options, type Reply, get, newIdempotencyKey, request, send, url } from './api/client';
 export { type ClusterNode, type Doctor, type Finding, type NodeReport, type Params, useCluster } from './api/cluster';
-export { type Identity, type Role, roles, useIdentity } from './api/identity';
+export { type Identity, type Role, mayRead, roles, useIdentity, useMayTrace } from './api/identity';
 export { allRows, csvFromNode } from './api/lists';
 export { type Loaded, refreshAll, useApi, useLoad, useQuorum } from './api/polling';
 export { now, useNow } from './base/clock';
-export { type CsvColumn, toCsv } from './base/csv';
+export { type Csv, type CsvColumn, toCsv } from './base/csv';
 export {
   type Instant, commandWords, formatBytes, formatDate, formatDateTime, formatDuration, formatNumber, formatTime, formatUtc,
   localZone, millisecondsOf, plural, withoutSecrets,
@@ -16,7 +16,7 @@ export { type Language, defineTexts, lookup, useLanguage } from './base/texts';
 export { Action, type Plan, useDenial } from './ui/action';
 export { Chart, type Mark, type Series } from './ui/chart';
 export { Command, Copyable } from './ui/command';
-export { Button, CheckField, Form, LinkButton, SelectField, TextField } from './ui/controls';
+export { Button, CheckField, FoldedFilters, Form, LinkButton, SelectField, TextField } from './ui/controls';
 export { Dialog } from './ui/dialog';
 export { Download } from './ui/download';
 export { Icon } from './ui/icon';

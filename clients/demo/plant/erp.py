@@ -7,6 +7,8 @@ from .options import Options
 from .store import Document, Store
 
 FINISHED = ["F-01", "F-02", "F-03", "F-04"]
+NAMES = {"F-01": "Ball valve", "F-02": "Hose coupling", "F-03": "Gear pump", "F-04": "Sealing ring", "R-01": "Brass rod",
+         "R-02": "Steel bar"}
 PRICES = {"F-01": Decimal("12.50"), "F-02": Decimal("7.20"), "F-03": Decimal("99.95"), "F-04": Decimal("0.35")}
 RAW = {"F-01": ("R-01", 250), "F-02": ("R-01", 120), "F-03": ("R-02", 900), "F-04": ("R-02", 15)}  # grams a piece
 SELLABLE = ("A-", "DOCK")  # where stock counts for promises
@@ -31,10 +33,10 @@ class Erp(Counterpart):
         with self.store.transaction():
             for code in FINISHED:
                 self.put("item", code, "active", {"uom": "pcs"})
-                self.send("item", code, {"item": code, "description": f"Product {code}", "uom": "pcs", "group": "finished"})
+                self.send("item", code, {"item": code, "description": NAMES[code], "uom": "pcs", "group": "finished"})
             for code in sorted({code for code, _ in RAW.values()}):
                 self.put("item", code, "active", {"uom": "kg"})
-                self.send("item", code, {"item": code, "description": f"Raw material {code}", "uom": "kg", "group": "raw"})
+                self.send("item", code, {"item": code, "description": NAMES[code], "uom": "kg", "group": "raw"})
 
     def live(self) -> None:
         for _ in range(self.options.orders_a_tick):

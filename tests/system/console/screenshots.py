@@ -37,7 +37,7 @@ def photograph(demo_directory, tool, options):
 
     console = action("status")["console"]
     wait_until(lambda: action("status")["orders_delivered"] >= options.orders, SECONDS + 3 * options.orders, "enough delivered orders")
-    take(overview="#/overview")
+    take(overview="#/overview", recall="#/recall?lot=L000001")
     order = action("faulty-order")["order"]
     take(integration="#/integration", trace=f"#/integration/trace/{order}")
 

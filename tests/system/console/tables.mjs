@@ -18,10 +18,10 @@ export async function expectRows(page, label, columns, rows) {
 
 const reader = 'import csv, json, sys; print(json.dumps(list(csv.DictReader(open(sys.argv[1], encoding="utf-8-sig", newline="")))))';
 
-/** Clicks the first download button, and returns the file's name and its rows as Python reads them. */
-export async function download(page) {
-  const button = page.getByRole('button', { name: /^(Download|导出) CSV$/ }).first();
-  const [file] = await Promise.all([page.waitForEvent('download'), button.click()]);
+/** Clicks the first download button of a page or a card, and returns the file's name and its rows as Python reads them. */
+export async function download(scope) {
+  const button = scope.getByRole('button', { name: /^(Download|导出) CSV$/ }).first();
+  const [file] = await Promise.all([button.page().waitForEvent('download'), button.click()]);
   const path = await file.path();
   assert.match(readFileSync(path, 'utf8'), /^\uFEFF[^\uFEFF]/);
   return { name: file.suggestedFilename(), rows: JSON.parse(execFileSync('python3', ['-c', reader, path], { maxBuffer: 2 ** 26 })) };

@@ -35,3 +35,10 @@ export function mayAccess(grants: string[] | null, collection: string): boolean 
   if (collection.startsWith('_')) return true;
   return grants?.some((grant) => (grant.endsWith('*') ? collection.startsWith(grant.slice(0, -1)) : grant === collection)) ?? true;
 }
+
+export const mayRead = ({ collections, read = [] }: Identity, name: string) => mayAccess(collections, name) || mayAccess(read, name);
+
+/** `pattern` is a path as in the API's description, such as `/v1/trace/{key}/summary`. */
+export const mayGet = (identity: Identity, pattern: string) => identity.permissions[`GET ${pattern}`]?.allowed ?? true;
+
+export const useMayTrace = () => mayGet(useIdentity(), '/v1/trace/{key}/summary');

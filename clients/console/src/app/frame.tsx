@@ -12,17 +12,18 @@ import Search from '../pages/search';
 import { LinkButton } from '../ui/controls';
 import { Icon } from '../ui/icon';
 import { Page } from '../ui/layout';
+import { Loading } from '../ui/states';
 import { Badge, Notice, Status } from '../ui/status';
 import { Toasts } from '../ui/toast';
 import { Ago } from '../ui/values';
 import { Boundary } from './boundary';
-import { pageNames, pages } from './pages';
+import { type PageName, isRefused, pages, useMenu, watchesCluster } from './pages';
 import { Preferences } from './preferences';
 import { SearchBox } from './search_box';
 import { signOut } from './session';
 import { useTexts } from './texts';
 
-function Menu() {
+function Menu({ names }: { names: PageName[] }) {
   const t = useTexts();
   const { page } = useRoute();
   const identity = useIdentity();
@@ -36,7 +37,7 @@ function Menu() {
           <span>{t.servedBy(identity.node)} · {identity.release}</span>
         </div>
       </div>
-      {pageNames.map((name) => {
+      {names.map((name) => {
         const own = findings.filter((finding) => placeOf(finding)[0] === name);
         const style = own.some((finding) => finding.severity === 'critical') ? 'count count-critical' : 'count';
         return (
@@ -59,19 +60,19 @@ function Liveness() {
   return nodes.data.leader === null ? <Status tone="critical">{t.noLeader}</Status> : <Status tone="ok">{t.live}</Status>;
 }
 
-function TopBar() {
+function TopBar({ names }: { names: PageName[] }) {
   const t = useTexts();
   const identity = useIdentity();
   return (
     <div className="top-bar">
-      <SearchBox />
+      <SearchBox pageNames={names} />
       <Liveness />
       <div className="top-tools">
         <Preferences />
       </div>
       {identity.auth_enabled ? (
-        <div className="top-tools">
-          <span className="caller">{identity.name}</span>
+        <div className="top-tools top-caller">
+          <span className="caller" title={identity.name}>{identity.name}</span>
           <Badge>{identity.role}</Badge>
           <button type="button" className="icon-button" aria-label={t.signOut} title={t.signOut} onClick={() => signOut(identity)}>
             <Icon name="signOut" />
@@ -88,7 +89,8 @@ function TopBar() {
 function Banner() {
   const t = useTexts();
   const { page } = useRoute();
-  const { node } = useIdentity();
+  const identity = useIdentity();
+  const { node } = identity;
   const { nodes } = useCluster();
   const online = useStore(connected);
   // An old release has no console. A node that was down in the last report may be back if that report is out of date.
@@ -100,7 +102,7 @@ function Banner() {
     return <Notice tone="critical" title={t.nodeDown(node)} actions={links}>{t.nodeDownDetail} <Ago at={nodes.at} /></Notice>;
   }
   if (nodes.data?.leader !== null) return null;
-  const cause = page !== 'overview' && <LinkButton small href={href(['overview'])}>{t.seeCause}</LinkButton>;
+  const cause = page !== 'overview' && watchesCluster(identity) && <LinkButton small href={href(['overview'])}>{t.seeCause}</LinkButton>;
   return <Notice tone="critical" title={t.noQuorum(node)} actions={<>{cause}{links}</>}>{t.noQuorumDetail}</Notice>;
 }
 
@@ -109,8 +111,20 @@ function NotFound() {
   return <Page title={t.notFound} subtitle={t.notFoundAdvice} />;
 }
 
-function Content() {
+/** Stands in for a page that the caller cannot use. The Overview is where everybody arrives, so it leads on by itself. */
+function Elsewhere({ home }: { home?: PageName }) {
+  const t = useTexts();
+  const arrived = useRoute().page === 'overview';
+  useEffect(() => {
+    if (arrived && home) location.replace(href([home]));
+  }, [arrived, home]);
+  return arrived ? <Loading /> : <Page title={t.refused} subtitle={t.refusedAdvice} />;
+}
+
+function Content({ home }: { home?: PageName }) {
   const { page, parts } = useRoute();
+  const identity = useIdentity();
+  const usable = page === 'overview' ? watchesCluster(identity) : !isRefused(identity, page);
   const main = useRef<HTMLElement>(null);
   const Current = lookup<ComponentType>({ ...pages, manual: Manual, search: Search }, page) ?? NotFound;
   const path = href([page, ...parts]);
@@ -125,7 +139,7 @@ function Content() {
   return (
     <main ref={main} tabIndex={-1}>
       <Boundary address={path}>
-        <Current />
+        {usable ? <Current /> : <Elsewhere home={home} />}
       </Boundary>
     </main>
   );
@@ -138,19 +152,20 @@ function ClusterProvider({ children }: { children: ReactNode }) {
 
 export function Frame() {
   const t = useTexts();
+  const { names, home } = useMenu();
   return (
     <ClusterProvider>
       <div className="frame">
         <button type="button" className="skip button" onClick={() => document.querySelector('main')?.focus()}>{t.skip}</button>
-        <Menu />
+        <Menu names={names} />
         <div className="frame-body">
           <header>
-            <TopBar />
+            <TopBar names={names} />
             <div className="banner" role="alert">
               <Banner />
             </div>
           </header>
-          <Content />
+          <Content home={home} />
         </div>
         <Toasts />
       </div>

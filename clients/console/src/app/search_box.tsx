@@ -1,9 +1,10 @@
 // The search field in the top bar. The slash key focuses it.
 import { type KeyboardEvent, useEffect, useRef, useState } from 'react';
+import { useMayTrace } from '../api/identity';
 import { withoutSecrets } from '../base/format';
 import { href, navigate } from '../base/router';
 import { Icon } from '../ui/icon';
-import { pageNames } from './pages';
+import type { PageName } from './pages';
 import { useTexts } from './texts';
 
 function useSlashKey() {
@@ -21,16 +22,17 @@ function useSlashKey() {
   return input;
 }
 
-export function SearchBox() {
+export function SearchBox({ pageNames }: { pageNames: PageName[] }) {
   const t = useTexts();
   const input = useSlashKey();
   const [text, setText] = useState('');
   const [focused, setFocused] = useState(false);
   const [active, setActive] = useState(0);
   const wanted = withoutSecrets(text.trim());
+  const trace = { icon: 'integration' as const, verb: t.trace, subject: wanted, address: href(['integration', 'trace', wanted]) };
   const options = [
     { icon: 'records' as const, verb: t.findRecords, subject: wanted, address: href(['search'], { q: wanted }) },
-    { icon: 'integration' as const, verb: t.trace, subject: wanted, address: href(['integration', 'trace', wanted]) },
+    ...(useMayTrace() ? [trace] : []),
     ...pageNames
       .filter((name) => t.pages[name].toLowerCase().includes(wanted.toLowerCase()))
       .map((name) => ({ icon: name, verb: t.goTo, subject: t.pages[name], address: href([name]) })),

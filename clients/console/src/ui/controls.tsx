@@ -1,5 +1,6 @@
 // Buttons and form fields.
-import { type ReactNode, useId } from 'react';
+import { type ReactNode, useId, useState } from 'react';
+import { useTexts } from './texts';
 import { toast } from './toast';
 
 interface Look {
@@ -49,6 +50,20 @@ export function Form({ onSubmit, children }: { onSubmit: () => void; children: R
     >
       {children}
     </form>
+  );
+}
+
+/** On a phone, the filters wait behind a button that lists the `chosen` values, so that the rows are in sight. */
+export function FoldedFilters({ chosen, children }: { chosen: (string | undefined)[]; children: ReactNode }) {
+  const t = useTexts();
+  const [open, setOpen] = useState(false);
+  return (
+    <div className="folded" onSubmit={() => setOpen(false)}>
+      <button type="button" className="button" aria-expanded={open} onClick={() => setOpen(!open)}>
+        {[t.filters, ...chosen].filter(Boolean).join(' · ')}
+      </button>
+      <div>{children}</div>
+    </div>
   );
 }
 

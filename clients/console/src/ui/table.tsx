@@ -12,6 +12,11 @@ export interface Column<T> {
   numeric?: boolean;
   /** Whether a narrow window leaves the column out. */
   secondary?: boolean;
+  /**
+   * If any column has a place, a phone shows each row as a block. The title and the figures share its first line, a `line` has
+   * a whole line, and the other cells follow with their labels.
+   */
+  phone?: 'title' | 'figure' | 'line';
 }
 
 interface TableProps<T> {
@@ -24,9 +29,11 @@ interface TableProps<T> {
   pageSize?: number;
 }
 
-function classOf<T>({ numeric, title, secondary }: Column<T>): string {
-  return [numeric && 'numeric', title === '' && 'buttons', secondary && 'secondary'].filter(Boolean).join(' ');
+function classOf<T>({ numeric, title, secondary, phone }: Column<T>): string {
+  return [numeric && 'numeric', title === '' && 'buttons', secondary && 'secondary', phone && `phone-${phone}`].filter(Boolean).join(' ');
 }
+
+const labelOf = <T,>({ title, phone }: Column<T>) => (!phone && title && typeof title === 'string' ? title : undefined);
 
 export function Table<T>({ label, rows, rowKey, columns, empty, selected, pageSize = 100 }: TableProps<T>) {
   const t = useTexts();
@@ -39,7 +46,7 @@ export function Table<T>({ label, rows, rowKey, columns, empty, selected, pageSi
   return (
     <>
       <div className="table" tabIndex={0} role="group" aria-label={label}>
-        <table aria-label={label}>
+        <table aria-label={label} className={columns.some(({ phone }) => phone) ? 'stacked' : undefined}>
           <thead>
             <tr>
               {columns.map((column, index) => (
@@ -52,7 +59,9 @@ export function Table<T>({ label, rows, rowKey, columns, empty, selected, pageSi
           <tbody>
             {shown.map((row, position) => (
               <tr key={rowKey(row, start + position)} aria-current={selected?.(row) ? true : undefined}>
-                {columns.map((column, index) => <td key={index} className={classOf(column)}>{column.cell(row)}</td>)}
+                {columns.map((column, index) => (
+                  <td key={index} className={classOf(column)} data-label={labelOf(column)}>{column.cell(row)}</td>
+                ))}
               </tr>
             ))}
           </tbody>

@@ -1,6 +1,7 @@
 // The console's logic that needs no browser: exact JSON, edits, differences and shell quoting.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { readFileSync, readdirSync } from 'node:fs';
 import { test } from '../harness.mjs';
 
 async function load(module) {
@@ -81,12 +82,30 @@ test('base: a shell reads each quoted word back unchanged', async () => {
 test('base: a spreadsheet neither runs nor alters a cell of a download', async () => {
   const { toCsv } = await load('csv');
   const cell = (text, kind) => toCsv([text], [{ title: 'A', text: String, ...kind }]).text.slice(3, -2);
-  for (const text of ['=1+1', '+1', '-1', '@A1', ' =1', '＝1', '007', '1E5', '3-4', 'MAR-1', 'true', '6901234567892', "'a"]) {
+  for (const text of ['=1+1', '+1', '-1', '@A1', ' =1', '＝1', '007', '1E5', '3-4', 'MAR-1', 'Dec.26', 'true', '6901234567892', "'a"]) {
     assert.equal(cell(text), `'${text}`);
   }
-  for (const text of ['', '螺栓', 'F-02', '4711']) assert.equal(cell(text), text);
+  for (const text of ['', '螺栓', 'F-02', 'MARK-1', '4711']) assert.equal(cell(text), text);
   for (const text of ['0', '-4.5', '0.000001', '123456789012.345']) assert.equal(cell(text, { numeric: true }), text);
   for (const text of ['1234567890123.456', '-1+1']) assert.equal(cell(text, { numeric: true }), `'${text}`);
   assert.equal(cell('2024-03-01', { date: true }), '2024-03-01');
   assert.equal(cell('\t=a,"b"\n'), '"\'\t=a,""b""\n"');
+});
+
+test('base: a column of a download never mixes numbers with numbers as text', async () => {
+  const { toCsv } = await load('csv');
+  const column = (texts, kind) => toCsv(texts, [{ title: 'A', text: String, ...kind }]).text.split('\r\n').slice(1, -1);
+  assert.deepEqual(column(['20', '20.4', '', '-3'], { numeric: true }), ['20', '20.4', '', '-3']);
+  assert.deepEqual(column(['20', '1234567890123.456'], { numeric: true }), ["'20", "'1234567890123.456"]);
+  assert.deepEqual(column(['104', '000104', 'F-1']), ["'104", "'000104", 'F-1']);
+  assert.deepEqual(column(['20', '20.4']), ["'20", "'20.4"]);
+});
+
+test('base: each gap of an answer is worded in both languages', () => {
+  const sources = readdirSync('runtime/answers').map((file) => readFileSync(`runtime/answers/${file}`, 'utf8')).join('');
+  const codes = [...sources.matchAll(/(?:add_gap\(\s*|Gap \w+\s*)\{\s*"(\w+)"/g)].map(([, code]) => code);
+  const texts = readFileSync('clients/console/src/pages/plant/texts.ts', 'utf8');
+  assert.ok(codes.includes('untraced_lots'));
+  // Only the node's own CSV file has the gap unknown_lot.
+  assert.deepEqual(codes.filter((code) => code !== 'unknown_lot' && texts.split(` ${code}: (names`).length !== 3), []);
 });

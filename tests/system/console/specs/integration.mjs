@@ -108,6 +108,35 @@ test('an edit keeps line endings and does not overwrite the edit of somebody els
   await see(panel, 'The message has been processed');
 });
 
+test('a replay overwrites a later change only after a confirmation', async () => {
+  const { letter } = await failedOrder('overtaken', 'O-1', 'sack');
+  const note = async () => (await read('v1/collections/shop_orders/records/O-1')).note;
+  await api('PUT', 'v1/collections/shop_orders/records/O-1', { number: 'O-1', serial: 1, note: 'later' });
+  await api('PUT', letterPath(letter), { body: order('O-1', 'pcs', 'earlier') });
+  const page = await open(`#/integration/letters?adapter=shop&letter=${encodeURIComponent(letter)}`, { role: 'operator' });
+  const panel = region(page, 'Dead letter');
+  await act(panel, 'Replay');
+  await see(panel, 'Replay it only to overwrite that change');
+  assert.equal(await note(), 'later');
+  await act(panel, 'Replay and overwrite');
+  await see(panel, 'The message has been processed');
+  assert.equal(await note(), 'earlier');
+});
+
+test('a paused adapter shows its backlog', async () => {
+  await openShop();
+  await lab.tool('flow', 'pause', 'depot');
+  try {
+    await until(async () => (await read('v1/adapters/depot')).node === null);
+    await lab.call('shop_sends', 'backlog', [order('N-1'), order('N-2')]);
+    const queue = await open('#/integration');
+    await queue.getByRole('group', { name: 'From Mainstay to depot' }).getByRole('link', { name: '2 waiting' }).click();
+    await see(queue, 'has not examined these changed records');
+  } finally {
+    await lab.tool('flow', 'resume', 'depot');
+  }
+});
+
 test('readers and writers see a dead letter but cannot change it, and an operator discards it in Chinese', async () => {
   const { letter } = await failedOrder('roles', 'R-1', 'barrel');
   for (const role of ['reader', 'writer']) {
@@ -283,4 +312,17 @@ test('a discrepancy shows both exact values, and can be accepted, reopened and r
   await act(rowOf(page, 'shop · orders'), 'Reconcile', { command: 'mainstay flow reconcile shop --name orders' });
   await see(page, 'orders: compared 1 item and found 0 open discrepancies');
   await see(page, 'No discrepancies in this state');
+});
+
+test('a notice is listed in Chinese until an operator dismisses it', async () => {
+  await openShop();
+  await lab.call('shop_sends', 'usual', Array.from({ length: 60 }, (_, index) => order(`Y-${index}`)));
+  await until(() => read('v1/collections/shop_orders/records/Y-59'));
+  await lab.call('shop_sends', 'unusual', [order('Y-short').replace(`"serial":${serial},`, '')]);
+  await until(async () => (await read('v1/adapters/shop')).notices);
+  const page = await open('#/integration/adapters/shop', { role: 'operator', language: 'zh' });
+  const row = rowOf(region(page, '待核查事项'), 'Y-short');
+  await see(row, /\p{sc=Han}.*\/serial/u);
+  await act(row, '标记为已核查', { command: /^mainstay flow notices shop --dismiss --kind missing_field /, axe: true });
+  await row.waitFor({ state: 'detached' });
 });

@@ -31,7 +31,7 @@ test('overview: a finding has its fix, its runbook and its event, in both langua
 });
 
 test('overview: times are local with UTC on hover, and a figure that the token may not read is unknown', async () => {
-  const { token } = (await api('POST', 'v1/tokens', { name: 'overview-limited', role: 'reader', collections: ['orders'] })).json;
+  const { token } = (await api('POST', 'v1/tokens', { name: 'overview-limited', role: 'operator', collections: ['orders'] })).json;
   const page = await open('#/overview', { token });
   await page.getByRole('link', { name: /Integration delay\s*Unknown\s*Your token may not read this/ }).waitFor();
   assert.equal(await page.locator('.verdict.tone-ok').count(), 0);

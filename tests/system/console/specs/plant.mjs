@@ -29,7 +29,7 @@ test('plant: stock on hand leaves out suppliers and customers, and a month ends 
   await move('3', '10', 'DOCK', 'CUSTOMER', monthEnd);
 
   const page = await open('#/stock/spares', { role: 'reader' });
-  await expectRows(page, 'Stock on hand', [0, 1, 3, 4], [[item, 'DOCK', '20', 'pcs'], [item, 'RECV', '70', 'pcs']]);
+  await expectRows(page, 'Stock on hand', [0, 1, 3, 4], [[item, 'DOCK', '20', 'pieces'], [item, 'RECV', '70', 'pieces']]);
   await page.getByLabel('Include suppliers').check();
   await expectRows(page, 'Balances', [1, 3], [['CUSTOMER', '10'], ['DOCK', '20'], ['RECV', '70'], ['SUPPLIER', '-100']]);
   await page.getByRole('group', { name: 'Group by' }).getByLabel('Location').uncheck();
@@ -40,7 +40,7 @@ test('plant: stock on hand leaves out suppliers and customers, and a month ends 
   await page.getByRole('button', { name: '中文' }).click();
   assert.deepEqual(await download(page), {
     name: `库存现存量-${month}.csv`,
-    rows: [{ 物料: `'${item}`, 现存量: '100', 单位: '件', 库存时点: `截至 ${month} 期末（Asia/Shanghai）` }],
+    rows: [{ 物料: `'${item}`, 现存量: '100', 单位: '件', 库存时点: `截至 ${month} 期末（Asia/Shanghai）`, 物料名称: '' }],
   });
   await page.getByLabel('统计口径').selectOption('commit');
   await see(page, '没有库存');
@@ -62,8 +62,8 @@ test("plant: one search finds a record by its number or by the customer's refere
   }
   assert.ok((await download(page)).rows.some((row) => row.Record.endsWith(order)));
   await search(page, 'ｆ-02 ');
-  await link(page, 'Stock of F-02').click();
-  await page.getByRole('row', { name: /^F-02 \S+ Bin [1-9]\d* pcs/ }).first().waitFor();
+  await link(page, 'Stock of F-02 Hose coupling').click();
+  await page.getByRole('row', { name: /^F-02 Hose coupling \S+ Bin [1-9]\d* pieces/ }).first().waitFor();
   await search(page, 'opening-f-02');
   await link(page, 'Who received lot OPENING-F-02?').waitFor();
   await search(page, 'no such number');
@@ -79,7 +79,9 @@ test('plant: a recall lists the shipments and customers of a lot, and never pass
   await link(page, `Who received lot ${lot}?`).click();
   await expectRows(page, 'Shipments', [0, 1, 2], expected);
   await expectRows(page, 'Customers', [0], [...new Set(expected.map((row) => row[1]))].sort().map((customer) => [customer]));
-  assert.deepEqual((await download(page)).rows.map((row) => [row.Shipment, row.Customer, row.Quantity]), expected);
+  await see(page, 'The documents account for all stock');
+  const file = await download(page.getByRole('region', { name: 'Shipments' }));
+  assert.deepEqual(file.rows.map((row) => [row.Shipment, row.Customer, row.Quantity]), expected);
   await checkAccessibility(page);
   await page.getByLabel('Lot number').fill(' L-typo ');
   await page.keyboard.press('Enter');
@@ -88,7 +90,7 @@ test('plant: a recall lists the shipments and customers of a lot, and never pass
   const { token } = (await api('POST', 'v1/tokens', { name: 'shipments-only', role: 'reader', collections: ['shipments'] })).json;
   const limited = await open(`#/recall?lot=${lot}`, { token });
   await see(limited, /You may not read these collections: .*stock_moves/);
-  assert.match((await download(limited)).rows.at(-1).Shipment, /^INCOMPLETE: /);
+  assert.match((await download(limited)).rows.at(-1).Customer, /^INCOMPLETE: /);
 });
 
 test("plant: a customer's open orders have their progress and counts, and the download has every page", async () => {
@@ -105,9 +107,9 @@ test("plant: a customer's open orders have their progress and counts, and the do
   await search(page, customer);
   await shortenPages(page);
   await link(page, `Open orders of ${customer}`).click();
-  await expectRows(page, 'Orders', [0, 4, 5], [
-    ['T-0', 'Not shipped', 'F-01: 0 / 10 pcs'],
-    ['T-1', 'Partly shipped 40%', 'F-01: 4 / 10 pcs'],
+  await expectRows(page, 'Orders', [0, 3, 4], [
+    ['T-0 000', 'Not shipped', 'F-01 Ball valve 0 / 10 pieces'],
+    ['T-1 001', 'Partly shipped 40%', 'F-01 Ball valve 4 / 10 pieces'],
   ]);
   await see(page, '3 orders');
   await gone(page, 'incomplete');
@@ -123,9 +125,9 @@ test("plant: a customer's open orders have their progress and counts, and the do
   await page.getByLabel('Item').fill('F-01');
   await page.getByLabel('Ordered from').fill('2024-03-02');
   await page.getByRole('button', { name: 'Filter' }).click();
-  await expectRows(page, 'Orders', [0], [['T-1']]);
+  await expectRows(page, 'Orders', [0], [['T-1 001']]);
   await link(page, 'Fully shipped 1').click();
-  await expectRows(page, 'Orders', [0], [['T-2']]);
+  await expectRows(page, 'Orders', [0], [['T-2 002']]);
   await visit(page, '#/orders?view=late');
   await see(page, 'The request is not valid');
   for (const index of shipped.keys()) await api('DELETE', `v1/collections/orders/records/T-${index}`);
@@ -189,7 +191,7 @@ test('plant: each kind of author is named, and a note stays text', async () => {
 test('plant: the pages fit a phone, in Chinese', async () => {
   const page = await open('#/records', { role: 'reader', language: 'zh', width: 390 });
   await see(page, '批次状态：根据质检结果');
-  const views = { 'orders?view=all': '已发完', stock: '库存现存量', 'search?q=F-02': 'F-02 的现存量', recall: '批次号' };
+  const views = { 'orders?view=all': '已发完', stock: '库存现存量', 'search?q=F-02': 'F-02 Hose coupling 的现存量', recall: '批次号' };
   for (const [view, text] of Object.entries(views)) {
     await visit(page, `#/${view}`);
     await see(page, text);

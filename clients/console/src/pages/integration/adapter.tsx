@@ -1,11 +1,12 @@
 // One adapter: its traffic, placement and heartbeats.
 import { Action, Ago, Card, Duration, Empty, Facts, Grid, LinkButton, Load, Mono, Muted, Page, Stack, Status, Table } from '../../kit';
 import { Notice, Tabs, formatNumber, href, lookup, url, useApi } from '../../kit';
-import { links, useFlows } from './api';
+import { links, useFlows, waitingIn } from './api';
 import type { Adapter, AdapterPath, Flow } from './api';
 import { DefinitionView } from './definition';
 import { useDefinitionTexts } from './definition_texts';
-import { FlowNotice, FlowState, Rate } from './flow_state';
+import { FlowNotice, FlowState, Rate, Waiting } from './flow_state';
+import { Notices } from './notices';
 import { ConfigurationErrors, Move, PauseOrResume, usePlacementFacts } from './placement';
 import { planned } from './plan';
 import { useTexts } from './texts';
@@ -40,7 +41,10 @@ function TrafficTable({ adapter, flow }: { adapter: Adapter; flow?: Flow }) {
           {
             title: t.waiting,
             numeric: true,
-            cell: (way) => <Count count={adapter[way].pending} to={way === 'out' ? links.operations(name) : undefined} />,
+            cell: (way) => {
+              const count = <Waiting queues={[adapter[way]]} />;
+              return way === 'out' && waitingIn(adapter.out) > 0 ? <a href={links.operations(name)}>{count}</a> : count;
+            },
           },
           { title: t.letters, numeric: true, cell: (way) => <Count count={adapter[way].parked} to={links.letters({ adapter: name })} /> },
           { title: t.discarded, numeric: true, cell: (way) => <Count count={adapter[way].refused} /> },
@@ -159,6 +163,7 @@ export function AdapterPage({ name, tab }: { name: string; tab?: string }) {
       {adapter.paths.map((path) => (
         <LeftFiles key={path.path} path={path} />
       ))}
+      {adapter.notices && <Notices adapter={name} />}
       <Card title={t.traffic} of={loaded}>
         <TrafficTable adapter={adapter} flow={flow} />
       </Card>

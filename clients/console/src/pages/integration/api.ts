@@ -19,15 +19,23 @@ export interface Plan {
   letters?: string[];
 }
 
-export interface FlowDirection {
+export interface Queue {
+  pending: number;
+  /** False if more is pending than was counted. */
+  complete?: boolean;
+  /** The files or changed records that the adapter has not reached yet. */
+  backlog?: { count: number; complete: boolean };
+}
+
+export const waitingIn = (queue?: Queue | null) => (queue?.pending ?? 0) + (queue?.backlog?.count ?? 0);
+export const isCounted = (queue?: Queue | null) => queue?.complete !== false && queue?.backlog?.complete !== false;
+
+export interface FlowDirection extends Queue {
   types: string[];
   collections: string[];
   per_minute?: number | null;
-  pending: number;
   unknown?: number;
   parked: number;
-  /** False if more is pending than was counted. */
-  complete?: boolean;
   oldest_pending?: string | null;
 }
 
@@ -66,12 +74,11 @@ export interface Placed {
   mistakes?: { node: number; mistake: string }[];
 }
 
-export interface Traffic {
+export interface Traffic extends Queue {
   total?: number;
   acknowledged?: number;
   refused?: number;
   parked: number;
-  pending: number;
   last_success?: string;
 }
 
@@ -93,6 +100,7 @@ export interface Adapter extends Placed {
   paths: AdapterPath[];
   in: Traffic;
   out: Traffic;
+  notices?: { count: number; complete: boolean };
   complete?: boolean;
 }
 
@@ -101,14 +109,15 @@ export interface Definition {
   kind: string;
   settings?: { pattern?: string; in?: { pattern: string }[] };
   source?: { types: Record<string, string> };
-  export?: { collection: string; mapping: string }[];
+  export?: { collection: string; mapping?: string }[];
   reconcile?: { name: string; mapping: string }[];
 }
 
 export interface MappingUse {
   use: 'type' | 'export' | 'reconcile';
   name: string;
-  file: string;
+  /** An export without a mapping sends the hub's own instruction. */
+  file?: string;
 }
 
 export function mappingUses({ source, export: exports = [], reconcile = [] }: Definition): MappingUse[] {
@@ -152,6 +161,7 @@ export interface Letter {
   body?: string;
   body_bytes?: number;
   body_hash?: string;
+  barrier?: string;
   mapping?: string;
   attempts?: number;
   first?: string;

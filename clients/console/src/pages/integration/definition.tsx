@@ -29,7 +29,7 @@ function Files({ shown: { node, definition, mappings }, adapter }: { shown: Load
         <Card title={t.mappings}>
           {uses.map(({ use, name, file }, index) => (
             <Disclosure key={index} open={uses.length === 1} summary={<>{t.uses[use](name)} · <Mono>{file}</Mono></>}>
-              <JsonView text={lookup(mappings, file) ?? ''} label={file} />
+              {file ? <JsonView text={lookup(mappings, file) ?? ''} label={file} /> : <p>{t.noMapping}</p>}
             </Disclosure>
           ))}
         </Card>

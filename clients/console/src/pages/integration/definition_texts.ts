@@ -6,6 +6,7 @@ export const useDefinitionTexts = defineTexts(
     loadedBy: (node: number) => `As loaded by node ${node}`,
     secrets: 'Comments are left out, and *** replaces values that may be secret. To change the files, edit them on the nodes.',
     mappings: 'Mappings',
+    noMapping: 'This export has no mapping, so it sends instructions in the standard format.',
     uses: {
       type: (name: string) => `Inbound ${name}`,
       export: (name: string) => `Export of ${name}`,
@@ -46,6 +47,7 @@ export const useDefinitionTexts = defineTexts(
     loadedBy: (node) => `节点 ${node} 当前加载的内容`,
     secrets: '此处不显示注释，可能涉密的值以 *** 代替。如需修改，请在节点上编辑文件。',
     mappings: '映射',
+    noMapping: '该导出没有映射，因此按标准格式发送指令。',
     uses: { type: (name) => `接收 ${name}`, export: (name) => `导出 ${name}`, reconcile: (name) => `对账 ${name}` },
     notHere: '本节点没有该适配器的有效定义',
     notHereHelp: '请修正定义，或在有该定义的节点上打开控制台。',

@@ -1,6 +1,6 @@
 // Draws the external systems around Mainstay, with one arrow for each direction that an adapter's definition has.
 import { Time } from '../../kit';
-import { links } from './api';
+import { isCounted, links, waitingIn } from './api';
 import type { Flow, Flows } from './api';
 import { Chip, FlowState, Rate, toneOf } from './flow_state';
 import { useTexts } from './texts';
@@ -12,7 +12,7 @@ function Arrow({ flow, way }: { flow: Flow; way: 'in' | 'out' }) {
   const { adapter } = flow;
   const carries = (direction.types.length > 0 ? direction.types : direction.collections).join(', ');
   const queue = way === 'out' ? links.operations(adapter) : links.adapter(adapter);
-  const waiting = (count: number) => t.waitingCount(count, direction.complete);
+  const waiting = (count: number) => t.waitingCount(count, isCounted(direction));
   const look = flow.state !== 'running' ? 'stopped' : direction.parked > 0 ? 'warning' : direction.per_minute ? 'active' : 'idle';
   return (
     <div
@@ -30,7 +30,7 @@ function Arrow({ flow, way }: { flow: Flow; way: 'in' | 'out' }) {
       <div className="integration-queues">
         <Chip count={direction.parked} tone="warning" to={links.letters({ adapter })} label={t.letterCount} />
         <Chip count={direction.unknown} tone="unknown" to={queue} label={t.unknownCount} />
-        <Chip count={direction.pending - (direction.unknown ?? 0)} tone="neutral" to={queue} label={waiting} />
+        <Chip count={waitingIn(direction) - (direction.unknown ?? 0)} tone="neutral" to={queue} label={waiting} />
       </div>
     </div>
   );

@@ -1,7 +1,8 @@
 // The state and the queues of an adapter, as every view shows them.
 import { Empty, Icon, Notice, Status, formatNumber, lookup } from '../../kit';
 import type { Tone } from '../../kit';
-import type { Flow, FlowDirection } from './api';
+import { isCounted, sum, waitingIn } from './api';
+import type { Flow, FlowDirection, Queue } from './api';
 import { PauseOrResume } from './placement';
 import { useTexts } from './texts';
 
@@ -54,6 +55,14 @@ export function Rate({ direction }: { direction?: FlowDirection | null }) {
   if (!direction) return <>–</>;
   const rate = direction.per_minute;
   return <>{typeof rate === 'number' ? t.perMinute(formatNumber(rate)) : t.rateUnknown}</>;
+}
+
+/** A queue that cannot be counted is unknown, never empty. */
+export function Waiting({ queues }: { queues: (Queue | null | undefined)[] }) {
+  const t = useTexts();
+  const count = sum(queues, waitingIn);
+  if (queues.every(isCounted)) return <>{formatNumber(count)}</>;
+  return <>{count > 0 ? `${formatNumber(count)}+` : t.states.unknown}</>;
 }
 
 /** A link to a queue that is not empty. */

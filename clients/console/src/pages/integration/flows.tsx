@@ -4,14 +4,13 @@ import type { Loaded } from '../../kit';
 import { links, sum } from './api';
 import type { Flow, Flows, LetterGroups } from './api';
 import { FlowPicture } from './flow_picture';
-import { FlowState, NoAdapters, Rate, isPaused } from './flow_state';
+import { FlowState, NoAdapters, Rate, Waiting, isPaused } from './flow_state';
 import { GroupTable } from './letter_groups';
 import { NodeLink, PauseOrResume } from './placement';
 import { useTexts } from './texts';
 
 function AdapterTable({ flows }: { flows: Flow[] }) {
   const t = useTexts();
-  const both = (flow: Flow, count: 'pending' | 'parked') => formatNumber(sum([flow.in, flow.out], (direction) => direction?.[count]));
   return (
     <Table
       label={t.adapters}
@@ -31,8 +30,8 @@ function AdapterTable({ flows }: { flows: Flow[] }) {
         { title: t.node, cell: (flow) => <NodeLink node={flow.node} /> },
         { title: t.inbound, numeric: true, cell: (flow) => <Rate direction={flow.in} /> },
         { title: t.outbound, numeric: true, cell: (flow) => <Rate direction={flow.out} /> },
-        { title: t.waiting, numeric: true, cell: (flow) => both(flow, 'pending') + (flow.out?.complete === false ? '+' : '') },
-        { title: t.letters, numeric: true, cell: (flow) => both(flow, 'parked') },
+        { title: t.waiting, numeric: true, cell: (flow) => <Waiting queues={[flow.in, flow.out]} /> },
+        { title: t.letters, numeric: true, cell: (flow) => formatNumber(sum([flow.in, flow.out], (direction) => direction?.parked)) },
         { title: t.delay, numeric: true, cell: (flow) => <Duration ms={flow.delay_ms} /> },
         { title: '', cell: (flow) => <PauseOrResume family="adapter" name={flow.adapter} paused={isPaused(flow.state)} small /> },
       ]}

@@ -1,6 +1,6 @@
 import { Page, Tabs, href, useRoute } from '../../kit';
 import { AdapterPage } from './adapter';
-import { links, sum, useFlows } from './api';
+import { isCounted, links, sum, useFlows, waitingIn } from './api';
 import type { Flow } from './api';
 import { FlowsView } from './flows';
 import { LettersView } from './letters';
@@ -14,10 +14,10 @@ function TabbedPage({ view }: { view?: string }) {
   const t = useTexts();
   const flows = useFlows();
   const count = (of: (flow: Flow) => number | null | undefined) => sum(flows.data?.adapters ?? [], of) || undefined;
-  const more = flows.data?.adapters.some((flow) => flow.out?.complete === false);
+  const more = flows.data?.adapters.some((flow) => !isCounted(flow.out));
   const tabs = [
     { view: 'letters', label: t.letters, href: links.letters(), count: count((flow) => (flow.in?.parked ?? 0) + (flow.out?.parked ?? 0)) },
-    { view: 'operations', label: t.operations, href: links.operations(), count: count((flow) => flow.out?.pending), more },
+    { view: 'operations', label: t.operations, href: links.operations(), count: count((flow) => waitingIn(flow.out)), more },
     { view: 'reconciliation', label: t.reconciliation, href: links.reconciliation(), count: count((flow) => flow.discrepancies) },
   ].map((tab) => ({ ...tab, current: tab.view === view }));
   const isFirst = !tabs.some((tab) => tab.current);

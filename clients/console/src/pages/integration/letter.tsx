@@ -24,9 +24,19 @@ export function documentOf(letter: Letter): string {
   return letter.trace || letter.subject || letter.id;
 }
 
+/** An earlier replay stopped, because it would have overwritten a later change. Replaying this one letter again confirms that. */
+const needsConfirmation = ({ barrier = '' }: Letter) => barrier.startsWith('confirm:');
+
+/** Explains a message of which only the start is stored. An inbound one can still be read again from its source. */
+function useTruncation({ body_hash: hash, body_bytes: bytes = 0, direction }: Letter): string | undefined {
+  const t = useLetterTexts();
+  return hash ? (direction === 'in' ? t.readAgain : t.truncated)(formatBytes(bytes)) : undefined;
+}
+
 function Diagnosis({ letter }: { letter: Letter }) {
   const t = useLetterTexts();
   const cause = useCause()(letter.reason);
+  const truncation = useTruncation(letter);
   const { problem, place } = splitReason(cause);
   if (letter.state !== 'parked') {
     return (
@@ -50,7 +60,7 @@ function Diagnosis({ letter }: { letter: Letter }) {
         </Disclosure>
       )}
       <h3>{t.howToFix}</h3>
-      <p>{letter.body_hash ? t.truncated(formatBytes(letter.body_bytes ?? 0)) : fix}</p>
+      <p>{needsConfirmation(letter) ? t.overwrites : truncation ?? fix}</p>
     </div>
   );
 }
@@ -60,13 +70,16 @@ function LetterActions({ letter, onEdit }: { letter: Letter; onEdit(): void }) {
   const denied = useDenial('operator', 'hub-letters');
   const [previews, setPreviews] = useState(0);
   const notParked = letter.state === 'parked' ? undefined : t.notParked;
-  const notReplayable = notParked ?? (letter.body_hash ? t.truncated(formatBytes(letter.body_bytes ?? 0)) : undefined);
+  const truncation = useTruncation(letter);
+  const unreadable = notParked ?? truncation;
+  const confirms = needsConfirmation(letter);
   const replay = letterPath(letter, '/replay');
   const planReplay = async () => {
-    const [plan, preview] = await Promise.all([dryRun(replay), loadPreview(letter)]);
+    const [plan, preview] = await Promise.all([dryRun(replay), truncation ?? loadPreview(letter)]);
     const content = (
       <div className="integration-plan">
         <PlanView plan={plan} />
+        {confirms && <Notice tone="warning">{t.overwrites}</Notice>}
         {preview}
       </div>
     );
@@ -75,20 +88,20 @@ function LetterActions({ letter, onEdit }: { letter: Letter; onEdit(): void }) {
   return (
     <>
       <Row>
-        <Button onClick={onEdit} denied={denied ?? notReplayable ?? (letter.direction === 'export' ? t.exportNotEditable : undefined)}>
+        <Button onClick={onEdit} denied={denied ?? unreadable ?? (letter.direction === 'export' ? t.exportNotEditable : undefined)}>
           {t.edit}
         </Button>
-        <Button onClick={() => setPreviews(previews + 1)} denied={denied ?? notReplayable}>
+        <Button onClick={() => setPreviews(previews + 1)} denied={denied ?? unreadable}>
           {t.preview}
         </Button>
         <Action
-          label={t.replay}
+          label={confirms ? t.overwrite : t.replay}
           title={t.replayTitle}
           role="operator"
           collection="hub-letters"
-          kind="primary"
+          kind={confirms ? 'danger' : 'primary'}
           wide
-          unavailable={notReplayable}
+          unavailable={letter.direction === 'in' ? notParked : unreadable}
           command={commandWords(['flow', 'replay'], [letter.adapter, letter.letter])}
           plan={planReplay}
           run={(key) => send('POST', replay, { key })}

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { Ago, Card, Download, Empty, Load, Mono, Notice, Pager, SelectField, Stack, Status, Table } from '../../kit';
 import { allRows, formatDateTime, formatNumber, lookup, query, setQuery, toCsv, url, useApi, usePaging, useRoute } from '../../kit';
 import type { Loaded, Tone } from '../../kit';
-import { links } from './api';
+import { isCounted, links, waitingIn } from './api';
 import type { Flow, Flows } from './api';
 import { FlowNotice, NoAdapters } from './flow_state';
 import { useCause } from './reason';
@@ -74,13 +74,15 @@ function OperationDownload({ adapter }: { adapter: string }) {
 function Queue({ flows }: { flows: Flow[] }) {
   const t = useTexts();
   // The default is chosen once, so that the view does not jump between adapters while their queues change.
-  const [busiest] = useState(() => flows.find(({ out }) => out?.unknown) ?? flows.find(({ out }) => out?.pending) ?? flows[0]);
+  const [busiest] = useState(() => flows.find(({ out }) => out?.unknown) ?? flows.find(({ out }) => waitingIn(out)) ?? flows[0]);
   const adapter = useRoute().query.adapter ?? busiest?.adapter ?? '';
   const flow = flows.find((each) => each.adapter === adapter);
+  const backlog = flow?.out?.backlog;
   const paging = usePaging();
   const path = url`v1/adapters/${adapter}/operations` + query({ limit: 50, after: paging.after });
   const loaded = useApi<{ operations: Operation[]; paused?: boolean; next: string | null }>(path, { every: 3000, local: true });
-  const labelOf = ({ adapter: name, out }: Flow) => (out?.pending ? `${name} · ${t.waitingCount(out.pending, out.complete)}` : name);
+  const labelOf = ({ adapter: name, out }: Flow) =>
+    (waitingIn(out) ? `${name} · ${t.waitingCount(waitingIn(out), isCounted(out))}` : name);
   return (
     <>
       <div className="integration-filters">
@@ -97,6 +99,7 @@ function Queue({ flows }: { flows: Flow[] }) {
           {t.unknownHelp}
         </Notice>
       )}
+      {!!backlog?.count && <Notice tone="busy" title={t.waitingCount(backlog.count, backlog.complete)}>{t.backlog}</Notice>}
       <Card title={t.operations} note={t.operationsNote} of={loaded} actions={<OperationDownload adapter={adapter} />}>
         <Load of={loaded}>
           {({ operations, paused, next }) => (

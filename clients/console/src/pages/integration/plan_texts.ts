@@ -97,7 +97,7 @@ const chinese: Record<string, (p: Param) => string> = {
   stops_backups: () => '暂停期间不会进行备份。',
   never_applied: () => '丢弃的消息不会被导入。Mainstay 与外部系统的数据可能不一致。',
   never_sent: () => '丢弃的操作不会被发送。Mainstay 与外部系统的数据可能不一致。',
-  letters_skipped: (p) => `将跳过 ${p('count')} 条正在重试或内容不完整的死信。`,
+  letters_skipped: (p) => `将跳过 ${p('count')} 条正在重试、内容不完整或需要单独确认的死信。`,
   remark: (p) => `备注：${chineseCause(p('remark'))}`,
   export_fails: (p) => `发往 ${p('adapter')} 的导出会失败：${splitReason(chineseCause(p('reason'))).problem}`,
   definition_missing: (p) => `本节点没有适配器 ${p('adapter')} 的有效定义，无法判断会向它发送什么。`,

@@ -1,12 +1,14 @@
 // #/orders: sales orders, filtered and counted by their progress.
 import { useEffect, useMemo, useState } from 'react';
 import {
-  Button, Card, Empty, Failure, Form, Load, Page, Pager, SelectField, Tabs, TextField,
+  Button, Card, Empty, Failure, FoldedFilters, Form, Load, Page, Pager, SelectField, Tabs, TextField,
   href, lookup, query, refreshAll, setQuery, usePaging, useRoute,
 } from '../../kit';
-import { Gaps, useAnswer } from '../plant/answer';
+import { Gaps, SearchInstead, useAnswer } from '../plant/answer';
 import { usePlantTexts } from '../plant/texts';
-import { OrderDownload, OrderTable, type Orders } from './table';
+import { OrderDocument } from './document';
+import { type Orders, today } from './order';
+import { OrderDownload, OrderTable } from './table';
 import { useTexts } from './texts';
 
 const pageSize = 50;
@@ -14,6 +16,9 @@ const noFilters = { customer: '', item: '', status: '', from: '', to: '' };
 const statuses = ['draft', 'confirmed', 'released', 'partial', 'closed', 'cancelled', 'exception'] as const;
 /** The other views appear only when they have orders. */
 const mainViews = ['open', 'unshipped', 'partial', 'shipped', 'all'];
+const withUnknown = ['open', 'overdue', 'unknown', 'all'];
+/** The other views select one progress. */
+const viewParameters = { open: { open: true }, overdue: { overdue: true }, all: {} };
 
 type Filters = typeof noFilters;
 
@@ -44,25 +49,25 @@ function FilterForm({ filters }: { filters: Filters }) {
   );
 }
 
-function countOf(view: string, { count, counts }: Orders): number {
+function countOf(view: string, { count, counts, overdue }: Orders): number {
   const parts = view === 'open' ? ['unshipped', 'partial', 'unknown'] : [view];
-  return view === 'all' ? count : parts.reduce((sum, part) => sum + (lookup(counts, part) ?? 0), 0);
+  return view === 'all' ? count : parts.reduce((sum, part) => sum + (lookup({ ...counts, overdue }, part) ?? 0), 0);
 }
 
 /** The end of a page is no gap, and orders of unknown progress concern only the views that list them. */
 function gapsOf(view: string, { gaps }: Orders) {
-  return gaps.filter(({ code }) => code !== 'limit' && (code !== 'unknown_progress' || ['open', 'unknown', 'all'].includes(view)));
+  return gaps.filter(({ code }) => code !== 'limit' && (code !== 'unknown_progress' || withUnknown.includes(view)));
 }
 
-export default function OrdersPage() {
+function OrderList() {
   const t = useTexts();
   const plant = usePlantTexts();
   const filters = useFilters();
   const paging = usePaging();
   const { view = 'open' } = useRoute().query;
-  const parameters = { ...filters, ...(view === 'open' ? { open: true } : { progress: view === 'all' ? '' : view }) };
+  const parameters = { ...filters, today: today(), ...(lookup(viewParameters, view) ?? { progress: view }) };
   const page = useAnswer<Orders>('v1/orders', { ...parameters, limit: pageSize, after: paging.after });
-  const totals = useAnswer<Orders>('v1/orders', { ...filters, count: true });
+  const totals = useAnswer<Orders>('v1/orders', { ...filters, today: today(), count: true });
   const tabs = Object.entries(t.views).flatMap(([name, label]) => {
     const tab = { label, href: href(['orders'], { ...filters, view: name }), current: name === view };
     const count = totals.data && countOf(name, totals.data);
@@ -75,10 +80,14 @@ export default function OrdersPage() {
       {page.data && <OrderDownload name={[t.title, title, filters.customer].filter(Boolean).join('-')} parameters={parameters} />}
     </>
   );
-  const empty = <Empty title={t.noMatch}>{totals.data?.count === 0 && (filters.customer || filters.item) && t.noMatchAdvice}</Empty>;
+  const unmatched = totals.data?.count === 0 && (filters.customer || filters.item);
+  const search = unmatched && <SearchInstead texts={[filters.customer, filters.item]} />;
+  const empty = <Empty title={t.noMatch} action={search}>{unmatched && t.noMatchAdvice}</Empty>;
   return (
-    <Page title={t.title} subtitle={t.subtitle}>
-      <FilterForm filters={filters} />
+    <Page title={t.title} subtitle={<span className="wide-only">{t.subtitle}</span>}>
+      <FoldedFilters chosen={Object.values({ ...filters, status: lookup(plant.statuses, filters.status) })}>
+        <FilterForm filters={filters} />
+      </FoldedFilters>
       <Tabs label={t.progress} items={tabs} />
       <Card title={title} note={totals.data && t.count(countOf(view, totals.data))} of={page} actions={actions}>
         <Load of={page} missing={<Empty title={t.noOrders}>{t.noOrdersAdvice}</Empty>}>
@@ -86,7 +95,7 @@ export default function OrdersPage() {
             <>
               {totals.error && <Failure error={totals.error} retry={totals.refresh} />}
               <Gaps gaps={gapsOf(view, totals.data ?? orders)} />
-              <OrderTable rows={orders.rows} empty={empty} />
+              <OrderTable orders={orders} empty={empty} />
               <Pager paging={paging} next={orders.next} />
             </>
           )}
@@ -94,4 +103,9 @@ export default function OrdersPage() {
       </Card>
     </Page>
   );
+}
+
+export default function OrdersPage() {
+  const key = useRoute().parts.join('/');
+  return key ? <OrderDocument orderKey={key} /> : <OrderList />;
 }

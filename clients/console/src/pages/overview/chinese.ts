@@ -49,6 +49,8 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'adapter-without-node': ['适配器 {adapter} 没有在任何可用节点上运行', '与该外部系统的数据交换已停止。', '检查适配器的定义文件，以及应运行它的节点。'],
   'service-quarantined': ['服务 {service} 曾导致节点崩溃，已被隔离', '该服务已停止工作，需要手动解除隔离。', '修复故障，然后在服务页让它继续运行。'],
   'adapter-quarantined': ['适配器 {adapter} 曾导致节点崩溃，已被隔离', '消息和出站操作会一直等待。', '修复故障，然后在集成页让它继续运行。'],
+  'adapter-renamed': ['新适配器 {adapter} 似乎由已移除的适配器改名而来，因此已暂停', '它不会交换数据。继续运行可能产生重复的单据。', '把定义文件改回原名。如果它确实是新适配器，请让它继续运行。'],
+  'doubtful-documents': ['适配器 {adapter} 有 {count} 项内容需要人工核查：{documents}', '虽然没有死信，数据仍可能有误或缺失。', '在适配器页逐项核查，然后标记为已核查。'],
   'dead-letters': ['适配器 {adapter} 有 {count} 条死信等待处理', '死信会阻塞顺序键相同的后续消息和出站操作。', '查看原因，修正后重放，或将其丢弃。'],
   'lane-stuck': ['适配器 {adapter} 有 {pending} 个出站操作在等待，最久的已等待 {age_seconds}', '外部系统的数据已过时。', '检查外部系统是否可用。'],
   'heartbeat-overdue': ['适配器 {adapter} 的心跳消息已中断 {age_seconds}', '真实消息很可能也无法到达。', '检查到外部系统的数据链路。'],

@@ -5,6 +5,7 @@ export type Place = [page: 'integration' | 'records' | 'nodes' | 'sites' | 'back
 
 export function placeOf({ code, params }: Finding): Place {
   if (code === 'dead-letters') return ['integration', 'letters'];
+  if (code === 'doubtful-documents' || code === 'adapter-renamed') return ['integration', 'adapters', String(params.adapter)];
   if (/^(region|zone)-|^single-zone$/.test(code)) return ['sites'];
   if (params.adapter !== undefined) return ['integration'];
   if (/^(backup|drill)-/.test(code)) return ['backups'];

@@ -1,6 +1,7 @@
 // What the answers about stock, orders, lots and business numbers share. The node says what each answer lacks.
 import type { ReactNode } from 'react';
-import { type Column, type CsvColumn, type Loaded, Mono, Notice, type Parameters, get, lookup, query, useLoad, useQuorum } from '../../kit';
+import { LinkButton, type Loaded, Notice, type Parameters, Row, get, href, lookup, query, useLoad, useQuorum } from '../../kit';
+import type { Names } from './fields';
 import { usePlantTexts } from './texts';
 
 export interface Gap {
@@ -13,13 +14,14 @@ export interface Answer<Row> {
   rows: Row[];
   count: number;
   gaps: Gap[];
+  names?: Names;
 }
 
 /** An answer may read a whole collection, so it has the node's long deadline and is not polled. */
-export function useAnswer<T>(path: string, parameters: Parameters, raw?: string[]): Loaded<T> {
+export function useAnswer<T>(path: string | null, parameters: Parameters, raw?: string[]): Loaded<T> {
   const local = !useQuorum();
-  const address = path + query({ ...parameters, level: local ? 'local' : undefined });
-  const loaded = useLoad(address, (signal) => get<T>(address, { signal, raw }), { every: 0, costly: true });
+  const address = (path ?? '') + query({ ...parameters, level: local ? 'local' : undefined });
+  const loaded = useLoad(path && address, (signal) => get<T>(address, { signal, raw }), { every: 0, costly: true });
   return local ? { ...loaded, stale: true, local } : loaded;
 }
 
@@ -45,18 +47,9 @@ export function Gaps({ gaps, actions }: { gaps: Gap[]; actions?: ReactNode }) {
   return <Notice tone="warning" title={t.partial} actions={actions}>{gaps.map((gap) => <p key={gap.code}>{textOf(gap)}</p>)}</Notice>;
 }
 
-/** A column of both a table and its download. Without `cell`, the table shows the text, with `link` as its target. */
-export interface Field<T> extends CsvColumn<T> {
-  cell?: (row: T) => ReactNode;
-  link?: (row: T) => string;
-  secondary?: boolean;
-}
-
-export function columnOf<T>({ text, link, ...column }: Field<T>): Column<T> {
-  const cell = (row: T) => {
-    const value = text(row) ?? '';
-    if (value === '') return <Mono />;
-    return link ? <a className="records-key" href={link(row)}><Mono>{value}</Mono></a> : <bdi className="records-key">{value}</bdi>;
-  };
-  return { cell, ...column };
+/** Filters take codes, so this offers to look up what may be a name or a barcode. */
+export function SearchInstead({ texts }: { texts: string[] }) {
+  const t = usePlantTexts();
+  const button = (q: string, index: number) => q && <LinkButton key={index} href={href(['search'], { q })}>{t.searchFor(q)}</LinkButton>;
+  return <Row>{texts.map(button)}</Row>;
 }

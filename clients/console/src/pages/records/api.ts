@@ -69,18 +69,18 @@ export function versionCheck(version: number | undefined): Record<string, string
 export type Read = <T>(path: string, parameters: Parameters, raw?: string[]) => Promise<T>;
 
 /** Like `useApi` with `local`, for data that takes several requests. */
-export function useReads<T>(identity: string, load: (read: Read) => Promise<T>, every: number): Loaded<T> {
+export function useReads<T>(identity: string | null, load: (read: Read) => Promise<T>, every: number): Loaded<T> {
   const local = !useQuorum();
   const level = local ? 'local' : undefined;
   const loaded = useLoad(
-    identity + query({ level }),
+    identity && identity + query({ level }),
     (signal) => load((path, parameters, raw) => get(path + query({ ...parameters, level }), { signal, raw, headers: briefly })),
     { every },
   );
   return local ? { ...loaded, stale: true, local } : loaded;
 }
 
-export function useCollections(): Loaded<Collection[]> {
+export function useCollections(wanted = true): Loaded<Collection[]> {
   const load = async (read: Read) => {
     const all: Collection[] = [];
     for (let after: string | null = ''; after !== null; ) {
@@ -90,7 +90,7 @@ export function useCollections(): Loaded<Collection[]> {
     }
     return all;
   };
-  return useReads('collections', load, 10_000);
+  return useReads(wanted ? 'collections' : null, load, 10_000);
 }
 
 /** Returns the stored bytes of a record, including the white space around the value, and their version. */

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { flushSync } from 'react-dom';
 import {
   ApiError, Button, Card, Empty, Failure, Grid, LinkButton, Load, Notice, Page, Stack, Time,
-  href, navigate, url, useApi, useDenial, useRoute,
+  href, navigate, url, useApi, useDenial, useMayTrace, useRoute,
 } from '../../kit';
 import { type Collection, type History, type RecordName, type Version, recordHref, recordPath } from './api';
 import { Delete } from './delete';
@@ -85,6 +85,7 @@ export function RecordView({ name }: { name: RecordName }) {
   const [newest, previous] = head.data?.versions ?? [];
   const readOnly = useReadOnly(name.collection);
   const denied = useDenial('writer', name.collection) ?? readOnly;
+  const mayTrace = useMayTrace();
   const [draft, setDraft] = useState<Draft>();
   const [error, setError] = useState<ApiError>();
   const edit = () => {
@@ -98,7 +99,8 @@ export function RecordView({ name }: { name: RecordName }) {
   };
   const actions = (
     <>
-      <LinkButton href={href(['integration', 'trace', name.key])}>{t.trace}</LinkButton>
+      {name.collection === 'orders' && newest?.value && <LinkButton href={href(['orders', name.key])}>{t.asDocument}</LinkButton>}
+      {mayTrace && <LinkButton href={href(['integration', 'trace', name.key])}>{t.trace}</LinkButton>}
       {newest?.value !== undefined && !draft && <Delete name={name} version={newest.version} readOnly={readOnly} />}
       {newest?.value !== undefined && !draft && <Button kind="primary" denied={denied} onClick={edit}>{t.edit}</Button>}
     </>

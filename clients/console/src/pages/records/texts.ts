@@ -69,6 +69,7 @@ export const useTexts = defineTexts(
     noRecordAdvice: 'Keys are case-sensitive. The retained history has no deleted record with this key either.',
     findSimilar: 'Find keys that start like this',
 
+    asDocument: 'Show as a document',
     trace: 'Trace',
     history: 'History',
     version: 'Version',
@@ -187,6 +188,7 @@ export const useTexts = defineTexts(
     noRecordAdvice: '键区分大小写。保留的历史中也没有使用这个键的已删除记录。',
     findSimilar: '查找以此开头的键',
 
+    asDocument: '查看单据',
     trace: '链路追踪',
     history: '历史',
     version: '版本',

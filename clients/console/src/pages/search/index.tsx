@@ -1,17 +1,19 @@
-// #/search?q=<text>: finds records by business number, and leads to the stock, orders, recall or trace of that number.
+// #/search?q=<text>: finds records by number, name or barcode, and leads to their stock, orders, recall or trace.
 import { useState } from 'react';
 import {
-  Button, Card, Download, Empty, Form, LinkButton, Load, type Loaded, Notice, Page, Row, Table, TextField,
-  formatDateTime, get, href, jsonFields, jsonLabel, lookup, query, refreshAll, setQuery, toCsv, useIdentity, useRoute, withoutSecrets,
+  Button, Card, Download, Empty, Form, LinkButton, Load, type Loaded, Notice, Page, Table, TextField,
+  formatDateTime, get, href, jsonFields, jsonItems, lookup, mayRead, query, refreshAll, setQuery, toCsv,
+  useIdentity, useMayTrace, useRoute, withoutSecrets,
 } from '../../kit';
 import { type Trace, links } from '../integration/api';
 import { paramsOf } from '../integration/plan_texts';
 import { TracePage } from '../integration/trace';
 import { useTraceTexts } from '../integration/trace_texts';
-import { type Answer, type Field, Gaps, columnOf, useAnswer, useGapLines } from '../plant/answer';
+import { type Answer, Gaps, useAnswer, useGapLines } from '../plant/answer';
+import { type Field, type Names, columnOf, documentHref, nameOf, textsOf, withNames } from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
-import { type RecordName, recordHref } from '../records/api';
-import { stockHref } from '../stock/ledger';
+import type { RecordName } from '../records/api';
+import { standardLedger, stockHref } from '../stock/ledger';
 import { useTexts } from './texts';
 
 interface Hit extends RecordName {
@@ -23,26 +25,45 @@ interface Hit extends RecordName {
 
 /** The most hits that the node returns for one collection. */
 const hitsMax = 1000;
+const shortcutsMax = 8;
 
 /** Like the node, this ignores the case and the full-width forms of Chinese input methods. */
 const capitals = (text: string) => text.normalize('NFKC').toUpperCase();
 
-/** The field in which a standard record has the text tells whether it is a customer, an item, a location or a lot. */
+/** Returns the values that a field has anywhere in a JSON text. */
+function valuesOf(json: string, field: string): string[] {
+  const parts = jsonItems(json) ?? jsonFields(json)?.map(([, value]) => value) ?? [];
+  return [textsOf(json)[field] ?? [], ...parts.filter((part) => /^[[{]/.test(part)).map((part) => valuesOf(part, field))].flat();
+}
+
+/** The text means an item, a location, a customer or a lot if it found that master record, or if a document has it in such a field. */
 function Shortcuts({ text, hits }: { text: string; hits: Hit[] }) {
   const t = useTexts();
+  const identity = useIdentity();
   const { records } = usePlantTexts();
-  const fields = hits.filter((hit) => lookup(records, hit.collection)).flatMap((hit) => jsonFields(hit.value) ?? []);
-  const same = fields.filter(([, value]) => capitals(jsonLabel(value)) === capitals(text));
-  const values = (field: string) => [...new Set(same.flatMap(([name, value]) => (name === field ? jsonLabel(value) : [])))];
+  const meant = (field: string, master?: string, code = field) => {
+    const labels = new Map<string, string>();
+    for (const { collection, value } of hits.filter((hit) => lookup(records, hit.collection))) {
+      const { [code]: own, description, name = description, role } = textsOf(value);
+      if (collection === master && own && role !== 'supplier' && role !== 'carrier') labels.set(own, name ? `${own} ${name}` : own);
+      for (const same of valuesOf(value, field)) if (capitals(same) === capitals(text) && !labels.has(same)) labels.set(same, same);
+    }
+    return [...labels];
+  };
+  const stock = (field: string, found: [string, string][], label: (what: string) => string) =>
+    (mayRead(identity, standardLedger) ? found.map(([code, what]) => ({ label: label(what), address: stockHref(field, code) })) : []);
+  const customers = mayRead(identity, 'orders') ? meant('customer', 'parties', 'party') : [];
+  const lots = meant('lot');
   const shortcuts = [
-    ...values('customer').map((customer) => ({ label: t.orders(customer), address: href(['orders'], { customer }) })),
-    ...values('item').map((item) => ({ label: t.stockOf(item), address: stockHref('item', item) })),
-    ...values('location').map((location) => ({ label: t.stockIn(location), address: stockHref('location', location) })),
-    ...values('lot').map((lot) => ({ label: t.recall(lot), address: href(['recall'], { lot }) })),
-    ...values('lot').map((lot) => ({ label: t.stockOf(lot), address: stockHref('lot', lot) })),
-  ];
+    ...lots.map(([lot]) => ({ label: t.recall(lot), address: href(['recall'], { lot }) })),
+    ...stock('lot', lots, t.stockOf),
+    ...customers.map(([customer, who]) => ({ label: t.orders(who), address: href(['orders'], { customer }) })),
+    ...stock('item', meant('item', 'items'), t.stockOf),
+    ...stock('location', meant('location', 'locations'), t.stockIn),
+  ].slice(0, shortcutsMax);
   if (shortcuts.length === 0) return null;
-  return <Row>{shortcuts.map(({ label, address }) => <LinkButton key={address} kind="primary" href={address}>{label}</LinkButton>)}</Row>;
+  const buttons = shortcuts.map(({ label, address }) => <LinkButton key={address} kind="primary" href={address}>{label}</LinkButton>);
+  return <div className="row plant-shortcuts">{buttons}</div>;
 }
 
 function TraceVerdict({ trace: { key, status, verdict } }: { trace: Trace }) {
@@ -51,23 +72,34 @@ function TraceVerdict({ trace: { key, status, verdict } }: { trace: Trace }) {
   return <Notice tone={status === 'blocked' || status === 'discarded' ? 'warning' : 'neutral'} title={sentence} />;
 }
 
-/** A purchased lot may appear only in the lines of documents and in the ledger, which no index covers. */
-function NoHits({ text, lot = text }: { text: string; lot?: string }) {
-  const t = useTexts();
-  const { data } = useAnswer<{ known: boolean }>('v1/recall', { lot });
-  if (data?.known === false && lot !== capitals(text)) return <NoHits text={text} lot={capitals(text)} />;
-  if (!data?.known) return <Empty title={t.none(text)}>{t.noneAdvice}</Empty>;
-  const recall = <LinkButton kind="primary" href={href(['recall'], { lot })}>{t.recall(lot)}</LinkButton>;
-  return <Empty title={t.isLot(lot)} action={recall} />;
+const isRejected = ({ match }: Hit) => match === 'rejected';
+
+/** A dead letter's key starts with its adapter. */
+function addressOf(hit: Hit): string {
+  const [adapter, ...letter] = hit.key.split('/');
+  return isRejected(hit) ? links.letters({ adapter, letter: letter.join('/') }) : documentHref(hit);
+}
+
+/** A master record has its own name, and a document is known by its customer or item. */
+function summaryOf({ value }: Hit, names: Names): string | undefined {
+  const { name, description, customer, supplier, item } = textsOf(value);
+  return name ?? description ?? nameOf(names, 'customer', customer ?? supplier) ?? nameOf(names, 'item', item);
 }
 
 function Hits({ text, found }: { text: string; found: Loaded<Answer<Hit>> }) {
   const t = useTexts();
   const plant = usePlantTexts();
   const gapLines = useGapLines();
-  const fields: Field<Hit>[] = [
-    { title: t.record, text: (hit) => hit.key, link: (hit) => recordHref(hit) },
-    { title: t.kind, text: ({ collection }) => lookup(plant.records, collection) ?? collection },
+  const kindOf = (hit: Hit) => (isRejected(hit) ? t.rejected : lookup(plant.records, hit.collection) ?? hit.collection);
+  const fields = (names: Names): Field<Hit>[] => [
+    {
+      title: t.record,
+      text: (hit) => hit.key,
+      link: addressOf,
+      name: { title: t.indexes.name, text: (hit) => summaryOf(hit, names) },
+      phone: 'title',
+    },
+    { title: t.kind, text: kindOf, phone: 'figure' },
     {
       title: t.match,
       text: ({ match, index }) => lookup(t.matches, match) ?? lookup({ ...plant.fields, ...t.indexes }, index) ?? index,
@@ -76,23 +108,23 @@ function Hits({ text, found }: { text: string; found: Loaded<Answer<Hit>> }) {
     { title: t.changed, text: (hit) => formatDateTime(hit.time), date: 'local', secondary: true },
   ];
   const load = async (signal: AbortSignal) => {
-    const { rows, gaps } = await get<Answer<Hit>>(`v1/search${query({ q: text, limit: hitsMax })}`, { signal, raw: ['value'] });
-    return toCsv(rows, fields, gapLines(gaps));
+    const { rows, gaps, names } = await get<Answer<Hit>>(`v1/search${query({ q: text, limit: hitsMax })}`, { signal, raw: ['value'] });
+    return toCsv(rows, withNames(fields(names)), gapLines(gaps));
   };
   const more = !useRoute().query.limit && <Button small onClick={() => setQuery({ limit: hitsMax })}>{t.more}</Button>;
   const file = <Download name={`${t.title}-${text}`} load={load} />;
   return (
     <Card title={t.results} note={found.data && t.count(found.data.count)} of={found} actions={file}>
       <Load of={found}>
-        {({ rows, gaps }) => (
+        {({ rows, gaps, names }) => (
           <>
             <Gaps gaps={gaps} actions={gaps.some(({ code }) => code === 'limit') && more} />
             <Table
               label={t.results}
               rows={rows}
               rowKey={(hit) => `${hit.collection}/${hit.key}`}
-              columns={fields.map(columnOf)}
-              empty={<NoHits text={text} />}
+              columns={fields(names).map(columnOf)}
+              empty={<Empty title={t.none(text)}>{t.noneAdvice}</Empty>}
             />
           </>
         )}
@@ -115,14 +147,16 @@ function SearchForm({ text }: { text: string }) {
 function Results({ text }: { text: string }) {
   const t = useTexts();
   const found = useAnswer<Answer<Hit>>('v1/search', { q: text, limit: useRoute().query.limit }, ['value']);
-  const trace = useAnswer<Trace>('v1/trace/-/summary', { key: text }).data;
+  const mayTrace = useMayTrace();
+  const trace = useAnswer<Trace>(mayTrace ? 'v1/trace/-/summary' : null, { key: text }).data;
   const limited = useIdentity().collections !== null;
   // A document that is stuck on its way in has no record yet. Its trace stays open after the repair, to show the result.
   const [stuck, setStuck] = useState(false);
-  if (!stuck && found.data?.count === 0 && trace?.status === 'blocked') setStuck(true);
+  if (!stuck && found.data?.rows.every(isRejected) && trace?.status === 'blocked') setStuck(true);
   if (stuck) return <TracePage number={text} />;
+  const traceButton = mayTrace && <LinkButton href={links.trace(text)}>{t.trace}</LinkButton>;
   return (
-    <Page title={t.title} subtitle={limited && t.limited} actions={<LinkButton href={links.trace(text)}>{t.trace}</LinkButton>}>
+    <Page title={t.title} subtitle={limited && t.limited} actions={traceButton}>
       <SearchForm text={text} />
       <Shortcuts text={text} hits={found.data?.rows ?? []} />
       {trace && trace.status !== 'done' && <TraceVerdict trace={trace} />}

@@ -1,6 +1,6 @@
 // The balances of a ledger that has other dimensions than items and locations.
-import { Card, Download, Empty, Load, Pager, Status, Table, csvFromNode, href, url, usePaging } from '../../kit';
-import { columnOf } from '../plant/answer';
+import { Card, Download, Empty, FoldedFilters, Load, Pager, Status, Table, csvFromNode, href, url, usePaging } from '../../kit';
+import { columnOf } from '../plant/fields';
 import { useScan } from '../records/scan';
 import { type Balance, type Ledger, Quantity, apiFilters, valueOf } from './ledger';
 import { EntriesButton, type Selection, SelectionForm, useDimensionField, useSelection } from './selection';
@@ -20,7 +20,7 @@ function BalanceTable({ balances, selection }: { balances: Balance[]; selection:
       empty={filters.length > 0 ? <Empty title={t.noMatch}>{t.noMatchAdvice}</Empty> : <Empty title={t.noStock}>{t.noStockAdvice}</Empty>}
       columns={[
         ...by.map(dimension).map(columnOf),
-        { title: t.balance, cell: (row) => <Quantity value={row.quantity} />, numeric: true },
+        { title: t.balance, cell: (row) => <Quantity value={row.quantity} />, numeric: true, phone: 'figure' },
         { title: '', cell: (row) => <EntriesButton selection={selection} row={row} /> },
       ]}
     />
@@ -42,7 +42,9 @@ export function Balances({ ledger }: { ledger: Ledger }) {
       of={page}
       actions={<Download name={`${ledger.name}-${t.balances}`} load={(signal) => csvFromNode(path, parameters, signal)} />}
     >
-      <SelectionForm selection={selection} dimensions={ledger.dimensions} />
+      <FoldedFilters chosen={filters.map(([, value]) => value)}>
+        <SelectionForm selection={selection} dimensions={ledger.dimensions} />
+      </FoldedFilters>
       <Load of={page}>
         {({ rows: balances, next, searching }) => (
           <>

@@ -4,6 +4,7 @@ import {
   Badge, Button, Card, Download, Empty, Load, Mono, Muted, Notice, Page, Status, Table, Time,
   compactJson, csvFromNode, href, jsonFields, jsonLabel, lookup, refreshAll, url, useApi,
 } from '../../kit';
+import { useUnit } from '../plant/units';
 import { recordHref } from '../records/api';
 import { type Authored, useAuthorColumn } from '../records/author';
 import { Preview } from '../records/list';
@@ -44,6 +45,7 @@ function Data({ text }: { text: string }) {
 function EntryTable({ ledger, filters, scan }: { ledger: Ledger; filters: Filters; scan: Scan<Entry> }) {
   const t = useTexts();
   const titleOf = useDimensionTitle();
+  const unit = useUnit();
   const author = useAuthorColumn();
   const rows = useMemo(() => [...scan.rows].sort((left, right) => right.revision - left.revision), [scan.rows]);
   if (rows.length === 0) return scan.searching ? null : <Empty title={t.noEntries}>{t.noEntriesAdvice}</Empty>;
@@ -51,6 +53,11 @@ function EntryTable({ ledger, filters, scan }: { ledger: Ledger; filters: Filter
   const end = (position: End) => <Mono>{ledger.dimensions.flatMap((name) => lookup(position, name) ?? []).join(' · ')}</Mono>;
   const shared = (row: Entry, name: string) => lookup(row.entry, name) as string | undefined;
   const open = ledger.dimensions.filter((name) => !new Map(filters).has(name) && rows.some((row) => shared(row, name) !== undefined));
+  const dimension = (name: string) => ({ title: titleOf(name), cell: (row: Entry) => <Mono>{shared(row, name)}</Mono> });
+  const amount = (row: Entry) => {
+    const value = row.change ?? row.entry.quantity;
+    return <><Quantity signed={row.change !== undefined} value={value} /> {unit(shared(row, 'unit'), value)}</>;
+  };
   const details = ({ entry: { reverses, data } }: Entry) => {
     if (reverses !== undefined) return <><Badge>{t.reverses}</Badge> {link(reverses)}</>;
     return data === undefined ? <Muted /> : <Data text={data} />;
@@ -63,15 +70,11 @@ function EntryTable({ ledger, filters, scan }: { ledger: Ledger; filters: Filter
       rowKey={(row) => row.id}
       columns={[
         { title: t.time, cell: (row) => <Time at={row.time} /> },
-        { title: t.entry, cell: (row) => link(row.id) },
-        ...open.map((name) => ({ title: titleOf(name), cell: (row: Entry) => <Mono>{shared(row, name)}</Mono> })),
+        { title: t.entry, cell: (row) => link(row.id), phone: 'title' },
+        ...open.filter((name) => name !== 'unit').map(dimension),
         { title: t.from, cell: (row) => end(row.entry.from) },
         { title: t.to, cell: (row) => end(row.entry.to) },
-        {
-          title: filters.length > 0 ? t.change : t.quantity,
-          cell: (row) => <Quantity signed={row.change !== undefined} value={row.change ?? row.entry.quantity} />,
-          numeric: true,
-        },
+        { title: filters.length > 0 ? t.change : t.quantity, cell: amount, numeric: true, phone: 'figure' },
         { title: t.details, cell: details },
         author,
       ]}
@@ -82,14 +85,21 @@ function EntryTable({ ledger, filters, scan }: { ledger: Ledger; filters: Filter
 function Position({ ledger, filters }: { ledger: Ledger; filters: Filters }) {
   const t = useTexts();
   const titleOf = useDimensionTitle();
-  const total = useApi<BalancePage>(balancesPath(ledger, filters, filters.map(([name]) => name), { limit: 1 }), { every: 0, local: true });
+  const unit = useUnit();
+  // Quantities in different units are never added.
+  const by = ledger.dimensions.filter((name) => name === 'unit' || new Map(filters).has(name));
+  const total = useApi<BalancePage>(balancesPath(ledger, filters, by, { limit: 1000 }), { every: 0, local: true });
   return (
     <Card>
       <Load of={total}>
-        {({ balances: [balance] }) => (
+        {({ balances }) => (
           <dl className="stock-position">
             {filters.map(([name, value]) => <div key={name}><dt>{titleOf(name)}</dt><dd><Mono>{value}</Mono></dd></div>)}
-            <div><dt>{t.balance}</dt><dd><Quantity value={balance?.quantity ?? '0'} /></dd></div>
+            <div>
+              <dt>{t.balance}</dt>
+              {balances.map((row, index) => <dd key={index}><Quantity value={row.quantity} /> {unit(row.unit, row.quantity)}</dd>)}
+              {balances.length === 0 && <dd><Quantity value="0" /></dd>}
+            </div>
           </dl>
         )}
       </Load>

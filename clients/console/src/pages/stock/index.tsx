@@ -36,7 +36,7 @@ export default function StockPage() {
   const View = ledger && holdsStock(ledger) ? OnHand : Balances;
   const tabs = ledgers.map(({ name }) => ({ label: name, href: href(['stock', name]), current: name === ledger?.name }));
   return (
-    <Page title={t.title} subtitle={t.subtitle}>
+    <Page title={t.title} subtitle={<span className="wide-only">{t.subtitle}</span>}>
       <Load of={collections}>
         {() => (
           <>

@@ -1,10 +1,12 @@
 // The stock in the plant's own locations, now or in the past.
 import {
-  Button, Card, CheckField, Download, Empty, LinkButton, Load, Table, formatDateTime, href, lookup, now, setQuery, toCsv, useRoute,
+  Button, Card, CheckField, Download, Empty, FoldedFilters, LinkButton, Load, Table,
+  formatDateTime, href, lookup, now, setQuery, toCsv, useRoute,
 } from '../../kit';
-import { type Answer, type Field, Gaps, columnOf, useAnswer, useGapLines } from '../plant/answer';
+import { type Answer, Gaps, SearchInstead, useAnswer, useGapLines } from '../plant/answer';
+import { type Field, type Names, columnOf, nameOf, quantityField, useStandardFields, withNames } from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
-import { type Balance, type Ledger, Quantity, apiFilters } from './ledger';
+import { type Balance, type Ledger, apiFilters } from './ledger';
 import { MomentForm, useMoment } from './moment';
 import { EntriesButton, type Selection, SelectionForm, addressOf, positionOf, useDimensionField, useSelection } from './selection';
 import { useTexts } from './texts';
@@ -21,30 +23,52 @@ const outside = ['supplier', 'customer', 'production', 'loss', 'transit'];
 
 export const holdsStock = ({ dimensions }: Ledger) => usual.every((name) => dimensions.includes(name));
 const isLocated = ({ by }: Selection) => by.includes('location');
-const unitOf = ({ dimensions }: Ledger) => dimensions.filter((name) => name === 'unit');
+const hasUnits = ({ dimensions }: Ledger) => dimensions.includes('unit');
 
-function useFields(selection: Selection, quantityTitle: string): Field<Balance>[] {
+function useFields(selection: Selection, quantityTitle: string, names: Names): Field<Balance>[] {
   const t = useTexts();
-  const plant = usePlantTexts();
+  const titles = usePlantTexts().names;
+  const { unit } = useStandardFields();
   const dimension = useDimensionField(selection);
+  const withName = (name: string): Field<Balance> => ({
+    ...dimension(name),
+    name: name === 'item' || name === 'location' ? { title: titles[name], text: (row) => nameOf(names, name, row[name]) } : undefined,
+  });
   const type = { title: t.locationType, text: ({ location_type: code }: Balance) => lookup(t.locationTypes, code) ?? code };
   return [
-    ...selection.by.filter((name) => name !== 'unit').map(dimension),
+    ...selection.by.filter((name) => name !== 'unit').map(withName),
     ...(isLocated(selection) ? [{ ...type, secondary: true }] : []),
-    { title: quantityTitle, text: (row) => row.quantity, cell: (row) => <Quantity value={row.quantity} />, numeric: true },
-    ...unitOf(selection.ledger).map(() => ({ title: plant.fields.unit, text: ({ unit }: Balance) => lookup(plant.units, unit) ?? unit })),
+    { ...quantityField(quantityTitle, 'quantity'), phone: 'figure' },
+    ...(hasUnits(selection.ledger) ? [{ ...unit, phone: 'figure' as const }] : []),
   ];
 }
 
-/** A total leads to its locations, and the current stock of a location leads to its entries. */
+function Choices({ selection }: { selection: Selection }) {
+  const t = useTexts();
+  const { ledger, filters, rest } = selection;
+  const option = (name: string, value: string, label: string) => (
+    <CheckField label={label} checked={rest[name] === value} onChange={(on) => setQuery({ [name]: on ? value : undefined })} />
+  );
+  return (
+    <FoldedFilters chosen={filters.map(([, value]) => value)}>
+      <MomentForm />
+      <SelectionForm selection={selection} dimensions={ledger.dimensions.filter((name) => name !== 'unit')}>
+        {hasUnits(ledger) && option('units', 'base', t.baseUnits)}
+        {isLocated(selection) && option('all', 'true', t.allLocations)}
+      </SelectionForm>
+    </FoldedFilters>
+  );
+}
+
+/** A total leads to its locations, and the current stock of a location leads to its entries in all units. */
 function Details({ selection, row }: { selection: Selection; row: Balance }) {
   const t = useTexts();
-  const { ledger, by, rest } = selection;
+  const { by, rest } = selection;
   if (!isLocated(selection)) {
     const address = addressOf({ ...selection, filters: positionOf(selection, row), by: [...by, 'location'] });
     return <LinkButton small href={address}>{t.locations}</LinkButton>;
   }
-  return rest.at ? null : <EntriesButton selection={{ ...selection, by: [...by, ...unitOf(ledger)] }} row={row} />;
+  return rest.at ? null : <EntriesButton selection={selection} row={row} />;
 }
 
 export function OnHand({ ledger }: { ledger: Ledger }) {
@@ -52,35 +76,34 @@ export function OnHand({ ledger }: { ledger: Ledger }) {
   const plant = usePlantTexts();
   const gapLines = useGapLines();
   const moment = useMoment();
-  const selection = useSelection(ledger, usual, { ...moment, all: useRoute().query.all });
-  const { filters, by, rest } = selection;
+  const { all: everywhere, units } = useRoute().query;
+  const selection = useSelection(ledger, usual, { ...moment, all: everywhere, units });
+  const { filters, by } = selection;
   // A sum over all locations would always be zero, because it has both ends of each movement.
-  const all = rest.all === 'true' && isLocated(selection);
-  const parameters = { ledger: ledger.name, ...apiFilters(filters), by: by.join(), ...moment, all: all || undefined };
+  const all = everywhere === 'true' && isLocated(selection);
+  const parameters = { ledger: ledger.name, ...apiFilters(filters), by: by.join(), ...moment, all: all || undefined, units };
   const stock = useAnswer<Stock>('v1/stock', parameters);
   // A filter may name an outside location, whose balance is not stock on hand.
   const mayBeOutside = ({ location_type: type }: Balance) => type === undefined || outside.includes(type);
   const isBalance = all || (new Map(filters).has('location') && stock.data?.rows.some(mayBeOutside));
-  const fields = useFields(selection, isBalance ? t.balance : t.onHand);
+  const fields = useFields(selection, isBalance ? t.balance : t.onHand, stock.data?.names);
   const title = isBalance ? t.balances : t.stockOnHand;
   const asOf = moment.at ? t.endOf(moment.at, moment.zone ?? '') : formatDateTime(stock.at ?? now());
   const file = ({ rows, gaps }: Stock) => (
     <Download
       name={`${title}-${moment.at ?? asOf.slice(0, 10)}`}
-      load={() => toCsv(rows, [...fields, { title: t.asOf, text: () => asOf, date: !moment.at && 'local' }], gapLines(gaps))}
+      load={() => toCsv(rows, withNames([...fields, { title: t.asOf, text: () => asOf, date: !moment.at && 'local' }]), gapLines(gaps))}
     />
   );
+  const search = <SearchInstead texts={filters.map(([, value]) => value)} />;
   return (
     <Card
       title={title}
-      note={<a href={href(['stock', ledger.name, 'entries'])}>{t.ledgerSize(ledger.name, ledger.entries)}</a>}
+      note={<a className="wide-only" href={href(['stock', ledger.name, 'entries'])}>{t.ledgerSize(ledger.name, ledger.entries)}</a>}
       of={stock}
       actions={<><Button small onClick={stock.refresh}>{plant.refresh}</Button>{stock.data && file(stock.data)}</>}
     >
-      <MomentForm />
-      <SelectionForm selection={selection} dimensions={ledger.dimensions.filter((name) => name !== 'unit')}>
-        {isLocated(selection) && <CheckField label={t.allLocations} checked={all} onChange={(on) => setQuery({ all: on || undefined })} />}
-      </SelectionForm>
+      <Choices selection={selection} />
       <Load of={stock}>
         {({ rows, gaps, late, undated }) => (
           <>
@@ -93,7 +116,7 @@ export function OnHand({ ledger }: { ledger: Ledger }) {
               label={title}
               rows={rows}
               rowKey={(_, index) => index}
-              empty={<Empty title={t.nothingOnHand}>{filters.length > 0 && t.noMatchAdvice}</Empty>}
+              empty={<Empty title={t.nothingOnHand} action={search}>{filters.length > 0 && t.noMatchAdvice}</Empty>}
               columns={[...fields.map(columnOf), { title: '', cell: (row) => <Details selection={selection} row={row} /> }]}
             />
           </>

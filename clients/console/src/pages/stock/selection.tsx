@@ -1,7 +1,7 @@
 // Chooses the rows of a ledger's view: filters and grouping by any dimension.
 import { type ReactNode, useEffect, useState } from 'react';
 import { Button, CheckField, Form, LinkButton, Mono, type Parameters, TextField, href, navigate, useRoute } from '../../kit';
-import type { Field } from '../plant/answer';
+import type { Field } from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
 import { type Balance, type Filters, type Ledger, addressFilters, useDimensionTitle, useFilters, valueOf } from './ledger';
 import { useTexts } from './texts';
@@ -45,6 +45,7 @@ export function useDimensionField(selection: Selection): (name: string) => Field
   const titleOf = useDimensionTitle();
   return (name) => ({
     title: titleOf(name),
+    phone: name === selection.by[0] ? 'title' : undefined,
     text: (row) => valueOf(row, name),
     cell: (row) => {
       const narrowed = addressOf({ ...selection, filters: withFilter(selection.filters, name, valueOf(row, name)) });

@@ -29,6 +29,7 @@ export const useTexts = defineTexts(
     late: (count: number) => `Includes ${plural(count, 'entry', 'entries')} posted later`,
     undated: (count: number) => `Posting time used for ${plural(count, 'entry', 'entries')} without a movement time`,
     locations: 'Locations',
+    baseUnits: 'Convert to base units',
     allLocations: 'Include suppliers, customers, production, transit and losses',
     locationType: 'Location type',
     locationTypes: {
@@ -97,6 +98,7 @@ export const useTexts = defineTexts(
     late: (count) => `含 ${formatNumber(count)} 笔事后补录的分录`,
     undated: (count) => `${formatNumber(count)} 笔分录没有业务时间，已按过账时间统计`,
     locations: '库位分布',
+    baseUnits: '换算为基本单位',
     allLocations: '包含供应商、客户、在途等虚拟库位',
     locationType: '库位类型',
     locationTypes: {

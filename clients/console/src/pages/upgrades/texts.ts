@@ -6,6 +6,7 @@ export interface UpgradeParams {
   to: string;
   release: string;
   reason: string;
+  adapters: string;
   node: number;
   nodes: number;
   order: number[];
@@ -132,6 +133,8 @@ export const useTexts = defineTexts(
       not_paused: (): string => 'The upgrade is not paused.',
       stops_comparing: ({ reason }: P) => `The remaining nodes skip the performance check, which paused the upgrade: ${reason}`,
       no_rollback: ({ from }: P) => `You cannot roll back afterwards. To return to ${from}, you must run mainstay downgrade.`,
+      rejects_definitions: ({ release, adapters }: P) =>
+        `Release ${release} rejects some settings of these adapters: ${adapters}. Remove those settings first.`,
       forgets_purges: ({ release }: P) =>
         `Release ${release} can export a recent purge as a cancellation. A resync or a repair can bring purged records back.`,
       ignores_shrunk_operations: ({ release }: P) =>
@@ -253,6 +256,7 @@ export const useTexts = defineTexts(
       not_paused: () => '升级没有暂停。',
       stops_comparing: ({ reason }) => `其余节点将跳过性能检查。该检查暂停升级的原因是：${reason}`,
       no_rollback: ({ from }) => `此后无法回滚。如需回到 ${from}，必须运行 mainstay downgrade。`,
+      rejects_definitions: ({ release, adapters }) => `${release} 版本不接受以下适配器的部分设置：${adapters}。请先删除这些设置。`,
       forgets_purges: ({ release }) => `${release} 版本可能把最近的清理当作取消导出。重新同步或修复可能让已清理的记录重新出现。`,
       ignores_shrunk_operations: ({ release }) => `${release} 版本无法用已精简的操作修复对账差异，还可能再次发送相应的记录。`,
       resets_collections: ({ release }) =>
