@@ -17,23 +17,27 @@ from tests.system.lab.cluster import Cluster
 from tests.system.lab.flood import Flood
 
 OPTIONS = argparse.Namespace(build="build/soak")
+PLAIN_TOOL = "build/check/bin/mainstay"
 MINUTES = 10
+TORTURE_RUNS = 4
 CHECKS_OF_SPEED = {"answered within 1 s", "no long gap without a write", "overload is shed without an election"}
 
 
 class SoakTest(unittest.TestCase):
     def test_torture(self):
-        place = pathlib.Path(OPTIONS.build) / "torture"
-        shutil.rmtree(place, ignore_errors=True)
-        subprocess.run([f"{OPTIONS.build}/bin/mainstay", "torture", "--minutes", str(MINUTES), "--seed", "1", "--directory", place],
-                       check=False)
-        verdict = json.loads((place / "torture.json").read_text(encoding="utf-8"))
-        self.assertGreater(sum("left_out" not in fault for fault in verdict["faults"]), MINUTES)
-        self.assertEqual([], [check for check in verdict["checks"] if not check["passed"] and check["name"] not in CHECKS_OF_SPEED])
-        # Actors' workers do not inherit the sanitizer's options, so they report to their node's log.
-        lines = [line for log in place.rglob("*.log") for line in log.read_text(encoding="utf-8", errors="replace").splitlines()]
-        self.assertTrue(lines)
-        self.assertEqual([], [line for line in lines if "Sanitizer" in line])
+        """Only the nodes are sanitized, because the tool needs minutes for each check of crash images otherwise. A restarted node often
+        receives a snapshot of all data, and has the usual 30 seconds for it. Several short runs keep that snapshot small."""
+        for seed in range(1, TORTURE_RUNS + 1):
+            place = pathlib.Path(OPTIONS.build) / f"torture-{seed}"
+            shutil.rmtree(place, ignore_errors=True)
+            subprocess.run([PLAIN_TOOL, "torture", "--daemon", f"{OPTIONS.build}/bin/mainstayd", "--minutes", str(MINUTES / TORTURE_RUNS),
+                            "--seed", str(seed), "--directory", place], check=False)
+            verdict = json.loads((place / "torture.json").read_text(encoding="utf-8"))
+            self.assertGreater(sum("left_out" not in fault for fault in verdict["faults"]), MINUTES)
+            self.assertEqual([], [check for check in verdict["checks"] if not check["passed"] and check["name"] not in CHECKS_OF_SPEED])
+            lines = [line for log in place.rglob("*.log") for line in log.read_text(encoding="utf-8", errors="replace").splitlines()]
+            self.assertTrue(lines)
+            self.assertEqual([], [line for line in lines if "Sanitizer" in line])
 
     def test_overload(self):
         place = pathlib.Path(scratch.make("soak"))
