@@ -28,5 +28,6 @@ mainstay_library(integration
     hub/name_clashes.cpp hub/outbound/expired_deletions.cpp mapping/clock_changes.cpp
     hub/status/secrets.cpp
     hub/purge/marks.cpp hub/purge/shrink.cpp hub/purge/open_work.cpp hub/purge/purge.cpp hub/purge/erase.cpp
+    hub/inbound/rejections.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS Boost::headers absl::time fmt::fmt)

@@ -88,6 +88,45 @@ std::string without_records(std::string_view text) {
   return out;
 }
 
+// Returns the delimiters that the first header declares, each with the character that is usual in
+// its place.
+std::vector<std::pair<std::string, char>> declared_delimiters(std::string_view text) {
+  constexpr std::size_t header_bytes_max = 4 * isa_characters;
+  text = without_space(text).substr(0, header_bytes_max);
+  std::vector<std::string> header;
+  for (std::size_t at = 0, bytes = 0; at < text.size(); at += bytes) {
+    bytes = std::max<std::size_t>(code_point_at(text, at).bytes, 1);
+    if (line_ends.find(text[at]) == std::string_view::npos)
+      header.emplace_back(text.substr(at, bytes));
+  }
+  if (text.starts_with("UNA") && header.size() >= una_characters)
+    return {
+        {header[3], ':'}, {header[4], '+'}, {header[6], '?'}, {header[7], '*'}, {header[8], '\''}};
+  if (!text.starts_with("ISA") || header.size() < isa_characters || header[103] != header[3])
+    return {};
+  return {{header[3], '*'}, {header[82], '^'}, {header[104], '>'}, {header[105], '~'}};
+}
+
+// A delimiter beyond ASCII has several bytes in UTF-8, but segments are read byte by byte. An ASCII
+// character that the file does not use takes its place.
+std::string with_ascii_delimiters(std::string text) {
+  for (const auto& [delimiter, usual] : declared_delimiters(text)) {
+    if (static_cast<unsigned char>(delimiter[0]) < 0x80) continue;
+    const std::string candidates = usual + std::string{"|!{}`\\\x1c\x1d\x1e\x1f"};
+    const std::size_t unused = candidates.find_first_not_of(text);
+    if (unused == std::string::npos) continue;
+    std::string replaced;
+    std::size_t from = 0;
+    for (std::size_t at = text.find(delimiter); at != std::string::npos;
+         at = text.find(delimiter, from)) {
+      replaced.append(text, from, at - from).push_back(candidates[unused]);
+      from = at + delimiter.size();
+    }
+    text = std::move(replaced.append(text, from));
+  }
+  return text;
+}
+
 std::string in_capitals(std::string text) {
   for (char& c : text)
     if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
@@ -103,7 +142,7 @@ std::string encoding_of(std::string_view syntax_identifier) {
 }
 
 Result<std::string> text_of(std::string_view file, const std::string& encoding) {
-  const std::string bytes = without_records(file);
+  const std::string bytes = without_records(with_ascii_delimiters(std::string{file}));
   const std::string_view identifier = syntax_identifier_of(bytes);
   text::Said said{encoding_of(identifier), encoding};
   // Many write letters beyond the basic sets under their names.
@@ -111,8 +150,9 @@ Result<std::string> text_of(std::string_view file, const std::string& encoding) 
   if (said.set.empty()) said.set = "iso-8859-1";
   TRY_ASSIGN(text::Decoded decoded, text::to_utf8(bytes, said));
   // What came in pairs of bytes shows its records only now.
-  return decoded.text.size() == bytes.size() ? std::move(decoded.text)
-                                             : without_records(decoded.text);
+  return decoded.text.size() == bytes.size()
+             ? std::move(decoded.text)
+             : without_records(with_ascii_delimiters(std::move(decoded.text)));
 }
 
 Result<std::string> bytes_of(std::string_view interchange, const std::string& encoding) {

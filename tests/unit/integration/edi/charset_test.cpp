@@ -112,5 +112,21 @@ TEST(EdiCharset, ATextWithoutEdiStaysAsItIs) {
   EXPECT_EQ(read_as_text("UNA\nUNB"), "UNA\nUNB");
 }
 
+TEST(EdiDelimiters, ThoseBeyondAsciiAreReplaced) {
+  const auto swapped = [](const std::string& text, char delimiter, const std::string& other) {
+    std::string out;
+    for (const char c : text) out += c == delimiter ? other : std::string(1, c);
+    return out;
+  };
+  const std::string edifact = "UNA:+.? 'UNB+UNOC:3+A+B+261128:0715+1'UNZ+0+1'";
+  for (const char* high : {"\x85", "\xA7", "\xC2\x85", "\xE2\x80\xA6"}) {
+    for (const char delimiter : {'~', '*', '>'})
+      EXPECT_EQ(text_of(swapped(order_850(), delimiter, high), "").value(), order_850());
+    EXPECT_EQ(text_of(swapped(edifact, '\'', high), "").value(), edifact);
+    EXPECT_EQ(text_of(with(swapped(order_850(), '~', high), "PO-1001", "PO~1001"), "").value(),
+              with(swapped(order_850(), '~', "|"), "PO-1001", "PO~1001"));
+  }
+}
+
 }  // namespace
 }  // namespace mainstay::edi

@@ -1,0 +1,17 @@
+// An EDI partner names a rejected document only by its control number. The adapter reports that as
+// an unreadable message with the ID <partner>/<message type>/<control number>/<partner's number>.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/rows.hpp"
+
+namespace mainstay::integration {
+
+// Returns the operation that such a message rejects, if its receipt is still stored.
+std::optional<EffectRow> rejected_operation(const record::StateReader& view,
+                                            const std::string& adapter, const RawMessage& message);
+
+}  // namespace mainstay::integration
