@@ -3149,6 +3149,66 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/adapters/{adapter}/notices:
+    parameters:
+      - $ref: "#/components/parameters/adapter"
+    get:
+      operationId: listNotices
+      summary: List the documents of an adapter that a person should check
+      tags: [flows]
+      x-role: reader
+      parameters:
+        - {name: after, in: query, schema: {type: string}, description: The `next` value from the previous page.}
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/level"
+        - $ref: "#/components/parameters/Mainstay-Session"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200":
+          description: A page of the notices that are not dismissed.
+          headers: {Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [notices, next]
+                properties:
+                  notices: {type: array, items: {$ref: "#/components/schemas/Notice"}}
+                  next: {$ref: "#/components/schemas/Next"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/adapters/{adapter}/notices/dismiss:
+    parameters:
+      - $ref: "#/components/parameters/adapter"
+    post:
+      operationId: dismissNotices
+      summary: Dismiss notices that a person has checked
+      description: Dismisses up to 240 matching notices. If none is left, the response is 404.
+      tags: [flows]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                kind: {type: string, description: Dismiss only notices of this kind.}
+                document: {type: string, description: Dismiss only notices about this document.}
+            examples:
+              sample: {value: {document: A-3}}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/adapters/{adapter}/reconciliations:
     parameters:
       - $ref: "#/components/parameters/adapter"
@@ -4119,6 +4179,20 @@ components:
             except: {type: array, maxItems: 64, items: {$ref: "#/components/schemas/Dimensions"}, description: "The limit does not apply to
                 balances that have all of these dimension values."}
 
+    Backlog:
+      type: object
+      description: Work that is not pending yet. The field is absent if nothing waits.
+      required: [count, complete]
+      properties:
+        count: {type: integer, description: "Unread inbound files, or changed records that the export has not examined."}
+        complete: {type: boolean, description: False if more may be waiting than was counted.}
+    Notice:
+      type: object
+      required: [kind, document, detail]
+      properties:
+        kind: {type: string, description: "A code, such as quarantined."}
+        document: {type: string, description: "The key of a record, or the name of a file or table."}
+        detail: {type: string, description: "What is doubtful, and what to do."}
     AdapterDirection:
       type: object
       additionalProperties: false
@@ -4129,6 +4203,7 @@ components:
         refused: {type: integer, minimum: 0, description: The number of items that an operator discarded.}
         parked: {type: integer, minimum: 0, description: The number of dead letters that are waiting for an operator.}
         pending: {type: integer, minimum: 0, description: The number of items in progress.}
+        backlog: {$ref: "#/components/schemas/Backlog"}
         oldest_pending: {$ref: "#/components/schemas/Time"}
         last_success: {$ref: "#/components/schemas/Time"}
     Adapter:
@@ -4140,7 +4215,7 @@ components:
         kind: {type: string}
         state: {$ref: "#/components/schemas/AdapterState"}
         detail: {type: string, description: The reason for the state.}
-        cause: {type: string, description: "A code for the reason: none, calls_fail, workers_fail, node_silent, stale or the state."}
+        cause: {type: string, description: "A code for the reason: none, calls_fail, workers_fail, node_silent, stale, renamed or the state."}
         report_age_ms: {type: integer, description: "The age of the oldest heartbeat, or of the last report of the adapter's node."}
         node: {type: [integer, "null"], description: "The node that runs or last ran the adapter, or null if the adapter has never run."}
         epoch: {type: integer, minimum: 0, description: "A fencing token that increases each time the adapter is assigned to a node. Writes
@@ -4211,9 +4286,17 @@ components:
                   since: {$ref: "#/components/schemas/Time"}
         in: {$ref: "#/components/schemas/AdapterDirection"}
         out: {$ref: "#/components/schemas/AdapterDirection"}
+        notices:
+          type: object
+          description: Present if the adapter has notices.
+          required: [count, complete, first]
+          properties:
+            count: {type: integer}
+            complete: {type: boolean, description: False if there were too many notices to count them all.}
+            first: {type: array, maxItems: 10, items: {$ref: "#/components/schemas/Notice"}}
         complete: {type: boolean, description: False if there were too many items to count them all.}
-    PausedBy: {type: string, enum: [restore, quarantine], description: "Present if a restore or a crash caused the pause. If the field is
-        absent, an operator caused the pause."}
+    PausedBy: {type: string, enum: [restore, quarantine, rename], description: "Present if a restore, a crash or a renamed definition
+        caused the pause. If the field is absent, an operator caused the pause."}
     Service:
       type: object
       additionalProperties: false
@@ -5210,6 +5293,7 @@ components:
         complete: {type: boolean, description: "False if more than 1,000 operations are pending. `pending` and `unknown` are then lower
             bounds, and `oldest_pending` is absent."}
         oldest_pending: {type: string}
+        backlog: {$ref: "#/components/schemas/Backlog"}
     AdapterFlow:
       type: object
       additionalProperties: false

@@ -6,9 +6,11 @@
 
 #include "actors/adapter_host/adapter_metrics.hpp"
 #include "actors/adapter_host/jobs.hpp"
+#include "runtime/integration/canonical/item_factors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/status/renamed.hpp"
 
 namespace mainstay::adapter_host {
 
@@ -45,7 +47,10 @@ class AdapterService final : public service_host::Service {
 
   // The rows of its paths are there before any worker runs.
   std::vector<record::Action> prepare(const record::StateReader& view) const override {
-    return integration::prepare_adapter(view, *definition_, parts_.clock->wall());
+    auto actions = integration::prepare_adapter(view, *definition_, parts_.clock->wall());
+    for (record::Action& action : integration::pause_if_renamed(view, *definition_))
+      actions.push_back(std::move(action));
+    return actions;
   }
 
   // Commands that nobody carries out fail, doubt ends, and finished commands go in time.
@@ -55,6 +60,9 @@ class AdapterService final : public service_host::Service {
       actions = integration::tend_doubt(view, *definition_, parts_.clock->wall());
     if (rarely && actions.empty())
       actions = integration::old_commands(view, name, parts_.clock->wall());
+    if (rarely && actions.empty() &&
+        parts_.cluster->standing().cluster_version >= integration::item_factors_version)
+      actions = integration::save_some_factors(view, item_cursor_);
     return actions;
   }
 
@@ -82,6 +90,7 @@ class AdapterService final : public service_host::Service {
   const Definition definition_;
   const Kinds kinds_;
   const AdapterParts parts_;
+  mutable std::string item_cursor_;  // Only the host's thread calls tend().
 };
 
 }  // namespace

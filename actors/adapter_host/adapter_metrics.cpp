@@ -120,20 +120,15 @@ void show_paths_of(metrics::Registry& registry, const record::StateReader& view,
                    const std::string& adapter, WallTime now) {
   // No heartbeat is expected where the adapter does not run.
   const bool is_standby = placement::region_role(view).is_standby;
-  integration::scan_rows(
-      view, integration::hub::paths, adapter + "/",
-      [&registry, &adapter, now, is_standby](std::string_view, const json::Value& value) {
-        const auto row = integration::path_row(value);
-        if (!row) return true;
-        const auto seconds = [is_standby](Millis time) {
-          return is_standby ? 0.0 : static_cast<double>(time.count()) / 1000;
-        };
-        metrics::adapter_heartbeat_age(registry, adapter, row->path)
-            .set(seconds(integration::heartbeat_age(*row, now)));
-        metrics::adapter_heartbeat_delay(registry, adapter, row->path)
-            .set(seconds(integration::heartbeat_delay(*row)));
-        return true;
-      });
+  const auto seconds = [is_standby](Millis time) {
+    return is_standby ? 0.0 : static_cast<double>(time.count()) / 1000;
+  };
+  for (const integration::PathRow& row : integration::stored_paths(view, adapter)) {
+    metrics::adapter_heartbeat_age(registry, adapter, row.path)
+        .set(seconds(integration::heartbeat_age(row, now)));
+    metrics::adapter_heartbeat_delay(registry, adapter, row.path)
+        .set(seconds(integration::heartbeat_delay(row)));
+  }
 }
 
 }  // namespace mainstay::adapter_host

@@ -9,6 +9,8 @@
 #include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
+#include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapter_host {
 
@@ -24,14 +26,27 @@ class GuardedAdapter final : public integration::Adapter,
                              public integration::KeepsTotals,
                              public integration::SkipsUnreadable,
                              public integration::TestsLookups,
+                             public integration::ReportsNotices,
                              public integration::ExchangesFiles {
  public:
-  explicit GuardedAdapter(std::unique_ptr<integration::Adapter> inner) : inner_{std::move(inner)} {}
+  explicit GuardedAdapter(std::unique_ptr<integration::Adapter> inner) : inner_{std::move(inner)} {
+    if (auto* checks = dynamic_cast<integration::ChecksSetup*>(inner_.get()))
+      setup_.emplace(*checks, *this);
+  }
 
   integration::AdapterTraits traits() const override { return inner_->traits(); }
   void take_numbers(integration::Numbers& numbers) override {
     if (auto* numbered = dynamic_cast<integration::Numbered*>(inner_.get()))
       numbered->take_numbers(numbers);
+  }
+  void take_notice_sink(Sink sink) override {
+    if (auto* reporter = dynamic_cast<integration::ReportsNotices*>(inner_.get()))
+      reporter->take_notice_sink(sink);
+    ReportsNotices::take_notice_sink(std::move(sink));
+  }
+  void take_notice_reader(Reader reader) override {
+    if (auto* reporter = dynamic_cast<integration::ReportsNotices*>(inner_.get()))
+      reporter->take_notice_reader(std::move(reader));
   }
   void take_applied(const integration::FindApplied& find) override {
     if (auto* tester = dynamic_cast<integration::TestsLookups*>(inner_.get()))
@@ -56,7 +71,9 @@ class GuardedAdapter final : public integration::Adapter,
   }
 
   Result<integration::Page> fetch(const std::string& position, std::size_t most) override {
-    return contain("fetch", Errc::internal, &Adapter::fetch, position, most);
+    auto page = contain("fetch", Errc::internal, &Adapter::fetch, position, most);
+    if (page && setup_) setup_->watch_source(sys::monotonic_now());
+    return page;
   }
   Result<bool> wait_for_news(Millis longest) override {
     return contain("wait_for_news", Errc::unavailable, &Adapter::wait_for_news, longest);
@@ -80,7 +97,10 @@ class GuardedAdapter final : public integration::Adapter,
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override {
     return contain("lookup", Errc::invalid_argument, &Adapter::lookup, effect);
   }
-  Result<void> probe() override { return contain("probe", Errc::internal, &Adapter::probe); }
+  Result<void> probe() override {
+    TRY(contain("probe", Errc::internal, &Adapter::probe));
+    return setup_ ? setup_->watch_destinations(sys::monotonic_now()) : Result<void>{};
+  }
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t most) override {
     return contain("backfill", Errc::invalid_argument, &Adapter::backfill, range, position, most);
@@ -100,6 +120,7 @@ class GuardedAdapter final : public integration::Adapter,
   }
 
   const std::unique_ptr<integration::Adapter> inner_;
+  std::optional<integration::SetupWatch> setup_;
 };
 
 }  // namespace

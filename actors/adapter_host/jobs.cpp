@@ -13,6 +13,8 @@
 #include "runtime/integration/hub/outbound/numbers.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/reconcile/reconcile.hpp"
+#include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/author.hpp"
 
 namespace mainstay::adapter_host {
@@ -41,11 +43,22 @@ void give_numbers(Adapter& adapter, integration::Numbers& numbers) {
     numbered->take_numbers(numbers);
 }
 
+void give_notices(Adapter& adapter, cluster::Port& port, const integration::Tenure& tenure) {
+  connect_notices(dynamic_cast<integration::ReportsNotices&>(adapter), port, tenure);
+}
+
 // An adapter and the source that reads through it.
 struct Reading {
   Reading(const JobParts& parts, std::unique_ptr<Adapter> made, cluster::Port& port)
       : adapter{std::move(made)},
-        source{*parts.definition, parts.tenure, *adapter, port, *parts.random},
+        source{*parts.definition,
+               parts.tenure,
+               *adapter,
+               port,
+               *parts.random,
+               [cluster = parts.cluster] {
+                 return cluster->standing().cluster_version >= integration::beginnings_version;
+               }},
         metrics{*parts.registry, parts.definition->name} {}
 
   const std::unique_ptr<Adapter> adapter;
@@ -62,6 +75,10 @@ class SourceJob final : public Job {
     start(std::move(adapter));
   }
   Result<Step> step() override {
+    if (port_.monotonic() >= next_collection_check_) {
+      next_collection_check_ = port_.monotonic() + check_collections_every;
+      TRY(report_bare_collections(port_, parts_.tenure, *parts_.definition->source));
+    }
     TRY_ASSIGN(auto asked, asked_position());
     return asked ? reposition(*std::move(asked)) : reading_->source.step();
   }
@@ -71,9 +88,11 @@ class SourceJob final : public Job {
 
  private:
   static constexpr Millis look_for_position{500};
+  static constexpr Millis check_collections_every{10'000};
 
   void start(std::unique_ptr<Adapter> adapter) {
     give_numbers(*adapter, numbers_);
+    give_notices(*adapter, port_, parts_.tenure);
     reading_ = std::make_unique<Reading>(parts_, std::move(adapter), port_);
   }
 
@@ -106,6 +125,7 @@ class SourceJob final : public Job {
   integration::HubNumbers numbers_;
   std::unique_ptr<Reading> reading_;
   MonotonicTime next_look_{};
+  MonotonicTime next_collection_check_{};
 };
 
 class ExportJob final : public Job {
@@ -142,6 +162,7 @@ class LaneJob final : public Job {
         lane_{*parts_.definition, parts.tenure, number, *adapter_, port_, *parts.random},
         metrics_{*parts.registry, parts.definition->name, number} {
     give_numbers(*adapter_, numbers_);
+    give_notices(*adapter_, port_, parts.tenure);
   }
   Result<Step> step() override { return lane_.step(); }
   void show() override { metrics_.show(lane_); }
@@ -163,7 +184,9 @@ class ReconcileJob final : public Job {
       : parts_{parts},
         adapter_{std::move(adapter)},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
-        reconciler_{*parts_.definition, parts.tenure, *adapter_, port_} {}
+        reconciler_{*parts_.definition, parts.tenure, *adapter_, port_} {
+    give_notices(*adapter_, port_, parts.tenure);
+  }
   Result<Step> step() override { return reconciler_.step(); }
   void show() override {
     if (const auto view = port_.view())

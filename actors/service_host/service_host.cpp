@@ -159,8 +159,12 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
     if (standing.leads) share_pauses(*view, writes);
   }
   for (Start& one : starts) {
+    // A service may pause itself, so the next tick looks at its changed placement.
+    const bool keeps_place =
+        std::ranges::count(one.first.actions, std::string_view{parts_.tables.placed},
+                           &record::Action::collection) == 0;
     if (!one.first.actions.empty()) TRY(write(std::move(one.first)));
-    start(one);
+    if (keeps_place) start(one);
   }
   for (record::Command& command : writes) TRY(write(std::move(command)));
   return {};

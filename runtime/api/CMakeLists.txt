@@ -17,8 +17,8 @@ mainstay_library(api
           flow_picture.cpp letter_groups.cpp planned_change.cpp record_restore.cpp recovery.cpp
           services.cpp steering.cpp stranger_limits.cpp times.cpp tokens.cpp trace.cpp transactions.cpp upgrade.cpp writing.cpp
           zones.cpp ${document} origin.cpp alerts.cpp actors.cpp
-          answers.cpp long_read.cpp sign_in.cpp
-          definitions.cpp previews.cpp purge.cpp author.cpp
+          answers.cpp long_read.cpp sign_in.cpp item_factors.cpp
+          definitions.cpp previews.cpp purge.cpp author.cpp notices.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_sys mainstay_config mainstay_http mainstay_integration mainstay_record mainstay_region
           mainstay_upgrade
   PRIVATE_DEPENDS mainstay_answers mainstay_doctor mainstay_events mainstay_metrics mainstay_tls Boost::json fmt::fmt)

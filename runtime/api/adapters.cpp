@@ -13,6 +13,7 @@
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/reconcile/repair_plan.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/status/traffic.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/rows.hpp"
@@ -72,6 +73,18 @@ Value paths_value(const integration::AdapterHealth& health) {
   return Value::array(std::move(paths));
 }
 
+void add_notices(Value& value, const record::StateReader& view, const std::string& adapter) {
+  constexpr std::size_t counted_max = 1'000, shown_max = 10;
+  const auto notices = integration::notices_of(view, adapter, counted_max);
+  if (notices.empty()) return;
+  json::Array first;
+  for (std::size_t i = 0; i < std::min(notices.size(), shown_max); ++i)
+    first.push_back(to_value(notices[i]));
+  value.set("notices", Value::object({{"count", number(notices.size())},
+                                      {"complete", Value::boolean(notices.size() < counted_max)},
+                                      {"first", Value::array(std::move(first))}}));
+}
+
 Value adapter_value(const record::StateReader& view, const std::string& adapter,
                     const integration::AdapterHealth& health, bool counted,
                     const Context& context) {
@@ -100,6 +113,11 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
   const bool complete = !counted || count_finished(view, adapter, traffic);
   value.set("in", traffic_value(traffic.in, counted));
   value.set("out", traffic_value(traffic.out, counted));
+  add_backlog(*value.find("in"), inbound_backlog(health));
+  add_backlog(*value.find("out"),
+              outbound_backlog(view, adapter, health,
+                               definition_named(*adapter_definitions(context), adapter)));
+  add_notices(value, view, adapter);
   if (counted) value.set("complete", Value::boolean(complete));
   return value;
 }
@@ -312,7 +330,9 @@ void add_adapter_routes(Routes& routes) {
   routes.add(Method::post, "/v1/adapters/{adapter}/reconcile", ask_command<reconcile_of, true>);
   routes.add(Method::post, "/v1/adapters/{adapter}/replay", ask_command<replay_of>);
   add_position_routes(routes);
+  add_notice_routes(routes);
   add_purge_routes(routes);
+  add_item_factor_routes(routes);
   add_flow_picture_routes(routes);
 }
 

@@ -29,6 +29,7 @@ Value flow_direction_value(const std::optional<integration::FlowDirection>& dire
        {"parked", Value::number(direction->parked)},
        {"complete", Value::boolean(direction->is_complete)}});
   record::set_if_any(value, "oldest_pending", direction->oldest_pending);
+  add_backlog(value, direction->backlog);
   return value;
 }
 

@@ -54,7 +54,9 @@ integration::HubSnapshot hub_snapshot(const Context& context, const record::Stat
 
 // Parts of add_adapter_routes(), add_letter_routes() and add_backup_routes().
 void add_position_routes(Routes& routes);
+void add_notice_routes(Routes& routes);
 void add_flow_picture_routes(Routes& routes);
+void add_item_factor_routes(Routes& routes);
 void add_letter_group_routes(Routes& routes);
 void show_recovery(const CallPtr& call);
 

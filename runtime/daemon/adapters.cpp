@@ -44,23 +44,7 @@ Result<void> add_library(Libraries& loader, const std::string& path, AdapterKind
 }
 
 Result<void> try_out(const AdapterDefinition& definition, const AdapterKinds& kinds) {
-  integration::AdapterContext context;
-  context.name = definition.name;
-  context.settings = definition.settings;
-  context.call_timeout = definition.effects.call_timeout;
-  context.directory = definition.directory;
-  const auto made = kinds.make(definition.kind, context);
-  if (!made) return Failure{made.error()};
-  const integration::AdapterTraits traits = (*made)->traits();
-  if (definition.source && !traits.has_source)
-    return fail(Errc::invalid_argument,
-                "an adapter of kind '" + definition.kind +
-                    "' cannot receive messages. Remove the [source] table from the definition");
-  if (!definition.exports.empty() && !traits.has_effects)
-    return fail(
-        Errc::invalid_argument,
-        "an adapter of kind '" + definition.kind +
-            "' does not support outbound operations. Remove the exports from the definition");
+  TRY(make_checked(definition, kinds));
   return {};
 }
 
@@ -101,6 +85,28 @@ std::string library_of(const AdapterDefinition& definition) {
 }
 
 }  // namespace
+
+Result<std::unique_ptr<integration::Adapter>> make_checked(const AdapterDefinition& definition,
+                                                           const AdapterKinds& kinds) {
+  integration::AdapterContext context;
+  context.name = definition.name;
+  context.settings = definition.settings;
+  context.call_timeout = definition.effects.call_timeout;
+  context.directory = definition.directory;
+  auto made = kinds.make(definition.kind, context);
+  if (!made) return Failure{made.error()};
+  const integration::AdapterTraits traits = (*made)->traits();
+  if (definition.source && !traits.has_source)
+    return fail(Errc::invalid_argument,
+                "an adapter of kind '" + definition.kind +
+                    "' cannot receive messages. Remove the [source] table from the definition");
+  if (!definition.exports.empty() && !traits.has_effects)
+    return fail(
+        Errc::invalid_argument,
+        "an adapter of kind '" + definition.kind +
+            "' does not support outbound operations. Remove the exports from the definition");
+  return made;
+}
 
 Result<OneAdapter> read_adapter(const std::string& file) {
   OneAdapter one;

@@ -28,6 +28,9 @@ struct OneAdapter {
 };
 // Errors: as the mistakes of AdapterFiles.
 Result<OneAdapter> read_adapter(const std::string& file);
+// Makes the adapter, and checks that it can do what its definition asks for.
+Result<std::unique_ptr<integration::Adapter>> make_checked(
+    const integration::AdapterDefinition& definition, const integration::AdapterKinds& kinds);
 
 // Used by one thread, except for current().
 class AdapterFiles {

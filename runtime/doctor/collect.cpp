@@ -178,6 +178,14 @@ AdapterSeen adapter_of(const json::Value& adapter) {
   seen.quarantine = text_of(adapter, "quarantine");
   for (const char* side : {"in", "out"})
     if (const json::Value* counts = adapter.find(side)) seen.parked += number_at(*counts, "parked");
+  seen.is_renamed = text_of(adapter, "paused_by") == "rename";
+  seen.detail = text_of(adapter, "detail");
+  if (const json::Value* notices = adapter.find("notices")) {
+    seen.notices = number_at(*notices, "count");
+    seen.has_more_notices = !flag_at(*notices, "complete");
+    for (const json::Value& notice : items_at(*notices, "first"))
+      seen.first_notices.emplace_back(text_of(notice, "document"), text_of(notice, "detail"));
+  }
   // The rest changes without an operator, so an outdated copy proves nothing.
   if (text_of(adapter, "state") == "unknown") return seen;
   if (const json::Value* doubt = adapter.find("doubt")) {

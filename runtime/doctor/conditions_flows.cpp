@@ -191,10 +191,45 @@ void adapter_paused(const Evidence& evidence, Found& found) {
       found.add(subject_of(adapter), "the adapter was paused when the cluster was restored",
                 "make sure that the old cluster is shut down, then run: mainstay restore resume",
                 {{"adapter", adapter.name}, {"by", "restore"}});
-    else if (adapter.paused && adapter.quarantine.empty())
+    else if (adapter.paused && adapter.quarantine.empty() && !adapter.is_renamed)
       found.add(subject_of(adapter), "an operator paused the adapter",
                 "mainstay flow resume " + adapter.name,
                 {{"adapter", adapter.name}, {"by", "operator"}});
+  }
+}
+
+void adapter_renamed(const Evidence& evidence, Found& found) {
+  for (const AdapterSeen& adapter : evidence.adapters)
+    if (adapter.is_renamed && !adapter.hash_of.empty())
+      found.add(subject_of(adapter), "the adapter started paused" + because(adapter.detail),
+                "give the definition file its old name again. If the adapter is really new, run: "
+                "mainstay flow resume " +
+                    adapter.name,
+                {{"adapter", adapter.name}, {"detail", adapter.detail}});
+}
+
+void doubtful_documents(const Evidence& evidence, Found& found) {
+  for (const AdapterSeen& adapter : evidence.adapters) {
+    if (adapter.first_notices.empty()) continue;
+    std::vector<std::string> documents, parts;
+    std::map<std::string, std::vector<std::string>> by_detail;
+    for (const auto& [document, detail] : adapter.first_notices) {
+      documents.push_back(document);
+      by_detail[detail].push_back(document);
+    }
+    parts.reserve(by_detail.size() + 1);
+    for (const auto& [detail, names] : by_detail)
+      parts.push_back(fmt::format("{}: {}", fmt::join(names, ", "), detail));
+    if (adapter.notices > documents.size())
+      parts.push_back(fmt::format("and {}{} more", adapter.has_more_notices ? "at least " : "",
+                                  adapter.notices - documents.size()));
+    found.add(subject_of(adapter), fmt::format("{}", fmt::join(parts, "; ")),
+              "check each entry of `mainstay flow notices " + adapter.name +
+                  "`, then run that command with --dismiss",
+              {{"adapter", adapter.name},
+               {"count", adapter.notices},
+               {"documents", documents},
+               {"detail", adapter.first_notices.front().second}});
   }
 }
 
@@ -295,6 +330,13 @@ constexpr std::array flows_table{
     Condition{"reconciliation-old", Severity::warning,
               "a scheduled reconciliation is overdue or failing",
               "discrepancies with the external system are not detected", reconciliation_old},
+    Condition{"adapter-renamed", Severity::warning,
+              "a new adapter is paused because it seems to be a removed adapter under another name",
+              "no data is exchanged. If you resume the adapter, it may duplicate documents",
+              adapter_renamed},
+    Condition{"doubtful-documents", Severity::note,
+              "an adapter has found documents, files or tables that a person should check",
+              "data may be wrong or missing, although there is no dead letter", doubtful_documents},
     Condition{"adapter-in-doubt", Severity::note,
               "an adapter has been verifying its outbound operations for more than one day. "
               "Verification starts after a restore or a take-over",

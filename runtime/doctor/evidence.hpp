@@ -90,6 +90,11 @@ struct AdapterSeen {
   std::vector<PathSeen> paths;
   std::vector<ReconciliationSeen> reconciliations;
   std::string quarantine = {};  // The reason, or "" if the adapter is not quarantined.
+  bool is_renamed = false;      // It has started paused.
+  std::string detail = {};      // The reason for its state.
+  std::uint64_t notices = 0;
+  bool has_more_notices = false;
+  std::vector<std::pair<std::string, std::string>> first_notices = {};  // document, detail
 };
 
 // Each text gives a reason, and is empty if the service does not have that problem.

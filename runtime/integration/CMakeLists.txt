@@ -29,5 +29,6 @@ mainstay_library(integration
     hub/status/secrets.cpp
     hub/purge/marks.cpp hub/purge/shrink.cpp hub/purge/open_work.cpp hub/purge/purge.cpp hub/purge/erase.cpp
     hub/inbound/rejections.cpp
+    hub/status/notices.cpp hub/status/setup.cpp hub/status/backlog.cpp hub/status/renamed.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS Boost::headers absl::time fmt::fmt)

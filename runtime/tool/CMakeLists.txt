@@ -36,7 +36,7 @@ mainstay_library(tool
               records/operations.cpp records/records.cpp records/transactions.cpp region/conflicts.cpp region/region.cpp
               region/region_pair.cpp region/region_status.cpp restore/restore.cpp restore/restore_open.cpp restore/restore_plan.cpp
               restore/restore_scratch.cpp restore/restore_source.cpp restore/restore_take_over.cpp restore/restore_time.cpp scratch.cpp
-              tool.cpp debug/archive.cpp
+              tool.cpp debug/archive.cpp flow/adapter_check.cpp flow/export_preview.cpp flow/flow_notices.cpp flow/flow_status.cpp
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
           mainstay_doctor mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture

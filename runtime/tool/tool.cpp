@@ -14,6 +14,7 @@
 #include "runtime/tool/cluster/alerts.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/deploy/deploy.hpp"
+#include "runtime/tool/flow/adapter_check.hpp"
 #include "runtime/tool/lab/demo.hpp"
 #include "runtime/tool/records/answers.hpp"
 #include "runtime/tool/records/purge.hpp"
@@ -72,7 +73,8 @@ void add_commands(CLI::App& app, Run& run) {
                          add_upgrade_commands,     add_help_commands,    add_time_commands,
                          add_retention_commands,   add_demo_command,     add_region_commands,
                          add_conflict_commands,    add_alert_commands,   add_actor_commands,
-                         add_answer_commands,      add_purge_commands,   add_completion_commands})
+                         add_answer_commands,      add_purge_commands,   add_adapter_commands,
+                         add_completion_commands})
     add(app, run);
 }
 

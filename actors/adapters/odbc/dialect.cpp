@@ -22,6 +22,7 @@ Dialect mysql_dialect() {
   dialect.probe = "select 1";
   dialect.limited = "select {columns} from {source} t{rest} limit {rows}";
   dialect.locking = "select {columns} from {source} t{rest} for update";
+  dialect.remove = "delete t from {source} t{rest}";
   dialect.snapshot = "set transaction isolation level repeatable read";
   dialect.insert_returning = "insert into {into} values ({values}) returning {id}";
   dialect.rollback_count = "show session status like 'Com_rollback'";
@@ -115,6 +116,7 @@ Dialect sqlserver_dialect() {
   dialect.limited = "select top {rows} {columns} from {source} t{rest}";
   dialect.locking = "select {columns} from {source} t with (updlock, rowlock){rest}";
   dialect.update = "update t set {change} from {source} t{rest}";
+  dialect.remove = "delete t from {source} t{rest}";
   dialect.local_clock = "sysdatetime()";
   dialect.zoned_clock = "sysdatetimeoffset()";
   dialect.timestamp_text = "convert(varchar(40), {0}, 126)";

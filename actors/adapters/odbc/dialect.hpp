@@ -21,6 +21,7 @@ struct Dialect {
   // A query with a limit, and one that locks: {columns}, {source}, {rest} and {rows}.
   std::string_view limited, locking;
   std::string_view update = "update {source} t set {change}{rest}";
+  std::string_view remove = "delete from {source} t{rest}";
   bool compares_rows = false;   // "(a, b) > (?, ?)" can use an index
   bool pads_parameters = true;  // when it compares them with a CHAR column
   bool procedures_may_commit = true;

@@ -7,6 +7,7 @@
 #include "actors/adapters/odbc/writer.hpp"
 #include "actors/adapters/sql/documents.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/hub/status/setup.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -28,6 +29,7 @@ std::string no_write_for(const Effect& effect) {
 
 class OdbcAdapter final : public integration::Adapter,
                           public integration::KeepsTruncated,
+                          public integration::ChecksSetup,
                           public integration::SkipsUnreadable {
  public:
   OdbcAdapter(const integration::AdapterContext& context, OdbcSettings settings)
@@ -84,6 +86,7 @@ class OdbcAdapter final : public integration::Adapter,
     return {};
   }
 
+  Result<std::vector<integration::SetupCheck>> check_destinations() override;
   Result<ObservedPage> observe(const std::string& kind, const std::string& after) override;
 
  private:
@@ -95,6 +98,19 @@ class OdbcAdapter final : public integration::Adapter,
   Connection connection_;
   Poller poller_;
 };
+
+Result<std::vector<integration::SetupCheck>> OdbcAdapter::check_destinations() {
+  std::vector<integration::SetupCheck> checks;
+  for (const Write& write : settings_.writes) {
+    TRY(connection_.open());
+    const auto checked = Writer{settings_.marker_name, write, {}, connection_}.check_tables();
+    if (!checked && checked.error().code != Errc::invalid_argument &&
+        checked.error().code != Errc::unauthorized)
+      return Failure{checked.error()};
+    checks.push_back({"tables for " + write.type, checked ? "" : checked.error().message});
+  }
+  return checks;
+}
 
 // A query of [settings.observe] is read like a table whose key is its column "id".
 Result<Page> OdbcAdapter::query_page(const std::string& kind, const std::string& after) {

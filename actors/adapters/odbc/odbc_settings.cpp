@@ -184,6 +184,40 @@ void read_proof(Settings& from, Write& write) {
     from.wrong("lookup", "must have a ? for each value of 'lookup_parameters'");
 }
 
+Sources columns_from(Sources columns, const Sources& header) {
+  std::erase_if(columns, [&header](const auto& column) {
+    return std::ranges::count(header, column.second, &Sources::value_type::second) == 0;
+  });
+  for (const auto& [name, source] : header)
+    if (std::ranges::count(columns, source, &Sources::value_type::second) == 0) return {};
+  return columns;
+}
+
+void read_replacement(Settings& from, Write& write) {
+  for (const std::string& name : take_list(from, "replace")) {
+    const auto column = std::ranges::find_if(
+        write.columns, [&name](const auto& one) { return lower(one.first) == lower(name); });
+    if (column == write.columns.end() || column->second == "$key" || column->second == "$document")
+      from.wrong("replace",
+                 "'" + name +
+                     "' must be one of 'columns', and must have the same value in every revision");
+    else
+      write.replace.push_back(*column);
+  }
+  if (write.replace.empty()) return;
+  write.replace_where = without_semicolon(from.text("replace_where", ""));
+  if (write.marker_table.empty())
+    from.wrong("replace", "requires 'marker_table', because a replaced row proves nothing");
+  for (LineTable& lines : write.lines) {
+    lines.header = columns_from(lines.columns, {{"", "$id"}});
+    if (lines.header.empty()) lines.header = columns_from(lines.columns, write.replace);
+    if (lines.header.empty())
+      from.wrong("replace", "table " + lines.table +
+                                " needs a column with the source \"$id\", or columns with the same "
+                                "sources as those in this setting");
+  }
+}
+
 Write read_write(Settings& from) {
   Write write;
   write.type = from.required_text("type");
@@ -196,6 +230,9 @@ Write read_write(Settings& from) {
               {!write.table.empty(), !write.procedure.empty(), !write.statement.empty()});
   if (write.table.empty()) {
     write.parameters = take_sources(from, "parameters");
+    if (from.value("lines") != nullptr)
+      from.wrong("lines",
+                 "requires 'table'. To replace a header and its lines, also set 'replace'");
   } else {
     write.columns = take_columns(from, false);
     write.constants = take_constants(from);
@@ -209,6 +246,7 @@ Write read_write(Settings& from) {
                      "the database generates");
   }
   read_proof(from, write);
+  read_replacement(from, write);
   return write;
 }
 

@@ -49,6 +49,7 @@ struct LineTable {
   std::string each;
   Sources columns;
   json::Object constants;
+  Sources header = {};  // With `replace`: the columns that refer to the header.
 };
 
 struct Write {
@@ -65,6 +66,8 @@ struct Write {
   std::string key_column, lookup, marker_table;
   std::vector<std::string> lookup_parameters;  // sources
   std::string receipt;                         // a column of the row that proves it
+  Sources replace;            // those of `columns` that identify the row of an earlier revision
+  std::string replace_where;  // SQL
 };
 
 struct OdbcSettings {

@@ -375,7 +375,7 @@ Result<void> PolledTable::mark(std::span<const ReadRow> read) const {
     }
   }
   if (keys.empty()) return {};
-  TRY_ASSIGN(const std::int64_t affected, relation_.update(column_, poll_->done, pending()));
+  TRY_ASSIGN(const std::int64_t affected, relation_.update({column_}, {poll_->done}, pending()));
   if (affected != 0) return {};
   return fail(Errc::invalid_argument,
               fmt::format("the database did not update column {} of the row ({}) in {}. Check the "

@@ -263,13 +263,24 @@ Result<Row> Relation::aggregate(const std::vector<Expression>& expressions,
   return std::move(rows.at(0));
 }
 
-Result<std::int64_t> Relation::update(const Column& column, const std::string& value,
+Result<void> Relation::remove(const Filter& filter) const {
+  TRY(connection_->run({fmt::format(fmt::runtime(dialect_->remove), fmt::arg("source", source_),
+                                    fmt::arg("rest", filter.clause())),
+                        filter.parameters()}));
+  return {};
+}
+
+Result<std::int64_t> Relation::update(const std::vector<Column>& columns, const Row& values,
                                       const Filter& filter) const {
-  Statement statement{fmt::format(fmt::runtime(dialect_->update), fmt::arg("source", source_),
-                                  fmt::arg("change", quoted_name(*dialect_, column.name) + " = " +
-                                                         placeholder(*dialect_, column)),
-                                  fmt::arg("rest", filter.clause())),
-                      {parameter_of(column, value)}};
+  Statement statement;
+  std::string change;
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    change += fmt::format("{}{} = {}", i == 0 ? "" : ", ", quoted_name(*dialect_, columns[i].name),
+                          placeholder(*dialect_, columns[i]));
+    statement.parameters.push_back(parameter_of(columns[i], values.at(i)));
+  }
+  statement.sql = fmt::format(fmt::runtime(dialect_->update), fmt::arg("source", source_),
+                              fmt::arg("change", change), fmt::arg("rest", filter.clause()));
   statement.parameters.insert(statement.parameters.end(), filter.parameters().begin(),
                               filter.parameters().end());
   TRY_ASSIGN(const Rows result, connection_->run(statement));

@@ -84,8 +84,9 @@ class Relation {
                                        const Filter& filter) const;
   Result<Row> aggregate(const std::vector<Expression>& expressions, const Filter& filter) const;
   // How many rows were changed; -1 if the driver does not say.
-  Result<std::int64_t> update(const Column& column, const std::string& value,
+  Result<std::int64_t> update(const std::vector<Column>& columns, const Row& values,
                               const Filter& filter) const;
+  Result<void> remove(const Filter& filter) const;
   // Also returns the value that the database gave to `id_column`, unless that is "".
   Result<Inserted> insert(const std::vector<Column>& columns, const Row& values,
                           const std::string& id_column) const;

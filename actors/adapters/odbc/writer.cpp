@@ -93,6 +93,31 @@ Result<Relation> Writer::open_table() const {
                                   write_.key_column.empty() ? "" : write_.receipt}));
 }
 
+Result<Relation> Writer::open_lines(const LineTable& lines) const {
+  return Relation::open(connection_, lines.table, names_in(lines.columns, lines.constants));
+}
+
+Result<void> Writer::check_tables() {
+  TRY_ASSIGN(dialect_, connection_.open());
+  const auto check = [this](const std::string& name, const std::vector<std::string>& columns,
+                            const std::string& condition = "") -> Result<void> {
+    if (name.empty()) return {};
+    TRY_ASSIGN(const Relation table, Relation::open(connection_, name, columns));
+    for (const std::string& column : columns)
+      if (!column.empty()) TRY(table.column(column));
+    if (!condition.empty())
+      TRY(table.first_rows({table.columns().front()}, table.filter().with("1 = 0").with(condition),
+                           {}, 1));
+    return check_rollback(name);
+  };
+  TRY(check(write_.table,
+            names_in(write_.columns, write_.constants, {write_.key_column, write_.id_column}),
+            write_.replace_where));
+  for (const LineTable& lines : write_.lines)
+    TRY(check(lines.table, names_in(lines.columns, lines.constants)));
+  return check(write_.marker_table, {"operation_id", "operation_key", "content_hash"});
+}
+
 // The database converts parameters of unknown type by the session's date format. Other operations
 // keep the login's format, on which their statements and procedures may rely.
 Result<void> Writer::open_session() {
@@ -246,8 +271,9 @@ Result<std::vector<Row>> Writer::read_counter(std::string_view query) {
   return std::move(result.rows);
 }
 
-Result<Cell> Writer::insert(const Relation& table, Values values, const json::Object& constants,
-                            const std::string& id_column) {
+// Adds the constants, and checks the character sets.
+Result<void> Writer::complete(const Relation& table, Values& values,
+                              const json::Object& constants) const {
   for (const auto& [name, value] : constants) {
     TRY_ASSIGN(const Column column, table.column(name));
     values.columns.push_back(column_for(column, value));
@@ -265,6 +291,12 @@ Result<Cell> Writer::insert(const Relation& table, Values values, const json::Ob
           fmt::format("the character set of column {} of table {} cannot store the text '{}'",
                       column.name, table.source(), beginning_of(value, marker_key_bytes_max)));
   }
+  return {};
+}
+
+Result<Cell> Writer::insert(const Relation& table, Values values, const json::Object& constants,
+                            const std::string& id_column) {
+  TRY(complete(table, values, constants));
   TRY_ASSIGN(const std::vector<Row> before, read_counter(write_counter_));
   TRY_ASSIGN(Inserted inserted, table.insert(values.columns, values.cells, id_column));
   const bool is_read_back =
@@ -308,14 +340,17 @@ Result<void> Writer::insert_header() {
 Result<void> Writer::insert_rows() {
   TRY(check_rollback(write_.table));
   for (const LineTable& lines : write_.lines) TRY(check_rollback(lines.table));
-  TRY(insert_header());
+  TRY_ASSIGN(const bool is_replaced, replace_header());
+  if (!is_replaced) TRY(insert_header());
+  // A later table may refer to an earlier one.
+  for (auto lines = write_.lines.rbegin(); lines != write_.lines.rend(); ++lines)
+    if (!lines->header.empty()) TRY(delete_lines(*lines));
   for (const LineTable& lines : write_.lines) {
     const json::Value* items = json::find(effect_.document, lines.each);
     if (items == nullptr || !items->is(json::Type::array))
       return fail(Errc::invalid_argument, fmt::format("the document has no array {} for table {}",
                                                       lines.each, lines.table));
-    TRY_ASSIGN(const Relation line_table,
-               Relation::open(connection_, lines.table, names_in(lines.columns, lines.constants)));
+    TRY_ASSIGN(const Relation line_table, open_lines(lines));
     for (const json::Value& item : items->items()) {
       TRY_ASSIGN(Values values, values_of(line_table, lines.columns, &item));
       TRY(insert(line_table, std::move(values), lines.constants));

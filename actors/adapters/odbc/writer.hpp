@@ -22,6 +22,8 @@ class Writer {
   // A COMMIT is sent after `deadline` only if the database keeps other attempts waiting.
   integration::EffectResult apply(MonotonicTime deadline);
   Result<std::optional<json::Value>> lookup();
+  // Checks the tables and columns that every such operation needs. Ignores the operation.
+  Result<void> check_tables();
 
  private:
   struct Proof {
@@ -41,6 +43,7 @@ class Writer {
                            const json::Value* item) const;
   Sources own_columns() const;
   Result<Relation> open_table() const;
+  Result<Relation> open_lines(const LineTable& lines) const;
   Result<void> open_session();
   json::Value receipt_of(const Proof& proof, bool repeated) const;
   std::string content_hash() const;
@@ -53,6 +56,7 @@ class Writer {
 
   Result<void> check_rollback(const std::string& table);
   Result<std::vector<Row>> read_counter(std::string_view query);
+  Result<void> complete(const Relation& table, Values& values, const json::Object& constants) const;
   Result<Cell> insert(const Relation& table, Values values, const json::Object& constants,
                       const std::string& id_column = "");
   Result<void> insert_header();
@@ -66,6 +70,11 @@ class Writer {
   Result<Proof> write();
   integration::EffectResult failed(const Error& error);
   integration::EffectResult commit(integration::EffectResult result);
+
+  static Result<Filter> filter_for(const Relation& table, const Values& key);
+  static Failure not_replaced(const Relation& table);
+  Result<bool> replace_header();  // false: there is none
+  Result<void> delete_lines(const LineTable& lines);
 
   const Write& write_;
   const integration::Effect& effect_;

@@ -8,6 +8,7 @@
 #include "actors/adapters/postgres/postgres_settings.hpp"
 #include "actors/adapters/postgres/sqlstate.hpp"
 #include "actors/adapters/postgres/statements.hpp"
+#include "actors/adapters/postgres/table_checks.hpp"
 #include "actors/adapters/sql/documents.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 
@@ -32,7 +33,19 @@ const std::string& cell(const Table::Row& row, std::size_t column) {
   return row[column] ? *row[column] : empty;
 }
 
-class PostgresAdapter final : public Adapter, public integration::KeepsTruncated {
+template <class Box>
+Result<std::vector<SetupCheck>> check_tables(Connection& connection,
+                                             const std::vector<Box>& boxes) {
+  std::vector<SetupCheck> checks;
+  for (const Box& box : boxes) {
+    TRY_ASSIGN(checks.emplace_back(), check_table(connection, box));
+  }
+  return checks;
+}
+
+class PostgresAdapter final : public Adapter,
+                              public ChecksSetup,
+                              public integration::KeepsTruncated {
  public:
   PostgresAdapter(std::string name, PostgresSettings settings)
       : name_{std::move(name)},
@@ -61,6 +74,12 @@ class PostgresAdapter final : public Adapter, public integration::KeepsTruncated
   EffectResult apply(const Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const Effect& effect) override;
   Result<void> probe() override;
+  Result<std::vector<SetupCheck>> check_source() override {
+    return check_tables(source_, settings_.outboxes);
+  }
+  Result<std::vector<SetupCheck>> check_destinations() override {
+    return check_tables(calls_, settings_.inboxes);
+  }
   Result<Page> backfill(const Range& range, const std::string& position,
                         std::size_t messages_max) override {
     return reader_.backfill(range, position, messages_max);

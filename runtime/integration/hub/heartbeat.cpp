@@ -6,6 +6,7 @@
 #include "runtime/base/assert.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/status/renamed.hpp"
 #include "runtime/placement/region_role.hpp"
 
 namespace mainstay::integration {
@@ -60,6 +61,9 @@ Value to_value(const PathRow& row) {
   set_if_any(value, "breaker", row.breaker);
   set_if_any(value, "trouble", row.trouble);
   if (row.files.count != 0) value.set("files", to_value(row.files));
+  set_if_any(value, "target", row.target);
+  set_if_any(value, "progressed", row.progressed);
+  if (row.waiting) value.set("waiting", Value::number(*row.waiting));
   return value;
 }
 
@@ -84,6 +88,9 @@ Result<PathRow> path_row(const Value& value) {
   row.breaker = text_of(value, "breaker");
   row.trouble = text_of(value, "trouble");
   if (const Value* files = value.find("files")) row.files = left_files_of(*files);
+  row.target = text_of(value, "target");
+  row.progressed = text_of(value, "progressed");
+  if (value.find("waiting") != nullptr) row.waiting = json::number_at(value, "waiting");
   return row;
 }
 
@@ -94,6 +101,7 @@ PathRow path_of(const record::StateReader& view, const AdapterDefinition& defini
   PathRow row = known ? *known : PathRow{};
   row.adapter = definition.name;
   row.path = path;
+  if (path == source_path || path == export_path) row.target = target_of(definition);
   if (row.since.empty()) row.since = time_text(now);
   Millis every = definition.heartbeat;
   if (path == source_path) {
@@ -139,14 +147,35 @@ record::Action put_path(const PathRow& row) {
   return put_action(hub::paths, path_key(row.adapter, row.path), to_value(row));
 }
 
+std::vector<PathRow> stored_paths(const record::StateReader& view, const std::string& adapter) {
+  std::vector<PathRow> rows;
+  scan_rows(view, hub::paths, adapter + "/", [&rows](std::string_view, const Value& value) {
+    if (auto row = path_row(value)) rows.push_back(*std::move(row));
+    return true;
+  });
+  const auto exporter = std::ranges::find(rows, export_path, &PathRow::path);
+  for (PathRow& row : rows)
+    if (exporter != rows.end() && row.path != source_path && row.sent == exporter->sent &&
+        row.trouble.empty())
+      row.progressed = std::max(row.progressed, exporter->progressed);
+  return rows;
+}
+
+bool note_progress(PathRow& row, WallTime now) {
+  // On a path that keeps up, the next heartbeat arrives before this.
+  if (heartbeat_age(row, now) < Millis{row.every_ms + row.every_ms / 2}) return false;
+  row.progressed = time_text(now);
+  return true;
+}
+
 Millis heartbeat_age(const PathRow& row, WallTime now) {
-  const auto then = time_of(row.sent.empty() ? row.since : row.sent);
+  const auto then = time_of(std::max(row.sent.empty() ? row.since : row.sent, row.progressed));
   if (!then || *then >= now) return Millis{0};
   return std::chrono::duration_cast<Millis>(now - *then);
 }
 
 Millis heartbeat_delay(const PathRow& row) {
-  const auto sent = time_of(row.sent), arrived = time_of(row.arrived);
+  const auto sent = time_of(row.sent), arrived = time_of(std::max(row.arrived, row.progressed));
   if (!sent || !arrived || *arrived < *sent) return Millis{0};
   return std::chrono::duration_cast<Millis>(*arrived - *sent);
 }

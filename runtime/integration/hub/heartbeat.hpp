@@ -14,6 +14,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,10 @@ struct PathRow {
   std::string breaker;   // lanes: "open" while the counterpart is left alone, else "closed"
   std::string trouble;   // with the counterpart, as the worker last saw it; "": none
   LeftFiles files = {};  // source: unread files; lane-0: uncollected files
+  std::string target = {};      // source and export: see status/renamed.hpp
+  std::string progressed = {};  // when it last got work done while its heartbeat had to wait
+  // Set while the source has more to read: the number of files, or 0 if it cannot count.
+  std::optional<std::uint64_t> waiting = {};
 
   bool operator==(const PathRow&) const = default;
 };
@@ -64,11 +69,16 @@ PathRow path_of(const record::StateReader& view, const AdapterDefinition& defini
 std::vector<record::Action> path_changes(const record::StateReader& view,
                                          const AdapterDefinition& definition, WallTime now);
 record::Action put_path(const PathRow& row);
+// The stored rows of an adapter. A lane that only waits for a busy export shares its progress.
+std::vector<PathRow> stored_paths(const record::StateReader& view, const std::string& adapter);
+
+// Call this when the path has got work done. Returns whether the row has changed.
+bool note_progress(PathRow& row, WallTime now);
 
 // How long the newest heartbeat that arrived is under way or over; without one, how long the path
-// has been waiting for its first.
+// has been waiting for its first. Progress counts as a heartbeat.
 Millis heartbeat_age(const PathRow& row, WallTime now);
-// How long it took; 0 without one.
+// How long it took, or how far a busy path is behind; 0 without one.
 Millis heartbeat_delay(const PathRow& row);
 // Three were missed, and some seconds more.
 bool is_overdue(const PathRow& row, WallTime now);

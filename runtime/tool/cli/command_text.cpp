@@ -43,6 +43,7 @@ constexpr ValueName value_names[] = {
     {"TIME", "--before", "purge"},
     {"DIRECTORY", "--archive", "purge"},
     {"FIELD=VALUE", "--where", "purge"},
+    {"FACTOR", "--drop", "flow factors"},
     {"AGE", "--after", "flow shrink"},
     {"FIELD", "--key", "import"},
     {"NAME", "--key", "export"},

@@ -32,7 +32,7 @@ constexpr Task tasks[] = {
     {"Answer daily questions", "stock orders recall search"},
     {"Remove old or personal data", "purge erase"},
     {"Run your own code", "actor"},
-    {"Integrate external systems", "flow map"},
+    {"Integrate external systems", "adapter flow map"},
     {"Manage the cluster", "deploy member transfer drain retention can-stop restart service"},
     {"Manage access", "whoami token certs audit"},
     {"Back up and restore", "backup restore drill"},

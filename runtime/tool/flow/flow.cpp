@@ -1,18 +1,23 @@
 // flow: the integration hub's adapters, their dead letters and reconciliations, one order's story.
 #include <algorithm>
+#include <ostream>
 
 #include <fmt/format.h>
 
+#include "runtime/answers/sheet.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/flow/asked_command.hpp"
-#include "runtime/tool/flow/flow_files.hpp"
+#include "runtime/tool/flow/flow_factors.hpp"
 #include "runtime/tool/flow/flow_letters.hpp"
+#include "runtime/tool/flow/flow_notices.hpp"
 #include "runtime/tool/flow/flow_position.hpp"
 #include "runtime/tool/flow/flow_repair.hpp"
+#include "runtime/tool/flow/flow_status.hpp"
 #include "runtime/tool/flow/flow_trace.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
+#include "runtime/tool/records/answers.hpp"
 
 namespace mainstay::tool {
 
@@ -22,8 +27,7 @@ struct FlowOptions {
   std::string adapter, letter, key, name, type, from, to, body, file, content_type, operation;
   std::string state, direction, kind, subject, trace, since, until, reason, group;
   std::uint64_t node = 0;
-  std::uint64_t limit = 1000;
-  bool repair = false, groups = false;
+  bool repair = false, groups = false, csv = false;
 };
 using FlowOptionsPtr = std::shared_ptr<FlowOptions>;
 
@@ -46,12 +50,9 @@ void add(json::Value& object, const char* name, const std::string& value) {
   if (!value.empty()) object.set(name, text(value));
 }
 
-// All items of a list, at most `limit`.
-Result<json::Array> items_of(Run& run, const std::string& target, const std::string& member,
-                             std::uint64_t limit) {
+Result<json::Array> items_of(Run& run, const std::string& target, const std::string& member) {
   json::Array items;
   TRY(each_item(run, target, member, "", [&](const json::Value& item) {
-    if (items.size() >= limit) return false;
     items.push_back(item);
     return true;
   }));
@@ -96,125 +97,6 @@ Result<int> ask(Run& run, const FlowOptions& options, const std::string& what,
 
 // --- looking ---
 
-json::Value member_of(const json::Value& object, const char* outer, const char* inner) {
-  const json::Value* part = object.find(outer);
-  const json::Value* found = part != nullptr ? part->find(inner) : nullptr;
-  return found == nullptr ? json::Value{} : *found;
-}
-
-std::string seconds_text(std::uint64_t millis) {
-  return fmt::format("{:.1f} s", static_cast<double>(millis) / 1000);
-}
-
-// The age of the oldest of its paths' newest heartbeats.
-std::string worst_heartbeat(const json::Value& adapter) {
-  std::uint64_t age = 0;
-  bool overdue = false;
-  for (const json::Value& path : items_at(adapter, "paths")) {
-    age = std::max(age, number_at(path, "age_ms"));
-    overdue = overdue || flag_at(path, "overdue");
-  }
-  if (items_at(adapter, "paths").empty()) return "";
-  return seconds_text(age) + (overdue ? " overdue" : "");
-}
-
-bool any_open_breaker(const json::Value& adapter) {
-  const json::Array& paths = items_at(adapter, "paths");
-  return std::any_of(paths.begin(), paths.end(),
-                     [](const json::Value& path) { return text_of(path, "breaker") == "open"; });
-}
-
-// The columns of a table are members: what is nested gets a name of its own.
-json::Value flat(const json::Value& adapter) {
-  json::Value row = adapter;
-  const bool is_mistaken = !items_at(adapter, "mistakes").empty();
-  row.set("state", text(adapter.find("quarantine") != nullptr    ? "quarantined"
-                        : is_mistaken                            ? "files wrong"
-                        : adapter.find("paused")->as_boolean()   ? "paused"
-                        : text_of(adapter, "state") == "standby" ? "standby"
-                        : adapter.find("doubt") != nullptr       ? "in doubt"
-                                                                 : "placed"));
-  for (const char* side : {"in", "out"})
-    for (const char* what : {"pending", "parked"})
-      row.set(std::string{side} + "_" + what, member_of(adapter, side, what));
-  row.set("oldest", member_of(adapter, "out", "oldest_pending"));
-  row.set("heartbeat", text(worst_heartbeat(adapter)));
-  row.set("breaker", text(any_open_breaker(adapter) ? "open" : ""));
-  return row;
-}
-
-std::string path_line(const json::Value& path) {
-  std::string line = "path " + text_of(path, "path") + ": heartbeat ";
-  line += seconds_text(number_at(path, "age_ms")) + " ago";
-  if (path.find("delay_ms") != nullptr)
-    line += ", took " + seconds_text(number_at(path, "delay_ms"));
-  else
-    line = "path " + text_of(path, "path") + ": no heartbeat yet";
-  if (flag_at(path, "overdue")) line += ", overdue";
-  if (text_of(path, "reached") == "lane")
-    line +=
-        " (checked only inside Mainstay, because this adapter cannot probe the external system)";
-  if (text_of(path, "breaker") == "open") line += ", breaker open";
-  if (!text_of(path, "trouble").empty()) line += ": " + text_of(path, "trouble");
-  return line + "\n";
-}
-
-// The column STATE keeps its words for scripts, and does not show these states.
-void tell_adapter_problem(const Run& run, const json::Value& adapter) {
-  const std::string state = text_of(adapter, "state");
-  if (state == "no_node" || state == "not_defined" || state == "failing")
-    tell_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + text_of(adapter, "detail"));
-  tell_overdue_files(run, adapter);
-}
-
-Result<int> status(Run& run, const FlowOptions& options) {
-  if (!options.adapter.empty()) {
-    TRY_ASSIGN(const json::Value adapter, run.get(adapter_target(options)));
-    std::string words;
-    for (const char* name : {"adapter", "kind", "node", "epoch", "paused", "since"})
-      words += std::string{name} + ": " + cell_of(adapter.find(name)) + "\n";
-    if (const std::string reason = text_of(adapter, "quarantine"); !reason.empty())
-      words += "quarantined: " + reason + "\n";
-    if (const json::Value* doubt = adapter.find("doubt")) {
-      const std::string wanted = text_of(*doubt, "waits_for");
-      words += "in doubt since the restore or take-over" +
-               (wanted.empty() ? "" : ", waits for " + wanted) + "\n";
-    }
-    for (const char* side : {"in", "out"})
-      for (const char* what : {"total", "acknowledged", "refused", "parked", "pending",
-                               "oldest_pending", "last_success"}) {
-        const json::Value value = member_of(adapter, side, what);
-        if (!value.is(json::Type::null))
-          words += std::string{side} + " " + what + ": " + cell_of(&value) + "\n";
-      }
-    for (const json::Value& mistake : items_at(adapter, "mistakes"))
-      words += "files of node " + cell_of(mistake.find("node")) +
-               " are wrong: " + text_of(mistake, "mistake") + "\n";
-    for (const json::Value& path : items_at(adapter, "paths")) words += path_line(path);
-    if (!run.json) tell_overdue_files(run, adapter);
-    words.pop_back();
-    return print(run, adapter, words);
-  }
-  TRY_ASSIGN(json::Array adapters, items_of(run, "/v1/adapters", "adapters", options.limit));
-  if (!run.json)
-    for (json::Value& adapter : adapters) {
-      tell_adapter_problem(run, adapter);
-      adapter = flat(adapter);
-    }
-  return print_rows(run, adapters,
-                    {{"ADAPTER", "adapter"},
-                     {"KIND", "kind"},
-                     {"NODE", "node"},
-                     {"EPOCH", "epoch"},
-                     {"STATE", "state"},
-                     {"IN PARKED", "in_parked"},
-                     {"OUT PENDING", "out_pending"},
-                     {"OUT PARKED", "out_parked"},
-                     {"OLDEST", "oldest"},
-                     {"HEARTBEAT", "heartbeat"},
-                     {"BREAKER", "breaker"}});
-}
-
 // Which letters are meant, by the names of the API.
 std::vector<std::pair<const char*, std::string>> chosen_by(const FlowOptions& options) {
   return {{"direction", options.direction}, {"class", options.kind},  {"type", options.type},
@@ -230,6 +112,18 @@ std::string letters_target(const FlowOptions& options, const std::string& state)
   return target;
 }
 
+int print_sheet(const Run& run, const json::Array& rows, const std::vector<std::string>& columns) {
+  answers::Sheet sheet{columns};
+  for (json::Value row : rows) {
+    std::erase_if(row.members(), [&columns](const json::Member& field) {
+      return std::ranges::count(columns, field.first) == 0;
+    });
+    sheet.add(row);
+  }
+  run.world.out << sheet.file({});
+  return 0;
+}
+
 Result<int> letters(Run& run, const FlowOptions& options) {
   if (options.groups) return list_letter_groups(run, options.adapter);
   if (!options.letter.empty()) {
@@ -238,8 +132,15 @@ Result<int> letters(Run& run, const FlowOptions& options) {
                  text_of(letter, "class") + ": " + text_of(letter, "reason") + "\n" +
                      text_of(letter, "body"));
   }
-  TRY_ASSIGN(const json::Array found,
-             items_of(run, letters_target(options, options.state), "letters", options.limit));
+  TRY_ASSIGN(json::Array found, items_of(run, letters_target(options, options.state), "letters"));
+  if (options.csv)
+    return print_sheet(run, found,
+                       {"letter", "trace", "subject", "type", "class", "state", "attempts", "first",
+                        "last", "reason"});
+  // Scripts rely on the columns, so the document's number precedes the reason.
+  for (json::Value& letter : found)
+    if (const std::string trace = text_of(letter, "trace"); !run.json && !trace.empty())
+      letter.set("reason", text("[" + trace + "] " + text_of(letter, "reason")));
   return print_rows(run, found,
                     {{"LETTER", "letter"},
                      {"CLASS", "class"},
@@ -254,7 +155,10 @@ Result<int> discrepancies(Run& run, const FlowOptions& options) {
   std::string target = adapter_target(options, "/discrepancies");
   add(target, "name", options.name);
   add(target, "state", options.state);
-  TRY_ASSIGN(const json::Array found, items_of(run, target, "discrepancies", options.limit));
+  TRY_ASSIGN(const json::Array found, items_of(run, target, "discrepancies"));
+  if (options.csv)
+    return print_sheet(run, found,
+                       {"name", "key", "kind", "state", "first", "fields", "explanation"});
   return print_rows(run, found,
                     {{"NAME", "name"},
                      {"KEY", "key"},
@@ -266,8 +170,8 @@ Result<int> discrepancies(Run& run, const FlowOptions& options) {
 }
 
 Result<int> reconciliations(Run& run, const FlowOptions& options) {
-  TRY_ASSIGN(const json::Array found, items_of(run, adapter_target(options, "/reconciliations"),
-                                               "reconciliations", options.limit));
+  TRY_ASSIGN(const json::Array found,
+             items_of(run, adapter_target(options, "/reconciliations"), "reconciliations"));
   return print_rows(run, found,
                     {{"NAME", "name"},
                      {"PASSED", "passed"},
@@ -356,6 +260,12 @@ Result<int> reopen(Run& run, const FlowOptions& options) {
                 "the discrepancy is open again");
 }
 
+// It needs a confirmation, or only the beginning of its document is known.
+bool is_skipped_by_filters(const json::Value& letter) {
+  return text_of(letter, "barrier").starts_with("confirm:") ||
+         (letter.find("body_hash") != nullptr && text_of(letter, "direction") != "in");
+}
+
 Result<int> replay(Run& run, const FlowOptions& options) {
   if (!options.group.empty())
     return change_letter_group(run, options.adapter, options.group, "replay");
@@ -364,19 +274,14 @@ Result<int> replay(Run& run, const FlowOptions& options) {
                   "replay dead letter " + options.letter,
                   "letter " + options.letter + " is tried again");
   if (run.plan) {
-    TRY_ASSIGN(json::Array found,
-               items_of(run, letters_target(options, "parked"), "letters", options.limit + 1));
-    // Of these there is only the beginning: they are read again with a backfill.
-    std::erase_if(found, [](const json::Value& letter) { return letter.find("body_hash"); });
+    TRY_ASSIGN(json::Array found, items_of(run, letters_target(options, "parked"), "letters"));
+    std::erase_if(found, is_skipped_by_filters);
     std::string names;
-    for (std::size_t i = 0; i < std::min<std::size_t>(found.size(), options.limit); ++i)
-      names +=
-          "\n  " + text_of(found[i], "letter") + ", parked since " + text_of(found[i], "first");
-    const bool more = found.size() > options.limit;
-    return tell_plan(run, fmt::format("replay {}{} of adapter {}{}{}", more ? "more than " : "",
-                                      count_text(std::min<std::size_t>(found.size(), options.limit),
-                                                 "dead letter"),
-                                      options.adapter, names.empty() ? "" : ":", names));
+    for (const json::Value& letter : found)
+      names += "\n  " + text_of(letter, "letter") + ", parked since " + text_of(letter, "first");
+    return tell_plan(
+        run, fmt::format("replay {} of adapter {}{}{}", count_text(found.size(), "dead letter"),
+                         options.adapter, names.empty() ? "" : ":", names));
   }
   json::Value body = json::Value::object();
   for (const auto& [name, value] : chosen_by(options)) add(body, name, value);
@@ -481,9 +386,7 @@ class Commands {
 };
 
 void add_looking(Commands& commands) {
-  CLI::App* shown =
-      commands.command("status", "Show the state of all adapters, or the details of one.", status);
-  commands.text(shown, "adapter", &FlowOptions::adapter, "Name of the adapter to show in detail.");
+  add_flow_status_command(commands.flow(), commands.run());
   add_trace_command(commands.flow(), commands.run());
   CLI::App* parked = commands.of_adapter(
       "dead-letters", "List the dead letters of an adapter, or show one with its body.", letters);
@@ -496,11 +399,15 @@ void add_looking(Commands& commands) {
   parked->add_flag(
       "--groups", commands.options().groups,
       "Group all open dead letters by their reason, and show each group's ID and size.");
+  add_csv_flag(parked, commands.options().csv)->excludes("letter", "--groups");
   add_preview_command(commands.flow(), commands.run());
+  add_flow_notices_command(commands.flow(), commands.run());
+  add_flow_factors_command(commands.flow(), commands.run());
   commands.of_adapter("reconciliations", "Show the results of an adapter's reconciliations.",
                       reconciliations);
   CLI::App* differing = commands.of_adapter(
       "discrepancies", "List the discrepancies that reconciliation found.", discrepancies);
+  add_csv_flag(differing, commands.options().csv);
   commands.text(differing, "--name", &FlowOptions::name,
                 "Show only the discrepancies of this reconciliation.");
   commands.text(

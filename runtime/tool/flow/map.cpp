@@ -1,5 +1,7 @@
 // map test: what a mapping makes of a document, or of a file as the counterpart sends it. Needs no
 // cluster.
+#include "runtime/tool/flow/map.hpp"
+
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -11,7 +13,10 @@
 #include "runtime/base/log.hpp"
 #include "runtime/daemon/file_trial.hpp"
 #include "runtime/daemon/mapping_trial.hpp"
+#include "runtime/integration/hub/outbound/instructed.hpp"
+#include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
+#include "runtime/integration/mapping/reads.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/text/decoder.hpp"
 #include "runtime/tool/commands.hpp"
@@ -33,17 +38,9 @@ struct MapOptions {
   bool strict = false;
 };
 
-Result<std::string> read_content(const Run& run, const std::string& file) {
-  if (file == "-") return std::string{std::istreambuf_iterator<char>{run.world.in}, {}};
-  errno = 0;
-  std::ifstream stream{file, std::ios::binary};
-  if (!stream) return Failure{sys::system_error("open", file, errno)};
-  return std::string{std::istreambuf_iterator<char>{stream}, {}};
-}
-
 Result<json::Value> read_json(const Run& run, const std::string& file,
                               const std::string& advice = "") {
-  TRY_ASSIGN(const std::string content, read_content(run, file));
+  TRY_ASSIGN(const std::string content, read_sample(run, file));
   const auto decoded = text::to_utf8(content);
   auto value = decoded ? json::parse(decoded->text) : Failure{decoded.error()};
   if (!value) return fail(Errc::invalid_argument, file + ": " + value.error().message + advice);
@@ -81,8 +78,12 @@ struct Trial {
 };
 
 Trial try_document(const Mapping& mapping, const json::Value& document,
-                   integration::MapContext context, bool strict) {
+                   integration::MapContext context, bool strict, FoundPaths& paths) {
   Trial trial{daemon::try_mapping(mapping, document, std::move(context))};
+  // A document that the mapping does not want may have any shape.
+  if (trial.outcome.find("refused") != nullptr || !items_at(trial.outcome, "records").empty() ||
+      !items_at(trial.outcome, "effects").empty())
+    integration::note_paths(mapping, document, paths);
   if (strict && !items_at(trial.outcome, "unmapped").empty()) trial.code = unmapped_code;
   if (daemon::is_rejected(trial.outcome)) trial.code = refused_code;
   return trial;
@@ -90,7 +91,7 @@ Trial try_document(const Mapping& mapping, const json::Value& document,
 
 // One message of a file: the documents that the mapping sees, and what it makes of them.
 Trial try_message(const Mapping& mapping, const daemon::TriedMessage& message,
-                  const MapOptions& options) {
+                  const MapOptions& options, FoundPaths& paths) {
   Trial trial{json::Value::object({{"message", text(message.id)}, {"type", text(message.type)}}),
               0};
   if (!message.documents) {
@@ -103,7 +104,7 @@ Trial try_message(const Mapping& mapping, const daemon::TriedMessage& message,
     Trial one =
         try_document(mapping, document,
                      {options.adapter, message.id, message.version, options.time, first_revision},
-                     options.strict);
+                     options.strict, paths);
     trial.code = std::max(trial.code, one.code);
     documents.items().push_back(
         json::Value::object({{"document", document}, {"outcome", std::move(one.outcome)}}));
@@ -138,9 +139,13 @@ std::string other_mapping(const integration::AdapterDefinition& definition, cons
   return is_other ? at->second->name() : "";
 }
 
+void tell_empty_paths(const Run& run, const FoundPaths& paths) {
+  if (const std::string empty = empty_paths_text(paths); !empty.empty()) tell_notice(run, empty);
+}
+
 Result<int> test_file(const Run& run, MapOptions options, const Mapping& mapping,
                       const daemon::OneAdapter& adapter) {
-  TRY_ASSIGN(const std::string content, read_content(run, options.document));
+  TRY_ASSIGN(const std::string content, read_sample(run, options.document));
   const std::string name = options.document == "-"
                                ? "standard-input"
                                : std::filesystem::path{options.document}.filename().string();
@@ -152,9 +157,10 @@ Result<int> test_file(const Run& run, MapOptions options, const Mapping& mapping
   std::string lines;
   int code = 0;
   bool any_tried = false;
+  FoundPaths paths;
   for (const daemon::TriedMessage& message : *messages) {
     const std::string other = other_mapping(adapter.definition, mapping, message.type);
-    Trial trial = other.empty() ? try_message(mapping, message, options)
+    Trial trial = other.empty() ? try_message(mapping, message, options, paths)
                                 : Trial{json::Value::object({{"message", text(message.id)},
                                                              {"type", text(message.type)},
                                                              {"mapping", text(other)}})};
@@ -164,35 +170,76 @@ Result<int> test_file(const Run& run, MapOptions options, const Mapping& mapping
     outcomes.items().push_back(std::move(trial.outcome));
   }
   print(run, json::Value::object({{"messages", std::move(outcomes)}}), lines);
+  tell_empty_paths(run, paths);
   return any_tried ? code : refused_code;
 }
 
 Result<int> test_mapping(const Run& run, MapOptions options) {
   TRY_ASSIGN(const json::Value rules, read_json(run, options.mapping));
-  const auto mapping = Mapping::parse(rules);
+  std::optional<daemon::OneAdapter> adapter;
+  if (!options.definition.empty()) {
+    TRY_ASSIGN(adapter, daemon::read_adapter(options.definition));
+  }
+  const auto mapping = adapter ? integration::parse_mapping(rules, adapter->definition.units)
+                               : Mapping::parse(rules);
   if (!mapping)
     return fail(Errc::invalid_argument, options.mapping + ": " + mapping.error().message);
-  if (!options.definition.empty()) {
-    TRY_ASSIGN(const daemon::OneAdapter adapter, daemon::read_adapter(options.definition));
-    if (options.adapter == MapOptions{}.adapter) options.adapter = adapter.definition.name;
-    const auto& exports = adapter.definition.exports;
-    const bool goes_out = std::any_of(exports.begin(), exports.end(), [&mapping](const auto& one) {
-      return one.mapping->name() == (*mapping)->name();
-    });
+  integration::ExportDefinition exported;
+  if (adapter) {
+    if (options.adapter == MapOptions{}.adapter) options.adapter = adapter->definition.name;
+    for (const auto& one : adapter->definition.exports)
+      if (one.mapping->name() == (*mapping)->name()) exported = one;
     // What goes out is made of a record, which is JSON.
-    if (!goes_out) return test_file(run, std::move(options), **mapping, adapter);
+    if (!exported.mapping) return test_file(run, std::move(options), **mapping, *adapter);
   }
-  TRY_ASSIGN(const json::Value input,
+  TRY_ASSIGN(json::Value input,
              read_json(run, options.document,
                        ". To test a file in the external system's own format, add --definition"));
-  const Trial trial = try_document(
-      **mapping, input,
-      {options.adapter, options.id, options.version, options.time, first_revision}, options.strict);
+  if (exported.takes_instruction || integration::expects_instruction(**mapping)) {
+    input = integration::sample_instruction(exported.collection, input, **mapping);
+    if (input.is(json::Type::null)) {
+      const json::Value none = json::Value::array();
+      print(run, json::Value::object({{"records", none}, {"effects", none}, {"unmapped", none}}),
+            "nothing: no instruction is due for this record");
+      return 0;
+    }
+  }
+  FoundPaths paths;
+  const Trial trial =
+      try_document(**mapping, input,
+                   {options.adapter, options.id, options.version, options.time, first_revision},
+                   options.strict, paths);
   print(run, trial.outcome, lines_of(trial.outcome));
+  tell_empty_paths(run, paths);
   return trial.code;
 }
 
 }  // namespace
+
+Result<std::string> read_sample(const Run& run, const std::string& file) {
+  if (file == "-") return std::string{std::istreambuf_iterator<char>{run.world.in}, {}};
+  errno = 0;
+  std::ifstream stream{file, std::ios::binary};
+  if (!stream) return Failure{sys::system_error("open", file, errno)};
+  return std::string{std::istreambuf_iterator<char>{stream}, {}};
+}
+
+std::string empty_paths_text(const FoundPaths& paths) {
+  std::string names;
+  for (const auto& [path, is_found] : paths)
+    if (!is_found) names += (names.empty() ? "" : ", ") + json::to_text(text(path));
+  if (names.empty()) return "";
+  return "these paths find nothing in the sample: " + names +
+         R"(. For a fixed text, write {"$const": "TEXT"})";
+}
+
+ShownMessage show_message(const Mapping& mapping, const std::string& adapter,
+                          const daemon::TriedMessage& message, FoundPaths& paths) {
+  MapOptions options;
+  options.adapter = adapter;
+  const Trial trial = try_message(mapping, message, options, paths);
+  return {message_lines_of(trial.outcome), trial.code != 0};
+}
 
 void add_map_commands(CLI::App& app, Run& run) {
   const auto options = std::make_shared<MapOptions>();

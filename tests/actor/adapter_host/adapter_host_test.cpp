@@ -379,5 +379,23 @@ TEST_F(AdapterHostTest, AClusterThatCannotBeAskedIsAskedAgain) {
   EXPECT_EQ(counterpart.alive, 1);
 }
 
+TEST_F(AdapterHostTest, ARenamedAdapterReadsNothingUntilItIsResumed) {
+  definitions.usable.clear();
+  define("first");
+  start();
+  pass(Millis{3'000});
+  ASSERT_EQ(counterpart.made, 1);
+  definitions.usable.clear();
+  define("erp");
+  pass(Millis{3'000});
+  Placement row = placed();
+  EXPECT_EQ(row.paused_by, "rename");
+  EXPECT_EQ(counterpart.made, 1);
+  row.paused = false;
+  place(row);
+  pass(Millis{3'000});
+  EXPECT_EQ(counterpart.alive, 1);
+}
+
 }  // namespace
 }  // namespace mainstay::adapter_host

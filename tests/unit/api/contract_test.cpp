@@ -228,6 +228,9 @@ class ContractTest : public testing::Test {
       }
       for (const char* ending : {"/purge", "/shrink", "/erase"})
         if (operation.path.ends_with(ending)) backend.cluster_view.cluster_version = 4;
+      if (operation.path.starts_with("/v1/adapters"))
+        put_row(backend, integration::hub::states, "%notice/wms/vanished/A-3",
+                json::parse(R"({"kind":"vanished","document":"A-3","detail":"gone"})").value());
       if (operation.path.starts_with("/v1/zones")) {
         backend.reports = doctor::healthy_reports(clock.monotonic());
         doctor::label_reports(backend.reports, {"east", "west", "third"});

@@ -11,6 +11,8 @@ mainstay_test(hub_test
 
 mainstay_test(hub_skips_test SOURCES hub/inbound/skipped_updates_test.cpp mapping/clock_changes_test.cpp DEPENDS mainstay_integration)
 
+mainstay_test(hub_status_test SOURCES hub/status/status_test.cpp DEPENDS mainstay_integration)
+
 mainstay_test(hub_purge_test SOURCES hub/purge/purge_test.cpp hub/purge/shrink_test.cpp DEPENDS mainstay_integration)
 
 # A program of its own: it runs beside the other.

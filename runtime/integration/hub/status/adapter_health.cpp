@@ -9,6 +9,7 @@
 
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/status/renamed.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/region_role.hpp"
 
@@ -27,23 +28,20 @@ void worsen(AdapterHealth& health, AdapterState state, std::string detail = {},
 void judge_paths(const record::StateReader& view, const std::string& adapter, WallTime now,
                  AdapterHealth& health) {
   bool all_measured = true;
-  scan_rows(view, hub::paths, adapter + "/", [&](std::string_view, const json::Value& value) {
-    const auto path = path_row(value);
-    if (!path) return true;
-    if (path->path == export_path) health.exported_until = path->sent;
-    const Millis age = heartbeat_age(*path, now);
-    const bool is_late = is_overdue(*path, now);
+  for (const PathRow& path : stored_paths(view, adapter)) {
+    if (path.path == export_path) health.exported_until = path.sent;
+    const Millis age = heartbeat_age(path, now);
+    const bool is_late = is_overdue(path, now);
     health.report_age = std::max(health.report_age.value_or(age), age);
-    if (!health.hosting.hosts.empty()) health.paths.push_back({*path, age, is_late});
-    all_measured = all_measured && (is_late || !path->sent.empty());
-    const Millis delay = is_late ? age : heartbeat_delay(*path);
+    if (!health.hosting.hosts.empty()) health.paths.push_back({path, age, is_late});
+    all_measured = all_measured && (is_late || !path.sent.empty());
+    const Millis delay = is_late ? age : heartbeat_delay(path);
     health.delay = std::max(health.delay.value_or(Millis{}), delay);
-    if (path->breaker == "open") worsen(health, AdapterState::breaker_open, path->trouble);
-    if (!path->trouble.empty()) worsen(health, AdapterState::failing, path->trouble, "calls_fail");
+    if (path.breaker == "open") worsen(health, AdapterState::breaker_open, path.trouble);
+    if (!path.trouble.empty()) worsen(health, AdapterState::failing, path.trouble, "calls_fail");
     if (is_late)
-      worsen(health, AdapterState::overdue, "path " + path->path + " has missed its heartbeats");
-    return true;
-  });
+      worsen(health, AdapterState::overdue, "path " + path.path + " has missed its heartbeats");
+  }
   if (all_measured && health.state != AdapterState::unknown) return;
   worsen(health, AdapterState::starting);
   health.delay.reset();
@@ -65,8 +63,20 @@ void judge_placement(const std::set<std::uint64_t>& silent, AdapterHealth& healt
   if (silent.contains(placed.node))
     worsen(health, AdapterState::no_node, fmt::format("node {} does not respond", placed.node),
            "node_silent");
-  if (placed.paused) worsen(health, AdapterState::paused);
+  if (placed.paused && placed.paused_by != by_rename) worsen(health, AdapterState::paused);
   if (const auto reason = quarantine_of(placed)) worsen(health, AdapterState::quarantined, *reason);
+}
+
+void judge_rename(const record::StateReader& view, const std::string& adapter,
+                  AdapterHealth& health) {
+  const placement::Placement& placed = health.hosting.placed;
+  if (!placed.paused || placed.paused_by != by_rename || health.kind.empty()) return;
+  const std::string old = predecessor_of(view, stored_paths(view, adapter));
+  worsen(health, AdapterState::paused,
+         fmt::format("it uses the same external system as {}, and would read and send that "
+                     "adapter's documents again",
+                     old.empty() ? "an earlier adapter" : "the removed adapter '" + old + "'"),
+         "renamed");
 }
 
 }  // namespace
@@ -93,6 +103,7 @@ std::map<std::string, AdapterHealth> adapter_health(const record::StateReader& v
     if (!freshness.is_current) worsen(health, AdapterState::unknown, hosting.detail, "stale");
     health.hosting = std::move(hosting);
     judge_placement(freshness.silent, health);
+    judge_rename(view, name, health);
     if (role.is_standby) {
       worsen(health, AdapterState::standby, standby_detail(role));
       continue;

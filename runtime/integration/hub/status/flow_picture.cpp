@@ -161,6 +161,8 @@ FlowPicture flow_picture(const HubSnapshot& hub) {
     out.passed = traffic.acknowledged[name];
     add_queues(hub, name, in, out);
     const AdapterDefinition* definition = definition_named(hub.definitions, name);
+    in.backlog = inbound_backlog(health);
+    out.backlog = outbound_backlog(hub.view, name, health, definition);
     set_directions(definition, std::move(in), std::move(out), flow);
     const std::vector<std::string> times = add_reconciliations(hub.view, definition, flow);
     flow.verified_through = earliest_of(times);

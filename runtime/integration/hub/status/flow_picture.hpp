@@ -9,6 +9,7 @@
 
 #include "runtime/integration/hub/letters/letter_groups.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/integration/hub/status/backlog.hpp"
 
 namespace mainstay::integration {
 
@@ -32,6 +33,7 @@ struct FlowDirection {
   std::uint64_t parked = 0;
   std::string oldest_pending;  // "" if the count is not complete
   bool is_complete = true;     // otherwise, more is pending than was counted
+  Backlog backlog = {};
 };
 
 struct AdapterFlow {

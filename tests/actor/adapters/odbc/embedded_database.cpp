@@ -41,6 +41,7 @@ std::string translated(std::string sql) {
       {"where rownum <=", "limit"},
       {R"(^update t set (.*) from (\w+) t)", R"(update \2 t set \1)"},
       {R"(^update (\w+) t )", R"(update \1 as t )"},
+      {R"(^delete (?:t )?from (\w+) t )", R"(delete from \1 as t )"},
       {R"(^declare @ids.*; (.*) output inserted.(\S+) into @ids (.*);.*)", R"(\1 \3 returning \2)"},
       {R"(\{?call (\w+)(\(.*\))\}?)", R"(insert into \1 values \2)"},
       // Expressions.

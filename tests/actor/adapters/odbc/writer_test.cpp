@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "runtime/integration/hub/status/setup.hpp"
 #include "tests/actor/adapters/odbc/database_fixture.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -260,6 +261,67 @@ TEST_F(OdbcWrite, RetriesOnlyFailuresThatPass) {
   start("");
   EXPECT_THAT(apply("a"), refused("operations of type 'move'"));
   EXPECT_EQ(rows("moves") + rows("markers"), "");
+}
+
+constexpr const char* replacing = R"(table = 'moves'
+    columns = {op = '/no', n = '/n'}
+    replace = 'OP'
+    replace_where = "state = 'NEW'"
+    lines = [{table = 'lines', each = '/lines', columns = {head = '$id', n = 'n'}}]
+    constants = {state = 'NEW'}
+    id_column = 'id')";
+
+TEST_P(OdbcWriteEach, ReplacesAHeaderAndItsLinesWhollyOrNotAtAll) {
+  database_.run(
+      "insert into moves values (1, 'A', 1, 'NEW'), (2, 'B', 1, 'NEW');"
+      "insert into lines values (1, 1), (1, 2), (2, 9)");
+  define(replacing, by_marker);
+  const std::string second = R"({"no":"A","n":2,"lines":[{"n":3}]})";
+  EXPECT_THAT(apply("A/2", second), done());
+  EXPECT_THAT(apply("A/3", R"({"no":"A","n":3,"lines":[{"n":4},{"n":5}]})"), done());
+  EXPECT_THAT(apply("A/2", second), done()) << "a repetition changes nothing";
+  EXPECT_THAT(apply("A/4", R"({"no":"A","n":4,"lines":[{"n":6},{"n":-1}]})"), refused(""));
+  EXPECT_THAT(apply("a/1", R"({"no":"a","lines":[]})"), refused("spelled differently"));
+  EXPECT_THAT(apply("none/1", R"({"lines":[]})"), refused("has no value for column op"));
+  database_.run("update moves set state = 'PICKED' where id = 1");
+  EXPECT_THAT(apply("A/5", second), refused("replace_where"));
+  database_.run("create trigger keep before delete on lines begin select raise(ignore); end");
+  EXPECT_THAT(apply("B/2", R"({"no":"B","lines":[{"n":1}]})"), refused("did not replace"));
+  EXPECT_EQ(rows("moves"), "1|A|3|PICKED;2|B|1|NEW;");
+  EXPECT_EQ(rows("lines"), "2|9;1|4;1|5;");
+}
+
+TEST_F(OdbcWrite, ReplacingNeedsMarkersAndLinesThatNameTheirHeader) {
+  const auto error_with = [](const std::string& more) {
+    return error_in(make_odbc_adapter({"wms",
+                                       json_of(R"({"connection":"DSN=wms","write":[{"type":"t",
+        "table":"t","columns":{"a":"/a","b":"/b","k":"$key"},)" +
+                                               more + "}]}"),
+                                       Millis{60'000}, ""}));
+  };
+  const std::string lines =
+      R"("marker_table":"m","lines":[{"table":"l","each":"/l","columns":{"x":"/a"}}],)";
+  EXPECT_EQ(error_with(lines + R"("replace":"a")"), "no error");
+  EXPECT_THAT(error_with(lines + R"("replace":["a","b"])"), HasSubstr("table l needs a column"));
+  EXPECT_THAT(error_with(lines + R"("replace":"k")"), HasSubstr("same value in every revision"));
+  EXPECT_THAT(error_with(R"("replace":"a","key_column":"k")"),
+              HasSubstr("requires 'marker_table'"));
+}
+
+TEST_P(OdbcWriteEach, FindsMissingTablesAndColumnsBeforeAnyOperation) {
+  define(replacing, by_marker);
+  const auto problem = [this] {
+    return dynamic_cast<integration::ChecksSetup&>(*adapter_)
+        .check_destinations()
+        .value()
+        .at(0)
+        .problem;
+  };
+  EXPECT_EQ(problem(), "");
+  database_.run("drop table markers");
+  EXPECT_THAT(problem(), HasSubstr("markers"));
+  database_.run("alter table lines rename head to parent");
+  EXPECT_THAT(problem(), HasSubstr("has no column 'head'"));
 }
 
 }  // namespace

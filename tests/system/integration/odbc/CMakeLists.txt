@@ -3,3 +3,4 @@ mainstay_system_test(integration_odbc_examples_test MODULE tests.system.integrat
 mainstay_system_test(integration_odbc_volume_test MODULE tests.system.integration.odbc.volume_test LABELS integration)
 mainstay_system_test(integration_odbc_lines_test MODULE tests.system.integration.odbc.lines_test LABELS integration)
 mainstay_system_test(integration_odbc_proof_test MODULE tests.system.integration.odbc.proof_test LABELS integration)
+mainstay_system_test(integration_first_connection_test MODULE tests.system.integration.odbc.first_connection_test LABELS integration)

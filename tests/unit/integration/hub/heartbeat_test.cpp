@@ -222,5 +222,29 @@ TEST_F(HeartbeatTest, ASourceThatIsAskedSeldomBeatsAsSeldom) {
   EXPECT_EQ(path_of(cluster.state, definition, source_path, cluster.wall()).every_ms, 3'600'000u);
 }
 
+TEST_F(HeartbeatTest, ProgressCountsUntilItStops) {
+  definition.effects.rate_per_second = 1;
+  start();
+  pass(Millis{1'000});
+  for (int i = 0; i < 300; ++i)
+    counterpart.messages.push_back(order_message("A-" + std::to_string(i), "1"));
+  for (int i = 0; i < 150; ++i) order("B-" + std::to_string(i));
+  source_is_stuck = true;
+  for (int second = 0; second < 90; ++second) {
+    ASSERT_TRUE(source->step());
+    pass(Millis{1'000});
+    ASSERT_THAT(overdue(), ElementsAre()) << second;
+  }
+  EXPECT_TRUE(row("source").waiting);
+  for (const char* path : {"source", "lane-0"})
+    EXPECT_GT(heartbeat_delay(row(path)), Millis{60'000});
+  lane_is_stuck = true;
+  pass(Millis{45'000});
+  EXPECT_THAT(overdue(), ElementsAre("source", "lane-0"));
+  source_is_stuck = false;
+  pass(Millis{1'000});
+  EXPECT_FALSE(row("source").waiting);
+}
+
 }  // namespace
 }  // namespace mainstay::integration

@@ -45,6 +45,17 @@ std::vector<Case> cases() {
        [](Evidence& e) { e.adapters[0].node = 9; },
        {"adapter-without-node"},
        "the adapter last ran on node 9"},
+      {"a renamed adapter",
+       [](Evidence& e) { e.adapters[0].paused = e.adapters[0].is_renamed = true; },
+       {"adapter-renamed"},
+       "started paused"},
+      {"notices",
+       [](Evidence& e) {
+         e.adapters[0].notices = 5;
+         e.adapters[0].first_notices = {{"A-1", "gone"}, {"A-2", "gone"}};
+       },
+       {"doubtful-documents"},
+       "A-1, A-2: gone; and 3 more"},
       {"parked letters",
        [](Evidence& e) { e.adapters[0].parked = 3; },
        {"dead-letters"},

@@ -1,4 +1,5 @@
 // The tool's commands of the integration hub, against the API over the hub's rows.
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 #include "tests/unit/tool/fake_node.hpp"
@@ -228,6 +229,34 @@ TEST_F(FlowTest, ReconciliationsAndDifferencesAreShown) {
   EXPECT_THAT(open, HasSubstr("A-1"));
   EXPECT_THAT(open, Not(HasSubstr("A-2")));
   EXPECT_THAT(ok({"flow", "discrepancies", "wms", "--state", "all"}), HasSubstr("A-2"));
+}
+
+TEST_F(FlowTest, EveryDeadLetterIsListedWithItsDocument) {
+  for (int i = 0; i < 1'050; ++i) api::put_letter(node_.backend, "in", "n-" + std::to_string(i));
+  const auto lines = [](const std::string& list) { return std::ranges::count(list, '\n'); };
+  const std::string table = ok({"flow", "dead-letters", "wms"});
+  EXPECT_EQ(lines(table), 1'053);
+  EXPECT_THAT(table, HasSubstr("[A-1] no such item"));
+  EXPECT_EQ(lines(ok({"flow", "dead-letters", "wms", "--json"})), 1'052);
+  const std::string sheet = ok({"flow", "dead-letters", "wms", "--csv"});
+  EXPECT_EQ(lines(sheet), 1'053);
+  EXPECT_THAT(sheet, HasSubstr("in/order-17,A-1,"));
+}
+
+TEST_F(FlowTest, NoticesAreShownAndDismissed) {
+  std::vector<integration::Notice> notices{{"quarantined", "a.csv", "unreadable"}};
+  for (int i = 0; i < 300; ++i) notices.push_back({"vanished", "erp/" + std::to_string(i), "gone"});
+  for (const record::Action& row : notice_changes(*node_.backend.state, "wms", notices))
+    api::put_row(node_.backend, hub::states, row.key, json::parse(row.value.view()).value());
+  EXPECT_THAT(ok({"flow", "status", "wms"}), HasSubstr("notices: 301, such as a.csv: unreadable"));
+  EXPECT_EQ(ok({"flow", "notices", "wms", "--dismiss", "--dry-run"}),
+            "would dismiss 301 notices\n");
+  EXPECT_EQ(ok({"flow", "notices", "wms", "--dismiss", "--document", "erp/7"}),
+            "dismissed 1 notice\n");
+  EXPECT_EQ(ok({"flow", "notices", "wms", "--dismiss", "--kind", "vanished"}),
+            "dismissed 299 notices\n");
+  EXPECT_EQ(ok({"flow", "notices", "wms", "--json"}), json::to_text(to_value(notices[0])) + "\n");
+  EXPECT_EQ(tool({"flow", "notices", "none"}).code, 3);
 }
 
 }  // namespace

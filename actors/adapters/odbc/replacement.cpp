@@ -1,0 +1,76 @@
+// The part of Writer that replaces an earlier revision of a header and its lines.
+#include <fmt/format.h>
+
+#include "actors/adapters/odbc/writer.hpp"
+
+namespace mainstay::adapters::odbc {
+
+Result<Filter> Writer::filter_for(const Relation& table, const Values& key) {
+  Filter filter = table.filter();
+  for (std::size_t i = 0; i < key.columns.size(); ++i) {
+    const std::string value = key.cells[i].value_or("");
+    if (value.empty())
+      return fail(Errc::invalid_argument,
+                  fmt::format("the document has no value for column {} of table {}, which the "
+                              "setting 'replace' needs",
+                              key.columns[i].name, table.source()));
+    filter.compare(key.columns[i], "=", value);
+  }
+  return filter;
+}
+
+// The header is updated in place, because the external system's own rows may refer to it.
+Result<bool> Writer::replace_header() {
+  if (write_.replace.empty()) return false;
+  TRY_ASSIGN(const Relation table, open_table());
+  TRY_ASSIGN(const Values key, values_of(table, write_.replace, nullptr));
+  TRY_ASSIGN(const Filter filter, filter_for(table, key));
+  std::vector<Column> selected = key.columns;
+  if (!write_.id_column.empty()) {
+    TRY_ASSIGN(selected.emplace_back(), table.column(write_.id_column));
+  }
+  // On MySQL, locking a row that does not exist would deadlock two new documents.
+  TRY_ASSIGN(const std::vector<Row> rows, table.first_rows(selected, filter, {}, 2));
+  if (rows.empty()) return false;
+  for (std::size_t i = 0; i < key.columns.size(); ++i)
+    if (rows.size() > 1 || !holds_value(key.columns[i], rows[0].at(i), key.cells[i]))
+      return fail(Errc::invalid_argument,
+                  fmt::format("the columns in the setting 'replace' match several rows of table "
+                              "{}, or a row whose key is spelled differently",
+                              write_.table));
+  TRY_ASSIGN(const std::vector<Row> locked,
+             table.locked_rows(selected, Filter{filter}.with(write_.replace_where)));
+  if (locked.empty())
+    return fail(Errc::invalid_argument,
+                fmt::format("the row in table {} no longer meets the setting 'replace_where'. Make "
+                            "the change in the external system, and discard this dead letter",
+                            write_.table));
+  if (!write_.id_column.empty()) header_id_ = to_json(selected.back(), locked[0].back());
+  TRY_ASSIGN(Values values, values_of(table, write_.columns, nullptr));
+  TRY(complete(table, values, write_.constants));
+  TRY_ASSIGN(const std::int64_t changed, table.update(values.columns, values.cells, filter));
+  // MySQL does not count a row that already has the new values.
+  if (changed != 0 || dialect_->name == "mysql") return true;
+  return not_replaced(table);
+}
+
+Result<void> Writer::delete_lines(const LineTable& lines) {
+  TRY_ASSIGN(const Relation table, open_lines(lines));
+  TRY_ASSIGN(const Values key, values_of(table, lines.header, nullptr));
+  TRY_ASSIGN(const Filter filter, filter_for(table, key));
+  TRY_ASSIGN(std::vector<Row> rows, table.first_rows(key.columns, filter, {}, 1));
+  if (rows.empty()) return {};
+  TRY(table.remove(filter));
+  TRY_ASSIGN(rows, table.locked_rows(key.columns, filter));
+  if (rows.empty()) return {};
+  return not_replaced(table);
+}
+
+Failure Writer::not_replaced(const Relation& table) {
+  return fail(Errc::invalid_argument,
+              fmt::format("the database did not replace the rows of table {}. Check the table's "
+                          "triggers and rules",
+                          table.source()));
+}
+
+}  // namespace mainstay::adapters::odbc

@@ -1,0 +1,92 @@
+#include "runtime/integration/hub/status/renamed.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/status/secrets.hpp"
+#include "runtime/placement/health.hpp"
+#include "runtime/placement/shared_pause.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+bool has_rows_of(const record::StateReader& view, const char* collection,
+                 const std::string& adapter) {
+  bool found = false;
+  scan_rows(view, collection, adapter + "/", [&found](std::string_view, const json::Value&) {
+    found = true;
+    return false;
+  });
+  return found;
+}
+
+bool has_exchanged_data(const record::StateReader& view, const PathRow& path) {
+  if (path.path == export_path) return has_rows_of(view, hub::effects, path.adapter);
+  return has_rows_of(view, hub::inbox, path.adapter) ||
+         has_rows_of(view, hub::states, path.adapter);
+}
+
+// In a cluster, the file is renamed on one node after the other.
+bool has_vanished(const placement::Health& old, const placement::Health& fresh) {
+  if (old.hosts.empty()) return old.mistakes.empty();
+  return std::ranges::any_of(fresh.hosts, [&old](const auto& host) {
+    return !old.hosts.contains(host.first) &&
+           old.hosts.begin()->second.candidate.hash == host.second.candidate.hash;
+  });
+}
+
+}  // namespace
+
+std::string target_of(const AdapterDefinition& definition) {
+  using json::Value;
+  Value address = Value::object();
+  for (const char* name : {"connection", "url", "database", "host", "port", "listen", "directory",
+                           "in_directory", "partner_id"})
+    if (const Value* value = definition.settings.find(name)) address.set(name, *value);
+  // Any setting of a library's adapter may be its address.
+  if (address.members().empty() || !definition.library.empty())
+    return hex_of(xxh3_128(definition.kind + json::canonical_text(definition.settings)));
+  return hex_of(xxh3_128(json::canonical_text(definition_without_secrets(
+      Value::object({{"kind", Value::string(definition.kind)}, {"settings", address}})))));
+}
+
+std::string predecessor_of(const record::StateReader& view, const std::vector<PathRow>& paths) {
+  auto all = placement::health_of(view, placement::adapters, {});
+  PathRow latest;
+  scan_rows(view, hub::paths, "", [&](std::string_view, const json::Value& value) {
+    const PathRow old = path_row(value).value_or(PathRow{});
+    for (const PathRow& path : paths)
+      if (!old.target.empty() && old.target == path.target && old.path == path.path &&
+          old.adapter != path.adapter && old.sent >= latest.sent &&
+          has_vanished(all[old.adapter], all[path.adapter]) && has_exchanged_data(view, old))
+        latest = old;
+    return true;
+  });
+  return latest.adapter;
+}
+
+std::vector<record::Action> pause_if_renamed(const record::StateReader& view,
+                                             const AdapterDefinition& definition) {
+  const std::string& name = definition.name;
+  if (has_rows_of(view, hub::paths, name) || has_rows_of(view, hub::positions, name)) return {};
+  std::vector<PathRow> paths = paths_of(view, definition, {});
+  // With this setting, an ODBC adapter recognizes what it has written under its first name.
+  if (const std::string first = text_of(definition.settings, "marker_name");
+      !first.empty() && first != name)
+    std::erase_if(paths, [](const PathRow& path) { return path.path == export_path; });
+  if (predecessor_of(view, paths).empty()) return {};
+  std::vector<record::Action> actions;
+  if (view.find_collection(placement::shared_pauses))
+    actions = placement::share_pause(view, placement::adapters, name, true);
+  actions.push_back(
+      patch_action(hub::adapters, name,
+                   json::Value::object({{"paused", json::Value::boolean(true)},
+                                        {"paused_by", json::Value::string(by_rename)}})));
+  return actions;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,67 @@
+#include "runtime/integration/hub/status/setup.hpp"
+
+#include <set>
+
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+constexpr Millis setup_check_every{60'000};
+
+std::vector<Notice> setup_notices(const char* kind, const std::vector<SetupCheck>& checks) {
+  std::vector<Notice> notices;
+  for (const SetupCheck& check : checks)
+    if (!check.problem.empty()) notices.push_back({kind, check.subject, check.problem});
+  return notices;
+}
+
+}  // namespace
+
+void SetupWatch::watch_source(MonotonicTime now) {
+  constexpr const char* kind = "source_setup";
+  if (now < next_source_check_) return;
+  const auto checks = adapter_.check_source();
+  // An external system that cannot be reached fails the fetch, too.
+  if (!checks || notices_.report(setup_notices(kind, *checks), kind))
+    next_source_check_ = now + setup_check_every;
+}
+
+Result<void> SetupWatch::watch_destinations(MonotonicTime now) {
+  constexpr const char* kind = "destination_setup";
+  if (now < next_destination_check_) return {};
+  next_destination_check_ = now + setup_check_every;
+  const auto checks = adapter_.check_destinations();
+  // The probe has just succeeded, and one locked table must not hold up the others.
+  if (!checks) return {};
+  const std::vector<Notice> notices = setup_notices(kind, *checks);
+  if (!notices_.report(notices, kind) || !notices.empty()) next_destination_check_ = now;
+  if (notices.empty() || notices.size() < checks->size()) return {};
+  return fail(Errc::invalid_argument, notices.front().detail);
+}
+
+Result<Step> report_bare_collections(cluster::Port& port, const Tenure& tenure,
+                                     const SourceDefinition& source) {
+  constexpr const char* kind = "nonstandard_collection";
+  std::set<std::string> written;
+  for (const auto& [type, mapping] : source.types)
+    for (std::string& name : mapping->collections()) written.insert(std::move(name));
+  std::vector<Notice> notices;
+  {
+    TRY_ASSIGN(const auto view, port.view());
+    for (const DeclaredCollection& standard : canonical_collections()) {
+      if (!written.contains(standard.name)) continue;
+      const auto declared =
+          record::find_value(*view, record::system_collection::collections, standard.name);
+      if (declared && declared->find("schema") == nullptr)
+        notices.push_back({kind, standard.name,
+                           "the collection has no schema, so invalid documents are stored. Run "
+                           "`mainstay collection declare " +
+                               standard.name + " --standard`"});
+    }
+  }
+  return report_notices(port, tenure, notices, kind);
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,281 @@
+#include "runtime/tool/flow/adapter_check.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "runtime/base/log.hpp"
+#include "runtime/integration/hub/inbound/running_totals.hpp"
+#include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/tool/flow/export_preview.hpp"
+#include "runtime/tool/flow/map.hpp"
+#include "runtime/tool/print.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr std::size_t shown_messages_max = 3;  // of the accepted ones, and of the rejected ones
+constexpr std::size_t fetched_messages_max = 20;
+
+struct AdapterCheckOptions {
+  std::string file, sample, type;
+};
+
+// The values are the exit codes.
+enum class CheckResult : std::uint8_t { ok = 0, warning = 1, error = 7 };
+
+bool has_table_for(const json::Value& settings, std::initializer_list<const char*> lists,
+                   const std::string& type) {
+  for (const char* list : lists)
+    for (const json::Value& table : items_at(settings, list))
+      if (text_of(table, "type") == type) return true;
+  return false;
+}
+
+class AdapterCheck {
+ public:
+  AdapterCheck(Run& run, const daemon::OneAdapter& from, integration::Adapter& adapter)
+      : run_{run}, from_{from}, definition_{from.definition}, adapter_{adapter} {}
+
+  void check_types();
+  bool check_connection();  // false: it has failed
+  void check_tables();
+  void check_waiting_messages();
+  Result<void> check_sample(const AdapterCheckOptions& options);
+  void check_exports();
+  int finish() const;
+
+ private:
+  void add(CheckResult result, const std::string& subject, const std::string& detail,
+           const std::vector<std::string>& shown = {});
+  void add_tables(const Result<std::vector<integration::SetupCheck>>& checks, CheckResult if_wrong);
+  void add_messages(const std::string& subject, const std::vector<daemon::TriedMessage>& messages);
+
+  Run& run_;
+  const daemon::OneAdapter& from_;
+  const integration::AdapterDefinition& definition_;
+  integration::Adapter& adapter_;
+  CheckResult worst_ = CheckResult::ok;
+  json::Array checks_;
+  std::vector<std::string> lines_;
+};
+
+void AdapterCheck::add(CheckResult result, const std::string& subject, const std::string& detail,
+                       const std::vector<std::string>& shown) {
+  worst_ = std::max(worst_, result);
+  const char* word = result == CheckResult::error ? "error" : "warning";
+  if (result == CheckResult::ok) word = "ok";
+  lines_.push_back(fmt::format("{:<8}{}: {}", word, subject, on_one_line(detail)));
+  json::Array examples;
+  for (const std::string& example : shown) {
+    examples.push_back(text(example));
+    std::istringstream lines{example};
+    for (std::string line; std::getline(lines, line);)
+      lines_.push_back("          " + on_one_line(line));
+  }
+  checks_.push_back(json::Value::object({{"result", text(word)},
+                                         {"subject", text(subject)},
+                                         {"detail", text(detail)},
+                                         {"examples", json::Value::array(std::move(examples))}}));
+}
+
+void AdapterCheck::check_types() {
+  add(CheckResult::ok, "definition",
+      "adapter " + definition_.name + " of kind " + definition_.kind);
+  const std::map<std::string, std::pair<const char*, const char*>> lists{
+      {"file", {"in", "out"}}, {"odbc", {"poll", "write"}}, {"postgres", {"outbox", "inbox"}}};
+  if (!lists.contains(definition_.kind)) return;
+  const auto [in, out] = lists.at(definition_.kind);
+  for (const json::Value& table : items_at(definition_.settings, in))
+    if (definition_.source && !definition_.source->types.contains(text_of(table, "type")))
+      add(CheckResult::warning, "type " + text_of(table, "type"), "[source] has no mapping for it");
+  for (const integration::ExportDefinition& one : definition_.exports)
+    for (const std::string& type : one.mapping->effect_types())
+      if (!has_table_for(definition_.settings, {out}, type))
+        add(CheckResult::error, "type " + type,
+            fmt::format("an export sends it, but no [[settings.{}]] table has this type", out));
+}
+
+bool AdapterCheck::check_connection() {
+  const std::string directory = text_of(definition_.settings, "directory");
+  const auto path = (std::filesystem::path{definition_.directory} / directory).lexically_normal();
+  std::error_code ignored;
+  if (daemon::reads_folder(definition_) && !directory.empty() && !is_directory(path, ignored)) {
+    add(CheckResult::error, "connection", "cannot find the directory " + path.string());
+    return false;
+  }
+  const auto probed = adapter_.probe();
+  const bool has_failed = !probed && probed.error().code != Errc::unsupported;
+  if (probed)
+    add(CheckResult::ok, "connection", "the external system can be reached");
+  else if (has_failed)
+    add(CheckResult::error, "connection", probed.error().message);
+  else
+    add(CheckResult::warning, "connection", "not checked, because the adapter has no probe");
+  return !has_failed;
+}
+
+void AdapterCheck::add_tables(const Result<std::vector<integration::SetupCheck>>& checks,
+                              CheckResult if_wrong) {
+  if (!checks) return add(CheckResult::error, "tables", checks.error().message);
+  for (const auto& [subject, problem] : *checks)
+    add(problem.empty() ? CheckResult::ok : if_wrong, subject,
+        problem.empty() ? "no problem found" : problem);
+}
+
+void AdapterCheck::check_tables() {
+  auto* setup = dynamic_cast<integration::ChecksSetup*>(&adapter_);
+  if (setup == nullptr) return;
+  add_tables(setup->check_source(), CheckResult::warning);
+  add_tables(setup->check_destinations(), CheckResult::error);
+  for (const json::Value& write : items_at(definition_.settings, "write"))
+    for (const char* setting : {"procedure", "statement", "lookup"})
+      if (write.find(setting) != nullptr)
+        add(CheckResult::warning, "type " + text_of(write, "type"),
+            fmt::format("its {} was not checked, because that would run it", setting));
+}
+
+void AdapterCheck::add_messages(const std::string& subject,
+                                const std::vector<daemon::TriedMessage>& messages) {
+  std::map<std::string, FoundPaths> paths;  // by mapping
+  std::vector<std::string> shown;
+  std::size_t accepted = 0, rejected = 0;
+  const auto& types = definition_.source->types;
+  for (const daemon::TriedMessage& message : messages) {
+    ShownMessage one{"message " + message.id + ": " +
+                         (message.documents ? "type '" + message.type + "' has no mapping"
+                                            : message.documents.error().message),
+                     true};
+    if (const auto type = types.find(message.type); type != types.end())
+      one = show_message(*type->second, definition_.name, message, paths[type->second->name()]);
+    if ((one.is_rejected ? rejected : accepted)++ < shown_messages_max) shown.push_back(one.lines);
+  }
+  add(rejected == 0 ? CheckResult::ok : CheckResult::error, subject,
+      messages.empty()
+          ? "readable, but there is no message to try the mapping on"
+          : fmt::format("{}, {} rejected", count_text(messages.size(), "message"), rejected),
+      shown);
+  for (const auto& [mapping, found] : paths)
+    if (const std::string empty = empty_paths_text(found); !empty.empty())
+      add(CheckResult::warning, "mapping " + mapping, empty);
+}
+
+// A backfill of a table or an API acknowledges nothing.
+void AdapterCheck::check_waiting_messages() {
+  if (!definition_.source || !definition_.library.empty()) return;
+  for (const auto& [type, mapping] : definition_.source->types) {
+    if (definition_.kind != "tryton" &&
+        !has_table_for(definition_.settings, {"poll", "outbox"}, type))
+      continue;
+    const auto page = adapter_.backfill({type, "", ""}, "", fetched_messages_max);
+    if (!page) {
+      add(CheckResult::error, "source of " + type, page.error().message);
+      continue;
+    }
+    std::vector<daemon::TriedMessage> messages;
+    for (const integration::RawMessage& message : page->messages)
+      messages.push_back({message.id, message.version, message.type, adapter_.decode(message)});
+    add_messages("source of " + type, messages);
+  }
+}
+
+Result<void> AdapterCheck::check_sample(const AdapterCheckOptions& options) {
+  if (!definition_.source)
+    return fail(Errc::invalid_argument,
+                "the definition has no [source] table, so it reads no sample");
+  TRY_ASSIGN(const std::string content, read_sample(run_, options.sample));
+  const std::string name = std::filesystem::path{options.sample}.filename().string();
+  std::vector<daemon::TriedMessage> messages;
+  if (daemon::reads_folder(definition_)) {
+    TRY(daemon::read_in_folder(from_, definition_.settings, "", name, content,
+                               [&messages](const daemon::TriedMessage& message) {
+                                 messages.push_back(message);
+                                 return true;
+                               }));
+  } else {
+    const auto& types = definition_.source->types;
+    if (options.type.empty() && types.size() > 1)
+      return fail(Errc::invalid_argument,
+                  "the definition has several message types. Name the sample's with --type");
+    TRY_ASSIGN(
+        messages.emplace_back(),
+        daemon::read_as_message(from_, options.type.empty() ? types.begin()->first : options.type,
+                                name, content));
+  }
+  if (messages.empty())
+    add(CheckResult::error, name, "the file has no message, or its name matches no pattern");
+  else
+    add_messages(name, messages);
+  return {};
+}
+
+void AdapterCheck::check_exports() {
+  if (definition_.exports.empty()) return;
+  const auto preview = preview_exports(run_, definition_);
+  if (!preview)
+    return add(
+        CheckResult::warning, "exports",
+        "not counted, because the cluster's records cannot be read: " + preview.error().message);
+  if (!preview->has_new_exports) return add(CheckResult::ok, "exports", "none of them is new");
+  if (!preview->is_complete)
+    add(CheckResult::warning, "exports", "there are too many records, so only some were tried");
+  else if (preview->operations.empty())
+    add(CheckResult::ok, "exports", "the current records would send nothing");
+  for (const auto& [type, tally] : preview->operations)
+    add(CheckResult::ok, "exports",
+        fmt::format(
+            "the current records would send {} of type {}. To skip old records, set 'since'",
+            count_text(tally.count, "operation"), type),
+        {tally.first});
+  if (preview->letters.count != 0)
+    add(CheckResult::error, "exports",
+        "the current records would cause " + count_text(preview->letters.count, "dead letter"),
+        {preview->letters.first});
+}
+
+int AdapterCheck::finish() const {
+  print(run_, json::Value::object({{"checks", json::Value::array(checks_)}}),
+        fmt::format("{}", fmt::join(lines_, "\n")));
+  return static_cast<int>(worst_);
+}
+
+Result<int> check_adapter(Run& run, const AdapterCheckOptions& options) {
+  start_logging({LogLevel::error});
+  TRY_ASSIGN(const daemon::OneAdapter from, daemon::read_adapter(options.file));
+  TRY_ASSIGN(const auto adapter, daemon::make_checked(from.definition, *from.kinds));
+  if (auto* reader = dynamic_cast<integration::ReadsMappings*>(adapter.get());
+      reader != nullptr && from.definition.source)
+    reader->take_mappings(from.definition.source->types);
+  AdapterCheck check{run, from, *adapter};
+  check.check_types();
+  if (check.check_connection()) {
+    check.check_tables();
+    check.check_waiting_messages();
+  }
+  if (!options.sample.empty()) TRY(check.check_sample(options));
+  check.check_exports();
+  return check.finish();
+}
+
+}  // namespace
+
+void add_adapter_commands(CLI::App& app, Run& run) {
+  const auto options = std::make_shared<AdapterCheckOptions>();
+  CLI::App* group = add_group(app, "adapter", "Check an adapter's definition before you use it.");
+  CLI::App* check = group->add_subcommand(
+      "check",
+      "Try an adapter definition without changing anything. The command connects to the external "
+      "system, verifies its tables, maps some messages, and counts what new exports would send. "
+      "The exit code is 1 after a warning, 2 if the definition is invalid, and 7 if a check "
+      "fails.");
+  check->add_option("file", options->file, "Adapter definition (a TOML file).")->required();
+  check->add_option("sample", options->sample, "File or message from the external system.");
+  check->add_option("--type", options->type,
+                    "Message type of the sample. File and EDI adapters find the type themselves.");
+  on(run, check, [&run, options] { return check_adapter(run, *options); });
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,142 @@
+#include "runtime/tool/flow/export_preview.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/regions.hpp"
+#include "runtime/record/memory_state.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr std::size_t copied_bytes_max = 128 * limits::mib;  // of each collection
+
+class ClusterCopy final : public cluster::Port {
+ public:
+  explicit ClusterCopy(Run& run) : run_{run} {}
+
+  Result<record::Outcome> commit(record::Command command) override {
+    const std::uint64_t index = state_->counters().applied_index + 1;
+    command.operation = "copy-" + std::to_string(index);
+    const record::LogBatch batch{sys::millis_of(wall()),
+                                 {{NodeId{1}, BootId{1}, 1, {std::move(command)}}}};
+    return record::apply(*state_, declarations_, index, 1, batch, {limits::retention_window_ms})
+        .at(0)
+        .outcomes.at(0);
+  }
+  Result<std::shared_ptr<const record::StateReader>> view() override { return state_; }
+  Result<record::Revision> wait(record::Revision after, Millis) override { return after; }
+  WallTime wall() const override { return run_.world.clock.wall(); }
+  MonotonicTime monotonic() const override { return run_.world.clock.monotonic(); }
+
+  Result<void> load(const std::string& collection);
+  // The keys of the loaded records that were written at or after this time.
+  Result<std::vector<std::string>> keys_since(const std::string& collection, WallTime since);
+  const record::StateReader& state() const { return *state_; }
+  bool is_complete() const { return is_complete_; }
+
+ private:
+  Run& run_;
+  const std::shared_ptr<record::MemoryState> state_ = std::make_shared<record::MemoryState>();
+  record::Declarations declarations_;
+  // By collection: the revision in the cluster, and the key.
+  std::map<std::string, std::vector<std::pair<std::uint64_t, std::string>>> loaded_;
+  bool is_complete_ = true;
+};
+
+Result<void> ClusterCopy::load(const std::string& collection) {
+  if (loaded_.contains(collection)) return {};
+  auto& keys = loaded_[collection];
+  // With only its indexes declared, a ledger is copied like any other collection.
+  json::Array indexes;
+  for (const integration::DeclaredCollection& standard : integration::canonical_collections())
+    if (standard.name == collection)
+      indexes = items_at(json::parse(standard.declaration).value(), "indexes");
+  TRY(commit(record::declare_rows(
+      collection, json::to_text(json::Value::object({{"indexes", json::Value::array(indexes)}})))));
+  std::size_t bytes = 0;
+  const auto has_more = each_item(run_, collection_target(collection) + "/records?limit=1000",
+                                  "records", "", [&](const json::Value& item) {
+                                    record::Action put = record::put_action(
+                                        collection, text_of(item, "key"), *item.find("value"));
+                                    bytes += put.value.size();
+                                    keys.emplace_back(number_at(item, "revision"), put.key);
+                                    if (commit(record::single(std::move(put))).value().refused)
+                                      is_complete_ = false;
+                                    return bytes < copied_bytes_max;
+                                  });
+  if (!has_more && has_more.error().code != Errc::not_found) return Failure{has_more.error()};
+  if (has_more.value_or(false)) is_complete_ = false;
+  std::sort(keys.begin(), keys.end());
+  return {};
+}
+
+// A list shows no times, but they rise with the revisions.
+Result<std::vector<std::string>> ClusterCopy::keys_since(const std::string& collection,
+                                                         WallTime since) {
+  const auto& all = loaded_.at(collection);
+  std::size_t low = 0, high = since == WallTime{} ? 0 : all.size();
+  while (low < high) {
+    const std::size_t middle = (low + high) / 2;
+    const auto& [revision, key] = all[middle];
+    TRY_ASSIGN(const json::Value page,
+               run_.get(record_target(collection, key) +
+                        "/history?limit=1&before=" + std::to_string(revision + 1)));
+    const json::Value* time = json::find(page, "/versions/0/time");
+    if (time != nullptr && time_of(time->text()).value_or(since) < since)
+      low = middle + 1;
+    else
+      high = middle;
+  }
+  std::vector<std::string> keys;
+  for (std::size_t i = low; i < all.size(); ++i) keys.push_back(all[i].second);
+  return keys;
+}
+
+std::vector<integration::ExportDefinition> new_exports(
+    const record::StateReader& view, const integration::AdapterDefinition& definition) {
+  if (!view.find_record(integration::hub::positions, definition.name + "/feed"))
+    return definition.exports;
+  std::vector<integration::ExportDefinition> added;
+  for (const auto* one : added_exports(view, definition)) added.push_back(*one);
+  return added;
+}
+
+void tally_row(const record::Action& action, ExportPreview& preview) {
+  const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
+  if (action.collection == integration::hub::letters && preview.letters.count++ == 0)
+    preview.letters.first = text_of(row, "id") + ": " + text_of(row, "reason");
+  if (action.collection != integration::hub::effects) return;
+  ExportPreview::Tally& tally = preview.operations[text_of(row, "type")];
+  if (tally.count++ == 0) tally.first = cell_of(row.find("document"));
+}
+
+}  // namespace
+
+Result<ExportPreview> preview_exports(Run& run, integration::AdapterDefinition definition) {
+  ClusterCopy copy{run};
+  TRY(copy.load(integration::hub::positions));
+  ExportPreview preview;
+  std::set<std::string> planned;
+  for (integration::ExportDefinition one : new_exports(copy.state(), definition)) {
+    preview.has_new_exports = true;
+    // The exporter looks up the orders and items that a record refers to.
+    for (const char* collection : {one.collection.c_str(), "items", "orders", "purchase_orders"})
+      TRY(copy.load(collection));
+    TRY_ASSIGN(const auto keys, copy.keys_since(one.collection, std::exchange(one.since, {})));
+    definition.exports = {one};
+    integration::Exporter exporter{definition, {definition.name}, copy};
+    for (const std::string& key : keys)
+      if (const auto record = copy.state().find_record(one.collection, key))
+        for (const record::Action& action :
+             exporter.preview(copy.state(), one.collection, key, *record))
+          if (planned.insert(action.key).second) tally_row(action, preview);
+  }
+  preview.is_complete = copy.is_complete();
+  return preview;
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,77 @@
+// adapter check, with a folder as the external system.
+#include <filesystem>
+
+#include "tests/unit/api/hub_rows.hpp"
+#include "tests/unit/tool/fake_node.hpp"
+
+namespace mainstay::tool {
+namespace {
+
+using testing::HasSubstr;
+
+class AdapterCheckTest : public ToolTest {
+ protected:
+  AdapterCheckTest() {
+    std::filesystem::create_directory(path("exchange"));
+    write_file("in.json", R"({"mapping":"in","version":1,"records":[{"collection":"things",
+        "key":"/no","value":{"n":{"$decimal":"/n"},"note":"/note","currency":"EUR"}}]})");
+    write_file("out.json", R"({"mapping":"out","version":1,"effects":[{"type":"thing",
+        "key":"/_record/key","document":{"n":{"$decimal":"/n"}}}]})");
+  }
+  std::string define(const std::string& more, const std::string& type = "thing") {
+    return write_file("shop.toml", "kind = 'file'\n" + more + R"(
+        source = {types = {thing = 'in.json'}}
+        [settings]
+        directory = 'exchange'
+        in = [{type = 'thing', pattern = '*.ndjson', format = 'ndjson', split = 'row'}]
+        out = [{name = '{key}', format = 'json', type = ')" +
+                                       type + "'}]");
+  }
+  void expect(const std::vector<std::string>& files, int code, const std::string& said) {
+    std::vector<std::string> arguments{"adapter", "check"};
+    arguments.insert(arguments.end(), files.begin(), files.end());
+    const Ran ran = tool(arguments);
+    EXPECT_EQ(ran.code, code) << ran.out << ran.err;
+    EXPECT_THAT(ran.out + ran.err, HasSubstr(said));
+  }
+};
+
+TEST_F(AdapterCheckTest, NamesEmptyPathsAndRejectedMessages) {
+  const std::string file = define("");
+  const std::string sample =
+      write_file("a.ndjson", "{\"no\":\"A\",\"n\":1}\n{\"no\":\"B\",\"note\":\"x\"}\n");
+  const std::string empty = R"(find nothing in the sample: "EUR". )";
+  expect({file, sample}, 1, empty);
+  expect({file, sample}, 1, "put things/B");
+  const Ran tested =
+      tool({"map", "test", path("in.json"), sample, "--definition", file, "--strict"});
+  EXPECT_EQ(tested.code, 0);
+  EXPECT_THAT(tested.err, HasSubstr(empty));
+  expect({file, write_file("b.ndjson", R"({"no":"A","n":"many"})")}, 7, "1 message, 1 rejected");
+  expect({file, write_file("c.txt", "{}")}, 7, "matches no pattern");
+  EXPECT_TRUE(std::filesystem::is_empty(path("exchange")));
+  std::filesystem::remove(path("exchange"));
+  expect({file}, 7, "cannot find the directory");
+  expect({define("colour = 1")}, 2, "colour");
+}
+
+TEST_F(AdapterCheckTest, CountsWhatANewExportWouldSend) {
+  const std::string exported = "export = [{collection = 'things', mapping = 'out.json'";
+  const auto put = [this](const char* collection, const char* key, const char* value) {
+    api::put_row(node_.backend, collection, key, json::parse(value).value());
+  };
+  expect({define(exported + "}]")}, 0, "would send nothing");
+  expect({define(exported + "}]", "other")}, 7, "no [[settings.out]] table");
+  node_.backend.declare("things");
+  for (const char* key : {"A", "B", "C"}) put("things", key, R"({"n":1})");
+  expect({define(exported + "}]")}, 0, "would send 3 operations of type thing");
+  expect({define(exported + ", since = '2200-01-01T00:00:00Z'}]")}, 0, "would send nothing");
+  put("things", "D", R"({"n":"many"})");
+  expect({define(exported + "}]")}, 7, "would cause 1 dead letter\n          things/D");
+  api::fill_hub(node_.backend);
+  put("hub-positions", "shop/feed", R"({"exports":["things"],"mappings":["things/out"]})");
+  expect({define(exported + "}]")}, 0, "none of them is new");
+}
+
+}  // namespace
+}  // namespace mainstay::tool
