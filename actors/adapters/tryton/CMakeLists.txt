@@ -16,6 +16,7 @@ mainstay_library(actors_adapters_tryton
     sweep.cpp
     tryton_adapter.cpp
     values.cpp
+    related.cpp
   DEPENDS mainstay_base mainstay_sys mainstay_config mainstay_http mainstay_actors_adapters_common mainstay_actors_adapters_web
           mainstay_integration
   PRIVATE_DEPENDS mainstay_actors_adapters_http)

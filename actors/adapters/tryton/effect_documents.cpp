@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <map>
 
 #include <fmt/format.h>
 
@@ -116,6 +117,27 @@ bool is_open(const Value& move) {
 
 Result<Decimal> quantity_of(const Value& row) {
   return Decimal::parse(text_at(row, "/quantity"));
+}
+
+std::vector<integration::Effect> split_by_order(const integration::Effect& effect) {
+  const bool is_by_order =
+      effect.type == "receipt" ||
+      (effect.type == "shipment" && text_at(effect.document, "/shipment").empty());
+  const std::string own = text_at(effect.document, "/order");
+  std::map<std::string, json::Array> lines;  // The document's own order is "".
+  for (const Value& line : lines_in(effect.document)) {
+    const std::string order = text_at(line, "/order");
+    lines[order == own ? "" : order].push_back(line);
+  }
+  if (!is_by_order || lines.size() == lines.count("")) return {effect};
+  std::vector<integration::Effect> parts;
+  for (auto& [order, some] : lines) {
+    integration::Effect& part = parts.emplace_back(effect);
+    if (parts.size() > 1) part.key += " #" + order;
+    part.document.set("order", text(order.empty() ? own : order));
+    part.document.set("lines", Value::array(std::move(some)));
+  }
+  return parts;
 }
 
 }  // namespace mainstay::adapters::tryton

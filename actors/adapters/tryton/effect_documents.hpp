@@ -10,6 +10,7 @@
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
+#include "runtime/integration/adapter.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -46,5 +47,9 @@ std::set<std::string> readings_of(std::string written);
 const std::vector<std::string>& move_fields();
 bool is_open(const json::Value& move);
 Result<Decimal> quantity_of(const json::Value& row);  // REQUIRES: rounded
+
+// A document of the ERP belongs to one party, so a truck for several orders becomes one operation
+// for each. The first keeps the key. Any other operation is returned as it is.
+std::vector<integration::Effect> split_by_order(const integration::Effect& effect);
 
 }  // namespace mainstay::adapters::tryton

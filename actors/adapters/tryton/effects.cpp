@@ -28,11 +28,13 @@ Number parsed(const std::string& digits) {
 }
 
 // The first move of the item that has room, preferably in `unit`, or else the last. With `by_unit`,
-// even a full move in `unit` comes before the others.
-InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit, bool by_unit) {
-  const auto rank = [unit, by_unit](const InventoryMove& move) {
+// even a full move in `unit` comes before the others. A move of `origin` with room precedes all.
+InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit, bool by_unit,
+                         Id origin) {
+  const auto rank = [unit, by_unit, origin](const InventoryMove& move) {
     const bool room = !move.quantity.is_zero();
-    return std::tuple{by_unit && move.unit == unit, room, room && move.unit == unit};
+    return std::tuple{room && origin != 0 && move.origin == origin, by_unit && move.unit == unit,
+                      room, room && move.unit == unit};
   };
   InventoryMove* best = nullptr;
   for (InventoryMove& move : moves) {
@@ -50,7 +52,13 @@ Effects::Effects(JsonRpc& rpc, EffectsOptions options) : rpc_{rpc}, options_{std
 
 EffectResult Effects::apply(const Effect& effect) {
   // Whoever takes over reckons that it is over then, however many calls it takes.
-  auto receipt = rpc_.together([&] { return carry_out(effect); });
+  auto receipt = rpc_.together([&]() -> Receipt {
+    Value last;
+    for (const Effect& part : split_by_order(effect)) {
+      TRY_ASSIGN(last, carry_out(part));
+    }
+    return last;
+  });
   if (receipt) return EffectResult::done(std::move(*receipt));
   return EffectResult::failed(verdict_of(receipt.error().code), receipt.error().message);
 }
@@ -83,7 +91,7 @@ Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
     return fail(
         Errc::invalid_argument,
         "the Tryton adapter does not support outbound operations of type '" + effect.type + "'");
-  TRY_ASSIGN(const auto found, find(model, effect));
+  TRY_ASSIGN(const auto found, find(model, split_by_order(effect).back()));
   if (!found) return std::optional<Value>{};
   TRY_ASSIGN(Value receipt, receipt_of(model, *found));
   if (!is_over(effect.type, text_at(receipt, "/state"))) return std::optional<Value>{};
@@ -164,6 +172,7 @@ Result<Effects::Line> Effects::line_of(const Value& said, std::string_view place
                                             " items with the code " + line.item +
                                             ", but exactly one is required");
   line.product = id_of(products[0]);
+  line.origin = parsed<Id>(text_at(said, "/order_line"));
   line.unit = line.item_unit = id_at(products[0], "default_uom");
   std::string digits = text_at(products[0], "/default_uom/digits");
   const std::string unit = text_at(said, "/unit");
@@ -229,11 +238,13 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
   std::ranges::sort(moves, {}, [](const InventoryMove& move) {
     return std::pair{move.origin, move.id};
   });
-  std::vector<Line> parts;
-  for (Line rest : lines) {
+  std::vector<Line> parts, in_turn = lines;
+  std::stable_partition(in_turn.begin(), in_turn.end(),
+                        [](const Line& line) { return line.origin != 0; });
+  for (Line rest : in_turn) {
     const Id guess = by_unit ? unit_planned_for(moves, rest.product, rest.quantity) : 0;
     InventoryMove* move =
-        next_move(moves, rest.product, rest.names_unit ? rest.unit : guess, by_unit);
+        next_move(moves, rest.product, rest.names_unit ? rest.unit : guess, by_unit, rest.origin);
     while (move != nullptr) {
       auto converted = quantity_in(move->unit, rest);
       if (!by_unit && !converted && converted.error().code == Errc::invalid_argument)
@@ -243,7 +254,7 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
       rest.move = move->id;
       const Decimal taken = std::min(rest.quantity, move->quantity);
       TRY_ASSIGN(move->quantity, move->quantity.minus(taken));
-      move = next_move(moves, rest.product, rest.unit, by_unit && rest.names_unit);
+      move = next_move(moves, rest.product, rest.unit, by_unit && rest.names_unit, rest.origin);
       if (taken == rest.quantity || move->id == rest.move) break;
       if (!rest.names_unit && move->unit != rest.unit) {
         if (!by_unit) return spread(lines, planned, true);
@@ -256,6 +267,21 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
     parts.push_back(rest);
   }
   return parts;
+}
+
+// Mappings without units are usually right, so their documents are posted all the same.
+Result<void> Effects::report_inferred_units(const Effect& effect, const std::vector<Line>& lines,
+                                            const std::vector<InventoryMove>& planned) {
+  std::map<Id, std::set<Id>> units;
+  for (const InventoryMove& move : planned) units[move.product].insert(move.unit);
+  const auto inferred = std::ranges::find_if(lines, [&units](const Line& line) {
+    return !line.names_unit && units[line.product].size() > 1;
+  });
+  if (inferred == lines.end() || options_.notices == nullptr) return {};
+  return options_.notices->report({{"inferred_unit", effect.key,
+                                    "The ERP plans item " + inferred->item +
+                                        " in several units, and a line names none. Check the "
+                                        "quantities in the ERP, and send 'unit' in the mapping"}});
 }
 
 // Copies the document's date, if it has one. Without one, the ERP uses its current day.

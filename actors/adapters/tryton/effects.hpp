@@ -12,12 +12,14 @@
 #include "actors/adapters/tryton/json_rpc.hpp"
 #include "actors/adapters/tryton/picking.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::adapters::tryton {
 
 struct EffectsOptions {
   std::string reference_prefix = "HUB:";
   std::size_t moves_max = 20;  // posted in one call: the ERP takes more than linear time
+  const integration::ReportsNotices* notices = nullptr;  // It must outlive the effects.
 };
 
 class Effects {
@@ -39,7 +41,8 @@ class Effects {
     Id location = 0;
     Id lot = 0;
     Decimal quantity;
-    Id move = 0;  // Set by spread(), unless no move has the item.
+    Id origin = 0;  // The planned move with this origin is filled first.
+    Id move = 0;    // Set by spread(), unless no move has the item.
   };
 
   Receipt carry_out(const integration::Effect& effect);
@@ -53,8 +56,8 @@ class Effects {
 
   // --- shipments ---
   Result<Id> claim_shipment(const integration::Effect& effect);
-  Result<void> pick(Id shipment, const json::Value& document);
-  Result<std::vector<Pick>> picks_of(Id shipment, const json::Value& document,
+  Result<void> pick(Id shipment, const integration::Effect& effect);
+  Result<std::vector<Pick>> picks_of(Id shipment, const integration::Effect& effect,
                                      const std::vector<InventoryMove>& present);
   Result<void> rewrite_moves(Id shipment, std::vector<Pick> picks,
                              const std::vector<InventoryMove>& present);
@@ -92,6 +95,9 @@ class Effects {
   Result<Decimal> quantity_in(Id unit, const Line& line);
   Result<std::vector<Line>> spread(const std::vector<Line>& lines,
                                    const std::vector<InventoryMove>& planned, bool by_unit = false);
+  Result<void> report_inferred_units(const integration::Effect& effect,
+                                     const std::vector<Line>& lines,
+                                     const std::vector<InventoryMove>& planned);
   Result<void> set_date(json::Value& values, const std::string& field, const json::Value& document);
   Result<Id> one(std::string_view model, json::Value domain, const std::string& what);
   Result<Id> location(const std::string& code);

@@ -21,7 +21,7 @@ Effects::Receipt Effects::ship(const Effect& effect) {
     if (state == "draft") {
       TRY(rpc_.press(outgoing, "wait", {shipment}));
     } else if (state == "waiting" || state == "assigned") {
-      TRY(pick(shipment, effect.document));
+      TRY(pick(shipment, effect));
     } else if (state == "picked") {
       TRY(rpc_.press(outgoing, "pack", {shipment}));
     } else if (state == "packed") {
@@ -105,9 +105,11 @@ Result<std::vector<InventoryMove>> Effects::read_moves(const Ids& which) {
 
 // Gives each pick the unit of a planned move. Lines without a unit may come in any order if they
 // add up to their item's moves.
-Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Value& document,
+Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
                                             const std::vector<InventoryMove>& present) {
-  TRY_ASSIGN(std::vector<Line> lines, lines_of(document, "/location"));
+  TRY_ASSIGN(std::vector<Line> lines, lines_of(effect.document, "/location"));
+  TRY_ASSIGN(const auto ordered, moves_of(outgoing, shipment, "outgoing_moves"));
+  TRY(report_inferred_units(effect, lines, ordered));
   std::map<Id, std::vector<Pick>> by_item;
   const auto pick_of = [](const Line& line) {
     return Pick{line.product, line.item,     line.location,
@@ -121,7 +123,6 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Value& document,
     picks.insert(picks.end(), fitted->begin(), fitted->end());
     std::erase_if(lines, [&item](const Line& line) { return line.product == item.first; });
   }
-  TRY_ASSIGN(const auto ordered, moves_of(outgoing, shipment, "outgoing_moves"));
   auto divided = spread(lines, ordered);
   if (!divided && divided.error().code == Errc::invalid_argument) {
     // Lines that fill a unit or a move exactly may leave only one unit for the others.
@@ -138,17 +139,18 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Value& document,
   }
   TRY_ASSIGN(const std::vector<Line> parts, std::move(divided));
   for (const Line& part : parts)
-    picks.push_back({part.product, part.item, part.location, part.lot, part.quantity, part.unit});
+    picks.push_back({part.product, part.item, part.location, part.lot, part.quantity, part.unit,
+                     part.origin == 0 ? 0 : part.move});
   return picks;
 }
 
 // From waiting or assigned to picked, with exactly what was picked.
-Result<void> Effects::pick(Id shipment, const Value& document) {
-  const bool as_planned = document.find("lines") == nullptr;
+Result<void> Effects::pick(Id shipment, const Effect& effect) {
+  const bool as_planned = effect.document.find("lines") == nullptr;
   TRY_ASSIGN(std::vector<InventoryMove> present, moves_of(outgoing, shipment, "inventory_moves"));
   std::vector<Pick> picks;
   if (!as_planned) {
-    TRY_ASSIGN(picks, picks_of(shipment, document, present));
+    TRY_ASSIGN(picks, picks_of(shipment, effect, present));
   }
   if (!as_planned && !fits(picks, present)) {
     TRY(rewrite_moves(shipment, picks, present));

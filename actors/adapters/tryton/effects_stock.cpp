@@ -140,6 +140,7 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
   TRY_ASSIGN(const auto expected, read_moves(open));
   TRY_ASSIGN(const auto lines, lines_of(effect.document, "/location"));
   TRY_ASSIGN(const std::vector<Line> parts, spread(lines, expected));
+  TRY(report_inferred_units(effect, lines, expected));
   Ids arrived;
   for (const Line& part : parts) {
     if (part.move == 0)
@@ -224,7 +225,13 @@ Result<void> Effects::put_away(Id receipt, const Value& document) {
   std::set<Id> products;
   for (const InventoryMove& move : present)
     if (!products.insert(move.product).second && move.origin == 0) return {};
-  TRY_ASSIGN(const auto lines, lines_of(document, "/location"));
+  TRY_ASSIGN(auto lines, lines_of(document, "/location"));
+  // The origin of these moves is not the order line, but its incoming move.
+  TRY_ASSIGN(const auto arrived, moves_of(incoming, receipt, "incoming_moves"));
+  for (Line& line : lines) {
+    const auto at = std::ranges::find(arrived, line.origin, &InventoryMove::origin);
+    line.origin = line.origin == 0 || at == arrived.end() ? 0 : at->id;
+  }
   TRY_ASSIGN(const std::vector<Line> parts, spread(lines, present));
   TRY_ASSIGN(const Id company, rpc_.company());
   Value changes = Value::array();

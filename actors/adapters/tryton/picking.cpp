@@ -123,6 +123,7 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
     Decimal left = pick.quantity;
     for (Wanted& want : open) {
       if (want.product != pick.product || want.unit != pick.unit) continue;
+      if (pick.move != 0 && want.move != pick.move) continue;
       if (want.quantity <= Decimal{} || left <= Decimal{}) continue;
       const Decimal part = std::min(left, want.quantity);
       const InventoryMove* model = like(present, pick.product);

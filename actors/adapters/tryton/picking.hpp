@@ -21,6 +21,7 @@ struct Pick {
   Id lot = 0;
   Decimal quantity;
   Id unit = 0;  // 0: any
+  Id move = 0;  // The outgoing move that it is for, or 0 for any.
 };
 
 // What an outgoing move, of one order line, still wants.

@@ -154,6 +154,7 @@ Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std
     if (seen == at.seen.end() || seen->second.version != row.version) unseen.push_back(row.id);
   }
   TRY_ASSIGN(std::vector<Document> news, documents(model, unseen));
+  TRY(report_ignored(model, news));
   for (Document& document : news) {
     if (!document.stamp.modified.empty() && earlier(document.stamp.modified, future_margin) > now)
       log_warn("adapter",
@@ -258,6 +259,7 @@ Result<std::map<Id, Value>> Reader::children(const ChildModel& child, const Ids&
   TRY_ASSIGN(const std::vector<std::string> more, existing(child.model, child.fields));
   fields.insert(fields.end(), more.begin(), more.end());
   TRY_ASSIGN(json::Array rows, rpc_.read(child.model, which, fields, everything()));
+  if (child.member != "inventory_moves") TRY(add_related(child.model, rows));
   std::map<Id, Value> all;
   for (Value& row : rows) {
     TRY(round_quantities(row));
@@ -337,6 +339,7 @@ Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, 
   TRY_ASSIGN(const std::vector<std::string> more, existing(model.model, model.fields));
   fields.insert(fields.end(), more.begin(), more.end());
   TRY_ASSIGN(json::Array rows, rpc_.read(model.model, which, fields, everything()));
+  TRY(add_related(model.model, rows));
   std::vector<std::map<Id, Value>> belonging;
   for (const ChildModel& child : model.children) {
     Ids of_all;
@@ -394,6 +397,7 @@ Result<Page> Reader::backfill(const Range& range, const std::string& position,
   Ids which;
   for (const Value& row : rows) which.push_back(id_of(row));
   TRY_ASSIGN(std::vector<Document> found, documents(*model, which));
+  TRY(report_ignored(*model, found));
   Page page;
   for (Document& document : found)
     page.messages.push_back(

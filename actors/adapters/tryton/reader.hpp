@@ -16,6 +16,7 @@
 #include "actors/adapters/tryton/models.hpp"
 #include "actors/adapters/tryton/position.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -28,6 +29,8 @@ struct ReaderOptions {
   std::size_t deletions_max = 20;  // of a block at once; more: lost rights. 0: any
   std::size_t seen_max = 1'000;    // of one model, kept in the position
   std::vector<std::string> stock_types = {"storage"};  // of locations, for observe("stock")
+  bool related = false;                                // Whether messages get the field "related".
+  const integration::ReportsNotices* notices = nullptr;  // It must outlive the reader.
 };
 
 class Reader {
@@ -66,12 +69,16 @@ class Reader {
   Result<std::vector<std::string>> existing(const std::string& model,
                                             const std::vector<std::string>& fields);
 
+  Result<void> add_related(const std::string& model, json::Array& rows);
+  Result<void> report_ignored(const ReadModel& model, const std::vector<Document>& orders);
+
   Result<void> sweep(Position& position, std::size_t room, integration::Page& page);
   Result<bool> sweep_block(const ReadModel& model, Position& position, std::size_t room,
                            integration::Page& page);
   Result<Ids> still_there(const ReadModel& model, const Ids& known, const Ids& present);
   Result<void> check_loss(const ReadModel& model, const std::string& rights, std::size_t gone,
                           std::size_t known);
+  Result<void> report_vanished(const ReadModel& model, const Ids& gone) const;
   Result<void> next_block(const ReadModel& model, Position& position);
 
   Result<integration::ObservedPage> observe_stock(const std::string& after);

@@ -95,6 +95,18 @@ Result<void> Reader::check_loss(const ReadModel& model, const std::string& right
                                         : ""));
 }
 
+// An edit can also move a single row out of an access rule. The ERP's responses do not tell that
+// from a deletion.
+Result<void> Reader::report_vanished(const ReadModel& model, const Ids& gone) const {
+  if (gone.empty() || options_.notices == nullptr) return {};
+  std::vector<integration::Notice> notices;
+  for (const Id id : gone)
+    notices.push_back({"deleted_or_hidden", fmt::format("{},{}", model.model, id),
+                       "The ERP no longer returns this row. If nobody has deleted it, restore the "
+                       "access of the adapter's ERP user"});
+  return options_.notices->report(notices);
+}
+
 // Tells a block whose rows are not those of the last sweep. False: there was not room for all.
 Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std::size_t room,
                                  Page& page) {
@@ -122,6 +134,7 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   TRY(check_loss(model, position.rights, gone.size(), known_ids.size()));
   const bool all_gone_told = gone.size() <= room;
   if (!all_gone_told) gone.resize(room);
+  TRY(report_vanished(model, gone));
   for (const Id id : gone) {
     page.messages.push_back(deletion_message(model, id));
     known.seen.erase(id);
@@ -135,6 +148,7 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   for (std::size_t i = at.skip; i < rows.size() && told.size() < room; ++i)
     told.push_back(rows[i].id);
   TRY_ASSIGN(std::vector<Document> found, documents(model, told));
+  TRY(report_ignored(model, found));
   for (Document& document : found)
     page.messages.push_back(
         document_message(model, document.stamp.id, document.stamp.version, document.value));

@@ -91,6 +91,7 @@ void take_reader(Settings& settings, TrytonOptions& options) {
     else
       *at = std::move(model);
   }
+  options.reader.related = settings.boolean("related", false);
   options.reader.overlap = settings.duration("overlap", "60s");
   options.reader.sweep = settings.duration("sweep", "10m");
   options.reader.page_rows = settings.integer("page_rows", 200, 1, 1'000);
@@ -99,14 +100,20 @@ void take_reader(Settings& settings, TrytonOptions& options) {
     options.reader.stock_types = settings.texts("stock_locations");
 }
 
+template <typename Options>
+Options reporting_to(const integration::ReportsNotices* notices, Options options) {
+  options.notices = notices;
+  return options;
+}
+
 }  // namespace
 
 TrytonAdapter::TrytonAdapter(const sys::Clock& clock, TrytonOptions options)
     : has_source_{!options.reader.models.empty()},
       unique_references_{options.unique_references},
       rpc_{std::move(options.rpc), clock},
-      reader_{rpc_, clock, std::move(options.reader)},
-      effects_{rpc_, std::move(options.effects)} {}
+      reader_{rpc_, clock, reporting_to(this, std::move(options.reader))},
+      effects_{rpc_, reporting_to(this, std::move(options.effects))} {}
 
 integration::AdapterTraits TrytonAdapter::traits() const {
   return {.has_source = has_source_,

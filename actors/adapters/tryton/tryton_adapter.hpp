@@ -22,7 +22,7 @@ struct TrytonOptions {
   bool unique_references = false;
 };
 
-class TrytonAdapter final : public integration::Adapter {
+class TrytonAdapter final : public integration::Adapter, public integration::ReportsNotices {
  public:
   // `clock` must outlive this.
   TrytonAdapter(const sys::Clock& clock, TrytonOptions options);

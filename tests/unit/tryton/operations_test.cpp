@@ -193,7 +193,8 @@ class TrytonOperations : public testing::TestWithParam<bool> {
   int receipts_ = 0;
   FakeTryton erp_;
   JsonRpc rpc_{erp_.options(), sys::system_clock()};
-  Effects effects_{rpc_, {}};
+  integration::ReportsNotices notices_;
+  Effects effects_{rpc_, {.notices = &notices_}};
 };
 INSTANTIATE_TEST_SUITE_P(LostResponses, TrytonOperations, testing::Bool());
 
@@ -498,6 +499,61 @@ TEST_P(TrytonOperations, AShortPickStaysInTheFirstReservedBin) {
   erp_.set("stock.move", 3, "from_location", integer(4));
   run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":3}]})");
   EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "id"), Texts{"3 4>9 3"});
+}
+
+TEST_P(TrytonOperations, APickFillsTheOrderLineThatItNames) {
+  plan_shipment();
+  add_move(R"({"id":1,"origin":"sale.line,71"})");
+  add_move(R"({"id":2,"origin":"sale.line,72"})");
+  run("shipment", R"({"order":"S","lines":[{"item":"BRASS","quantity":1,"location":"B"},
+    {"item":"BRASS","quantity":4,"location":"A","order_line":"72"}]})");
+  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "origin"),
+            (Texts{"1 5>9 stock.move,1", "4 4>9 stock.move,2"}));
+}
+
+TEST_P(TrytonOperations, AReceiptFillsTheOrderLinesThatItNames) {
+  plan_mixed_purchase(4);
+  erp_.set("stock.move", 2, "origin", text("purchase.line,4"));
+  erp_.set("stock.move", 4, "origin", text("purchase.line,2"));
+  run("receipt", R"({"order":"P","lines":[
+    {"item":"BRASS","quantity":0.2,"unit":"kg","location":"A","order_line":"2"},
+    {"item":"BRASS","quantity":3,"unit":"kg","location":"B","order_line":"4"}]})");
+  EXPECT_THAT(moves("stock.shipment.in", "inventory_moves", "origin"),
+              testing::UnorderedElementsAre("200 8>4 stock.move,4", "3 8>5 stock.move,2"));
+}
+
+TEST_P(TrytonOperations, ATruckIsDoneWhenEachOfItsOrdersIsShipped) {
+  plan_shipment();
+  const char* truck = R"({"order":"S","lines":[{"item":"BRASS","quantity":2,"order":"T"},
+    {"item":"BRASS","quantity":4}]})";
+  EXPECT_THAT(refusal("shipment", truck), HasSubstr("no order T"));
+  erp_.put("sale.sale", R"({"id":2,"number":"T","shipments":[2]})");
+  erp_.put("stock.shipment.out",
+           R"({"id":2,"state":"draft","outgoing_moves":[5],"inventory_moves":[6]})");
+  add_move(R"({"id":5})");
+  add_move(R"({"id":6,"origin":"stock.move,5"})");
+  run("shipment", truck);
+  EXPECT_EQ(erp_.text("stock.shipment.out", 1, "reference"), "HUB:K");
+  EXPECT_EQ(erp_.text("stock.shipment.out", 2, "reference"), "HUB:K #T");
+  EXPECT_EQ(std::stod(erp_.text("stock.move", 3, "quantity")), 4);
+  EXPECT_EQ(std::stod(erp_.text("stock.move", 6, "quantity")), 2);
+}
+
+TEST_P(TrytonOperations, OnlyAnInferredUnitIsReported) {
+  std::set<std::string> reported;
+  notices_.take_notice_sink([&reported](const auto& notices, std::string_view) {
+    for (const integration::Notice& notice : notices) reported.insert(notice.document);
+    return Result<void>{};
+  });
+  plan_mixed_shipment();
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":5,"unit":"kg"}]})");
+  key_ = "shipped";
+  plan_mixed_shipment();
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":5}]})");
+  key_ = "received";
+  plan_mixed_purchase(4);
+  run("receipt", R"({"order":"P","item":"BRASS","quantity":5})");
+  EXPECT_THAT(reported, testing::ElementsAre("received", "shipped"));
 }
 
 TEST_P(TrytonOperations, ADateIsUsedAsWrittenOrRefused) {

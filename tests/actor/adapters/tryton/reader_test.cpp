@@ -40,6 +40,14 @@ class TrytonReaderTest : public testing::Test {
     ReaderOptions some;
     for (const char* model : models) some.models.push_back(*known_model(model));
     some.sweep = Millis{0};
+    some.notices = &notices_;
+    notices_.take_notice_sink([this](const auto& notices, std::string_view) {
+      for (const integration::Notice& notice : notices) {
+        reported_.erase(notice.document);
+        if (!notice.detail.empty()) reported_.insert(notice.document);
+      }
+      return Result<void>{};
+    });
     return some;
   }
   Page fetch(Reader& reader, std::size_t most = 100) {
@@ -60,6 +68,8 @@ class TrytonReaderTest : public testing::Test {
   ManualClock clock_;
   JsonRpc rpc_{erp_.options(), clock_};
   std::string position_;
+  integration::ReportsNotices notices_;
+  std::set<std::string> reported_;
 };
 
 TEST_F(TrytonReaderTest, ARowOfTheFutureDoesNotHideLaterChanges) {
@@ -145,6 +155,41 @@ TEST_F(TrytonReaderTest, ALaterCommitThanThatIsFoundByTheSweep) {
   EXPECT_THAT(fetch(reader).messages, IsEmpty());
 }
 
+TEST_F(TrytonReaderTest, AnIgnoredQuantityIsToldOrElseReported) {
+  for (const Id id : {1, 2}) {
+    line(id, 1);
+    order(id, 1, fmt::format("[{}]", id));
+    erp_.set("sale.sale", id, "shipment_state", text("waiting"));
+  }
+  erp_.set("sale.line", 1, "unit.", json_of(R"({"digits":2,"factor":1.0})"));
+  erp_.set("sale.line", 1, "moves_ignored.", json_of(R"([{"quantity":150.0,"uom.":{"factor":0.001}},
+                       {"quantity":0.1,"uom.":{"factor":1.0}}])"));
+  ReaderOptions some = options();
+  Reader plain{rpc_, clock_, some};
+  EXPECT_THAT(fetch(plain).messages.at(0).body, testing::Not(testing::HasSubstr("related")));
+  EXPECT_THAT(reported_, ElementsAre("order/1"));
+  some.related = true;
+  Reader related{rpc_, clock_, some};
+  position_.clear();
+  const Page page = fetch(related);
+  EXPECT_EQ(text_at(json_of(page.messages.at(0).body), "/lines/0/related/ignored"), "0.25");
+  EXPECT_THAT(page.messages.at(1).body, testing::HasSubstr(R"("ignored":null)"));
+  EXPECT_THAT(reported_, IsEmpty());
+}
+
+TEST_F(TrytonReaderTest, AnItemHasTheExactSizesOfItsOtherUnits) {
+  erp_.put("product.product", R"({"id":1,"default_uom.":{"id":2,"factor":12.0,"category.":{"uoms.":[
+    {"id":1,"symbol":"u","factor":1.0},{"id":2,"symbol":"bx","factor":12.0},
+    {"id":3,"symbol":"pal","factor":1200.0},{"id":4,"symbol":"pk","factor":3.0},
+    {"id":5,"symbol":"bad","factor":0}]}}})");
+  ReaderOptions some = options({"product.product"});
+  some.related = true;
+  Reader reader{rpc_, clock_, some};
+  EXPECT_THAT(fetch(reader).messages.at(0).body,
+              testing::HasSubstr(
+                  R"("units":[{"symbol":"pal","quantity":100},{"symbol":"pk","quantity":0.25}])"));
+}
+
 TEST_F(TrytonReaderTest, TheSweepTellsWhatWasDeleted) {
   ReaderOptions some = options();
   some.sweep = Millis{1'000};
@@ -160,6 +205,7 @@ TEST_F(TrytonReaderTest, TheSweepTellsWhatWasDeleted) {
   EXPECT_EQ(page.messages[0].id, "sale.sale,2");
   EXPECT_EQ(page.messages[0].version, "deleted");
   EXPECT_TRUE(is_true(*json_of(page.messages[0].body).find("deleted")));
+  EXPECT_THAT(reported_, ElementsAre("sale.sale,2")) << "it may only be hidden";
   clock_.millis += 1'000;
   EXPECT_THAT(fetch(reader).messages, IsEmpty());
 }

@@ -1,0 +1,123 @@
+// What other rows of the ERP say about a row. A message's version covers its content, so this is
+// added only on request. Otherwise, an upgrade would turn every known row into a new message.
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "actors/adapters/tryton/reader.hpp"
+#include "actors/adapters/tryton/row_messages.hpp"
+#include "runtime/base/json_members.hpp"
+
+namespace mainstay::adapters::tryton {
+
+using json::Value;
+
+namespace {
+
+bool is_order_line(std::string_view model) {
+  return model == "sale.line" || model == "purchase.line";
+}
+
+std::vector<std::string> related_fields(std::string_view model) {
+  if (model == "stock.move")
+    return {"sale.number", "purchase.number", "shipment.number", "production_input.number",
+            "production_output.number"};
+  if (model == "product.product")
+    return {"default_uom.factor", "default_uom.category.uoms.symbol",
+            "default_uom.category.uoms.factor"};
+  if (is_order_line(model))
+    return {"unit.factor", "unit.digits", "moves_ignored.quantity", "moves_ignored.uom.factor"};
+  return {};
+}
+
+// The ERP's quantities and factors are floating-point numbers.
+double float_at(const Value& row, std::string_view pointer) {
+  const std::string digits = text_at(row, pointer);
+  double value = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), value);
+  return value;
+}
+
+// The size of each other unit in the item's own. A size such as 1/12 has no exact form.
+Value sizes_of_units(const Value& item) {
+  Value sizes = Value::array();
+  const Value* category = json::find(item, "/default_uom/category");
+  if (category == nullptr) return sizes;
+  for (const Value& unit : json::items_at(*category, "uoms")) {
+    const double size = float_at(unit, "/factor") / float_at(item, "/default_uom/factor");
+    std::string digits = fmt::format("{:.9f}", size);
+    if (id_of(unit) == id_at(item, "default_uom") || !std::isnormal(size) ||
+        std::abs(float_at(text(digits), "") - size) > size * 1e-13)
+      continue;
+    digits.erase(digits.find_last_not_of('0') + 1);
+    if (digits.ends_with('.')) digits.pop_back();
+    sizes.items().push_back(
+        object({{"symbol", text(text_at(unit, "/symbol"))}, {"quantity", Value::number(digits)}}));
+  }
+  return sizes;
+}
+
+Value ignored_quantity(const Value& line) {
+  double sum = 0;
+  for (const Value& move : json::items_at(line, "moves_ignored"))
+    sum += float_at(move, "/quantity") * float_at(move, "/uom/factor");
+  sum /= float_at(line, "/unit/factor");
+  if (!std::isnormal(sum)) return {};
+  const double places = std::clamp(float_at(line, "/unit/digits"), 0.0, 12.0);
+  return Value::number(fmt::format("{:.{}f}", sum, static_cast<int>(places)));
+}
+
+Value related_of(std::string_view model, Value row) {
+  if (model == "product.product") return object({{"units", sizes_of_units(row)}});
+  if (is_order_line(model)) return object({{"ignored", ignored_quantity(row)}});
+  row.erase("id");
+  return row;
+}
+
+}  // namespace
+
+// This takes a call of its own, because "shipment.number" would change the type of "shipment".
+Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
+  if (!options_.related) return {};
+  TRY_ASSIGN(const auto fields, existing(model, related_fields(model)));
+  if (fields.empty()) return {};
+  Ids which;
+  for (const Value& row : rows) which.push_back(id_of(row));
+  TRY_ASSIGN(const json::Array found, rpc_.read(model, which, fields, everything()));
+  std::map<Id, Value> related;
+  for (const Value& row : found) related.emplace(id_of(row), related_of(model, row));
+  for (Value& row : rows) row.set("related", related[id_of(row)]);
+  return {};
+}
+
+// Without `related`, no mapping can know that a part of an open order will never be delivered.
+Result<void> Reader::report_ignored(const ReadModel& model, const std::vector<Document>& orders) {
+  if (options_.notices == nullptr || orders.empty() || model.children.empty() ||
+      !is_order_line(model.children[0].model))
+    return {};
+  const std::string& line_model = model.children[0].model;
+  TRY_ASSIGN(const auto fields, existing(line_model, {"moves_ignored"}));
+  std::vector<integration::Notice> notices;
+  std::map<Id, std::size_t> notice_of;
+  Ids open;
+  for (const Document& order : orders) {
+    if (text_at(order.value, "/number").empty()) continue;
+    if (!options_.related && !fields.empty() &&
+        text_at(order.value, "/shipment_state") == "waiting")
+      for (const Value& line : json::items_at(order.value, "lines"))
+        notice_of[open.emplace_back(id_of(line))] = notices.size();
+    notices.push_back({"ignored_lines", model.type + "/" + text_at(order.value, "/number")});
+  }
+  TRY_ASSIGN(const json::Array lines, rpc_.read(line_model, open, fields, everything()));
+  for (const Value& line : lines)
+    if (const auto at = notice_of.find(id_of(line));
+        at != notice_of.end() && !ids_at(line, "moves_ignored").empty())
+      notices[at->second].detail =
+          "The ERP ignores a cancelled part of this order, but the hub still counts it as open. "
+          "Set related = true, use the current example mapping, and run a full resync";
+  return options_.notices->report(notices);
+}
+
+}  // namespace mainstay::adapters::tryton
