@@ -25,22 +25,27 @@ class Warehouse:
 
     def levels(self):
         return {(item, place): quantity for item, place, quantity in
-                self.rows("select item, location, quantity from wms_out.levels where quantity <> 0")}
+                self.rows("select item, location, sum(quantity) from wms_out.levels group by 1, 2 having sum(quantity) <> 0")}
+
+    def has_unread(self):
+        return any(self.rows(f"select 1 from wms_out.{table} where consumed_at is null") for table in ("moves", "shipments", "receipts"))
 
     def say(self, cursor, table, name, subject, document):
         cursor.execute(f"insert into wms_out.{table} (message_id, subject, document) values (%s, %s, %s)",
                        (name, subject, json.dumps(document)))
 
-    def move(self, cursor, item, quantity, source, target, reason, **more):
+    def move(self, cursor, item, quantity, source, target, reason, told=None, **more):
+        """`told` has the quantity and the unit of the message, if that is not in the item's unit."""
+        amount, unit = told or (str(quantity), self.units[item])
         self.moves += 1
         name = f"M-{self.moves}"
         for place, change in ((source, -Decimal(quantity)), (target, Decimal(quantity))):
             if place not in OUTSIDE:
-                cursor.execute("insert into wms_out.levels as l (item, location, quantity, unit) values (%s, %s, %s, %s) "
+                cursor.execute("insert into wms_out.levels as l (item, lot, location, quantity, unit) values (%s, %s, %s, %s, %s) "
                                "on conflict (item, lot, location) do update set quantity = l.quantity + excluded.quantity",
-                               (item, place, change, self.units[item]))
-        self.say(cursor, "moves", name, item, {"move": name, "item": item, "from": source, "to": target, "quantity": str(quantity),
-                                               "unit": self.units[item], "reason": reason, **more})
+                               (item, more.get("lot", ""), place, change, self.units[item]))
+        self.say(cursor, "moves", name, item, {"move": name, "item": item, "from": source, "to": target, "quantity": amount,
+                                               "unit": unit, "reason": reason, **more})
         return name
 
     def move_all(self, reason, *moves):

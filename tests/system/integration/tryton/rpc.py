@@ -7,16 +7,16 @@ from tests.system.integration.tryton.server import HUB_PASSWORD
 
 
 class Person:
-    def __init__(self, url):
+    def __init__(self, url, login="hub", password=HUB_PASSWORD):
         self.url, self.header, self.context = url, None, {}
-        user, key = self.call("common.db.login", "hub", {"password": HUB_PASSWORD}, "en")
-        self.header = "Session " + base64.b64encode(f"hub:{user}:{key}".encode()).decode()
+        user, key = self.call("common.db.login", login, {"password": password}, "en")
+        self.header = "Session " + base64.b64encode(f"{login}:{user}:{key}".encode()).decode()
         self.context = self.call("model.res.user.get_preferences", True, {})
 
     def call(self, method, *params):
         headers = {"Content-Type": "application/json", **({"Authorization": self.header} if self.header else {})}
         body = json.dumps({"id": 1, "method": method, "params": params}).encode()
-        with urllib.request.urlopen(urllib.request.Request(self.url, body, headers), timeout=60) as reply:
+        with urllib.request.urlopen(urllib.request.Request(self.url, body, headers), timeout=600) as reply:
             answer = json.load(reply)
         if answer.get("error"):
             raise RuntimeError(answer["error"])

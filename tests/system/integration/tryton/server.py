@@ -137,7 +137,7 @@ class Erp:
             self.run("initdb", as_postgres([self.bin / "initdb", "-D", self.cluster, "-U", "tryton", "--auth=trust", "-E", "UTF8",
                                             "--locale=C.UTF-8", "--no-sync"]))
         options = (f"-p {self.database_port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off "
-                   "-c synchronous_commit=off -c full_page_writes=off -c max_connections=60")
+                   "-c synchronous_commit=off -c full_page_writes=off -c max_connections=60 -c jit=off")
         with open(self.log / "postgres.log", "a") as log:
             self.postgres = subprocess.Popen(as_postgres([self.bin / "postgres", "-D", self.cluster, *options.split()]),
                                              stdout=log, stderr=log, stdin=subprocess.DEVNULL, process_group=0)

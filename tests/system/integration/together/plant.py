@@ -1,0 +1,140 @@
+"""Tryton, a shop, two suppliers and one node, set up from the examples as the guides say. If the WMS owns the stock, there are also a
+warehouse and an MES."""
+import contextlib
+import itertools
+import json
+import pathlib
+import re
+import shutil
+
+from tests.system.flows.hub_view import HubView
+from tests.system.integration.mosquitto.broker import Broker
+from tests.system.integration.mosquitto.plant import Mes
+from tests.system.integration.postgres.server import PostgresServer
+from tests.system.integration.tryton.server import HUB_PASSWORD, Erp
+from tests.system.lab import scratch
+from tests.system.lab.cluster import Cluster
+from tests.system.lab.process import SLOWNESS, wait_until
+
+from .office import Office
+from .story import SUPPLIERS
+from .warehouse import Warehouse
+
+PATIENCE = 900 * SLOWNESS
+
+
+class Plant(contextlib.ExitStack):
+    """`owner` is "wms" or "tryton". `released` is the build directory of 0.7.0, if the plant uses its programs and examples."""
+
+    def __init__(self, owner, build, released=None):
+        super().__init__()
+        self.owner, self.build, self.released = owner, build, released
+        self.warehouse, self._markers = None, itertools.count()
+
+    def install(self):
+        """Starts everything except the node."""
+        self.erp = self.enter_context(Erp(self.build))
+        self.office = Office(self.erp.url)
+        self.directory = pathlib.Path(self.enter_context(scratch.directory("oracle"))).resolve()
+        self.adapters = self.directory / "adapters"
+        self.adapters.mkdir()
+        self._connect_erp()
+        self._connect_partner("shop", "file/shop.toml")
+        for supplier in SUPPLIERS:
+            self._connect_partner(supplier.lower(), "edi/supplier.toml", ('"SUPPLIER"', f'"{supplier}"'))
+        if self.owner == "wms":
+            self._connect_floor()
+        self.cluster = Cluster(self.directory / "cluster", 1, self.released or self.build, {"adapters.directory": str(self.adapters)})
+        self.callback(self.cluster.stop)
+        self.hub = HubView(self.cluster.endpoints)
+
+    def start(self):
+        self.cluster.start()
+        for name in ("supplier_answers", "edi_acknowledgements"):
+            self.cluster.declare(name)
+
+    def _define(self, name, example, *changes):
+        path = (self.released.parents[1] if self.released else pathlib.Path()) / "config/examples/adapters" / example
+        for mapping in path.parent.glob("*.json"):
+            shutil.copy(mapping, self.adapters)
+        text = path.read_text(encoding="utf-8")
+        for pattern, new in changes:
+            text, count = re.subn(pattern, new, text)
+            if not count:
+                raise ValueError(f"{path} has no {pattern}")
+        (self.adapters / f"{name}.toml").write_text(text, encoding="utf-8")
+        (self.adapters / f"{name}.password").write_text(HUB_PASSWORD, encoding="ascii")
+
+    def _connect_erp(self):
+        changes = [("http://127.0.0.1:8000/erp/", self.erp.url), ('overlap = "60s"', 'overlap = "15s"'),
+                   ('settle = "30s"', 'settle = "30s"\ncall_timeout = "2m"')]
+        if self.owner == "tryton":
+            changes += [(r"models = \[", 'models = ["stock.move", '), (r'\[\[export]]\ncollection = "stock_moves"\n(.+\n)+', "")]
+        if not self.released:
+            changes.append((r"\n\[units]\n", '\n[units]\nbx = "BX"\n'))
+        self._define("erp", "tryton/erp.toml", *changes)
+        for path in self.adapters.glob("erp_*.json") if self.released else ():
+            mapping = json.loads(path.read_text(encoding="utf-8"))
+            for table, row in (("units", {"bx": "BX"}), ("symbols", {"BX": "bx"})):
+                mapping.get("tables", {}).get(table, {}).update(row)
+            path.write_text(json.dumps(mapping), encoding="utf-8")
+
+    def _connect_partner(self, name, example, *changes):
+        for folder in ("in", "out", "done", "levels"):
+            (self.directory / name / folder).mkdir(parents=True)
+        self._define(name, example, (r"/var/lib/exchange/\w+", str(self.directory / name)), *changes)
+
+    def _connect_floor(self):
+        server, broker = PostgresServer(), Broker()
+        for one in (server, broker):
+            self.callback(one.stop)
+            one.start()
+        server.create("wms")
+        self.warehouse, self.mes = Warehouse(server, {}), Mes(broker.port, resend=2)
+        self.callback(self.warehouse.sql.close)
+        self.callback(self.mes.stop)
+        self._define("wms", "postgres/wms.toml", (r'host=wms-db[^"]+', server.conninfo("wms")))
+        self._define("mes", "mqtt/mes.toml", *((re.escape(old), new) for old, new in broker.in_example()))
+
+    def files_sent(self, partner):
+        paths = sorted((self.directory / partner / "out").glob("[!.]*.*"), key=lambda path: path.stat().st_mtime_ns)
+        return [path.read_text(encoding="utf-8") for path in paths]
+
+    def upload(self, files):
+        """The shop delivers these texts by file name, and waits until they are gone."""
+        draft = self.directory / "shop/draft"
+        for name, text in files.items():
+            draft.write_text(text, encoding="ascii")
+            draft.rename(self.directory / "shop/in" / name)
+        self.wait(lambda: not any(self.directory.glob("shop/in/*.csv")), "the shop's files are read")
+
+    @contextlib.contextmanager
+    def office_hours(self):
+        """Polls would take half of Tryton's time during a large batch."""
+        self.cluster.run_tool("flow", "pause", "erp")
+        yield
+        self.cluster.run_tool("flow", "resume", "erp")
+
+    def wait(self, condition, what):
+        def is_over():
+            if not self.cluster.processes[1].running():
+                raise RuntimeError(f"the node has ended:\n{self.cluster.processes[1].log_tail()}")
+            return condition()
+        return wait_until(is_over, PATIENCE, lambda: f"{what}: {self.hub.ask('/v1/adapters')}", pause=0.3)
+
+    def _is_idle(self):
+        if self.warehouse and (self.mes.unacknowledged or self.warehouse.has_unread()):
+            return False
+        return not any(adapter["out"]["pending"] for adapter in self.hub.ask("/v1/adapters")["adapters"])
+
+    def rest(self):
+        """Waits until nothing is on its way. Between two markers, the adapter has read all of Tryton's models."""
+        while True:
+            self.wait(self._is_idle, "all messages are read and all operations are sent")
+            posted = len(self.hub.effects("erp"))
+            for marker in map(str, itertools.islice(self._markers, 2)):
+                self.office.write("party.party", {self.office.parties["MARKER"]["id"]: {"name": marker}})
+                self.wait(lambda: (self.hub.ask("/v1/collections/parties/records/erp%2FMARKER") or {}).get("name") == marker,
+                          "the hub has read Tryton")
+            if self._is_idle() and len(self.hub.effects("erp")) == posted:
+                return
