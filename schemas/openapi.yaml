@@ -553,6 +553,7 @@ paths:
            description: "Whether an entry counts from its `data.time`, which is the default, or from its commit."}
         - {name: all, in: query, schema: {type: boolean}, description: "Include all locations."}
         - {name: ledger, in: query, schema: {type: string}, example: stock, description: "The default is stock_moves."}
+        - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - $ref: "#/components/parameters/format"
         - $ref: "#/components/parameters/level"
         - $ref: "#/components/parameters/Mainstay-Session"
@@ -586,6 +587,7 @@ paths:
         - {name: item, in: query, schema: {type: string}, description: "List only orders with a line for this item."}
         - {name: from, in: query, schema: {type: string}, description: "The first order date."}
         - {name: to, in: query, schema: {type: string}, description: "The last order date."}
+        - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - {name: count, in: query, schema: {type: boolean}, description: "Return only the counts."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
            description: "The most orders to return. The default is all."}
@@ -615,6 +617,7 @@ paths:
       x-role: reader
       parameters:
         - {name: lot, in: query, schema: {type: string}, required: true, example: L0, description: "The lot number."}
+        - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - $ref: "#/components/parameters/format"
         - $ref: "#/components/parameters/level"
         - $ref: "#/components/parameters/Mainstay-Session"
@@ -635,14 +638,15 @@ paths:
       operationId: search
       summary: Find records by a business number
       description: >-
-        Searches the keys and indexes of the collections that the token may read. Exact matches come first. The default deadline is 60
-        seconds.
+        Searches the keys, indexes, names, barcodes, lots, tracking numbers and dead letters that the token may read. Exact matches come
+        first. The default deadline is 60 seconds.
       tags: [answers]
       x-role: reader
       parameters:
         - {name: q, in: query, schema: {type: string}, required: true, example: A-1, description: "The number to find."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
            description: "The most records per collection. The default is 20."}
+        - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - $ref: "#/components/parameters/format"
         - $ref: "#/components/parameters/level"
         - $ref: "#/components/parameters/Mainstay-Session"
@@ -5601,6 +5605,7 @@ components:
         gaps: {type: array, items: {$ref: "#/components/schemas/AnswerGap"}}
         count: {type: integer}
         rows: {type: array, items: {$ref: "#/components/schemas/StockRow"}}
+        names: {$ref: "#/components/schemas/AnswerNames"}
         until: {type: string, description: "The first moment that does not count."}
         late: {type: integer, description: "The counted entries that were posted after that moment."}
         undated: {type: integer, description: "The counted entries that were dated by their commit."}
@@ -5625,6 +5630,7 @@ components:
         gaps: {type: array, items: {$ref: "#/components/schemas/AnswerGap"}}
         count: {type: integer}
         rows: {type: array, items: {$ref: "#/components/schemas/OrderRow"}}
+        names: {$ref: "#/components/schemas/AnswerNames"}
         counts: {type: object, additionalProperties: {type: integer}, description: The number of orders for each progress.}
         next: {$ref: "#/components/schemas/Next"}
 
@@ -5664,9 +5670,14 @@ components:
         gaps: {type: array, items: {$ref: "#/components/schemas/AnswerGap"}}
         count: {type: integer}
         rows: {type: array, items: {$ref: "#/components/schemas/RecallRow"}}
+        names: {$ref: "#/components/schemas/AnswerNames"}
         known: {type: boolean, description: "Whether a move, a production record or a shipment names the lot."}
         lots: {type: array, items: {type: string}}
         customers: {type: array, items: {$ref: "#/components/schemas/RecallCustomer"}}
+        balanced: {type: boolean, description: "Whether the lots have moves, and documents explain all of them."}
+        totals: {type: array, items: {$ref: "#/components/schemas/RecallTotal"}}
+        returns: {type: array, items: {$ref: "#/components/schemas/RecallReturn"}}
+        remainders: {type: array, items: {$ref: "#/components/schemas/RecallRemainder"}}
 
     RecallRow:
       type: object
@@ -5690,6 +5701,52 @@ components:
       properties:
         customer: {type: string}
         shipments: {type: integer}
+        totals: {type: array, items: {$ref: "#/components/schemas/RecallTotal"}}
+
+    RecallTotal:
+      type: object
+      required: [item, unit, shipped, returned]
+      properties:
+        item: {type: string}
+        unit: {type: string}
+        shipped: {type: string}
+        returned: {type: string}
+        lot: {type: string, description: "A customer's totals have no lot and no stock."}
+        in_transit: {type: string}
+        on_hand: {type: string}
+
+    RecallReturn:
+      type: object
+      required: [shipment, time, order, customer, item, lot, quantity, unit, key]
+      properties:
+        shipment: {type: string}
+        time: {type: string}
+        order: {type: string}
+        customer: {type: string}
+        item: {type: string}
+        lot: {type: string}
+        quantity: {type: string}
+        unit: {type: string}
+        key: {type: string}
+
+    RecallRemainder:
+      type: object
+      required: [code, lot, item, quantity, unit, document]
+      properties:
+        code: {type: string}
+        lot: {type: string}
+        item: {type: string}
+        quantity: {type: string}
+        unit: {type: string}
+        document: {type: string}
+
+    AnswerNames:
+      type: object
+      description: The names of the codes in the answer. It is absent if no name is known.
+      properties:
+        items: {type: object, additionalProperties: {type: string}}
+        parties: {type: object, additionalProperties: {type: string}}
+        locations: {type: object, additionalProperties: {type: string}}
 
     SearchAnswer:
       type: object
@@ -5699,6 +5756,7 @@ components:
         gaps: {type: array, items: {$ref: "#/components/schemas/AnswerGap"}}
         count: {type: integer}
         rows: {type: array, items: {$ref: "#/components/schemas/SearchRow"}}
+        names: {$ref: "#/components/schemas/AnswerNames"}
 
     SearchRow:
       type: object
@@ -5706,7 +5764,7 @@ components:
       properties:
         collection: {type: string}
         key: {type: string}
-        match: {type: string, enum: [key, index, prefix]}
+        match: {type: string, enum: [key, index, prefix, field, rejected]}
         index: {type: string}
         version: {type: integer}
         revision: {type: integer}

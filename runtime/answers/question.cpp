@@ -3,7 +3,13 @@
 #include <algorithm>
 #include <charconv>
 
-#include "runtime/integration/hub/usable_index.hpp"
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "runtime/answers/missing_messages.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/usable_index.hpp"
+#include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/index_key.hpp"
 
@@ -12,6 +18,9 @@ namespace mainstay::answers {
 using json::Value;
 
 namespace {
+
+constexpr Gap stopped_gap{"stopped_sources", "Messages are not arriving from these sources"};
+constexpr Gap letters_gap{"dead_letters", "These rejected messages may change the answer"};
 
 // Undoes integration::key_part(), unless that has shortened the key.
 std::string unescaped_key(std::string_view part) {
@@ -54,6 +63,61 @@ void Question::then_scan(std::string collection, Visit visit) {
                         });
     return after.empty();
   });
+}
+
+void Question::then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit) {
+  then([this, take = std::move(visit), adapter = std::string{}, after = std::string{}]() mutable {
+    const char* letters = integration::hub::letters;
+    const auto collection = view().find_collection(letters);
+    if (!collection) return true;
+    std::string key;
+    if (const auto index = index_of(letters, "open"))
+      view().scan_index(collection->id, *index, std::string{adapter}, after,
+                        [&](std::string_view value, std::string_view next) {
+                          adapter = value;
+                          key = next;
+                          return false;
+                        });
+    else
+      view().scan_records(letters, "", after, [&key](std::string_view next, const record::Record&) {
+        key = next;
+        return false;
+      });
+    if (key.empty()) return true;
+    after = key;
+    const auto stored = view().find_record(letters, key);
+    if (!stored || stored->tombstone) return false;
+    spend(parse_cost_factor * stored->value.size());
+    const Raw letter{stored->value.view()};
+    if (letter["direction"].text() == "in" && letter["open"].is_string()) take(key, letter);
+    return false;
+  });
+}
+
+// A token that may not read the hub's rows learns only which of its own collections are affected.
+void Question::then_check_sources(std::vector<std::string> collections,
+                                  const std::set<std::string>& subjects) {
+  std::erase_if(collections, [this](const std::string& name) { return !asker_.may_see(name); });
+  then([this, collections] {
+    for (const std::string& adapter : stopped_sources(view(), asker_.now))
+      for (const std::string& collection : collections)
+        if (may_write(asker_.adapters.get(), adapter, "", collection))
+          add_gap(stopped_gap, asker_.may_see(integration::hub::adapters) ? adapter : collection);
+    return true;
+  });
+  if (MUTANT(rule_letters_leave_no_gap)) return;
+  then_scan_letters(
+      [this, collections, words = Subjects{subjects}](const std::string& key, Raw letter) {
+        const std::string adapter = letter["adapter"].text(), type = letter["type"].text();
+        const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
+          return may_write(asker_.adapters.get(), adapter, type, name);
+        });
+        if (affected == collections.end() || !words.may_concern(letter)) return;
+        if (asker_.may_see(integration::hub::letters))
+          add_gap(letters_gap, key, letter["trace"].text());
+        else
+          add_gap(letters_gap, *affected);
+      });
 }
 
 bool Question::spend(std::size_t cost) {
@@ -128,8 +192,9 @@ void Question::add_row(const Value& row) {
   if (error_) return;
   const std::size_t before = rows_.size() + sheet_.bytes();
   if (asker_.wants_csv) {
-    sheet_.add(row);
+    sheet_.add(asker_.wants_name_columns ? names_.beside_codes(view(), row) : row);
   } else {
+    note_names(row);
     if (count_++ != 0) rows_ += ',';
     json::append_text(rows_, row);
   }
@@ -140,14 +205,19 @@ void Question::add_row(const Value& row) {
              "the answer would exceed 32 MiB. Add a filter, or use `mainstay export`"});
 }
 
-void Question::add_gap(const Gap& gap, std::string_view name) {
+void Question::add_gap(const Gap& gap, std::string_view name, std::string_view detail) {
   constexpr std::size_t names_max = 20;
   Found& found = gaps_[gap.code];
   found.text = gap.text;
-  if (found.names.size() < names_max)
-    found.names.emplace(name);
-  else if (!found.names.contains(std::string{name}))
+  if (found.names.size() == names_max && !found.names.contains(std::string{name})) {
     found.has_more = true;
+    return;
+  }
+  std::set<std::string>& details = found.names[std::string{name}];
+  if (details.size() == names_max)
+    found.has_more = true;
+  else if (!detail.empty())
+    details.emplace(detail);
 }
 
 std::string Question::body() const {
@@ -156,8 +226,9 @@ std::string Question::body() const {
   for (const auto& [code, found] : gaps_) {
     json::Array names;
     std::string sentence = found.text;
-    for (const std::string& name : found.names) {
+    for (const auto& [name, details] : found.names) {
       sentence.append(names.empty() ? ": " : ", ").append(name);
+      if (!details.empty()) sentence += fmt::format(" ({})", fmt::join(details, "; "));
       names.push_back(string_value(name));
     }
     sentence += found.has_more ? " and others." : ".";
@@ -171,6 +242,8 @@ std::string Question::body() const {
                               {"gaps", Value::array(std::move(gaps))},
                               {"count", Value::number(count_)}});
   for (const auto& [name, value] : fields_.members()) head.set(name, value);
+  if (Value names = names_.found(); names.is(json::Type::object))
+    head.set("names", std::move(names));
   std::string out = json::to_text(head);
   out.back() = ',';
   out.append("\"rows\":[").append(rows_).append("]}");

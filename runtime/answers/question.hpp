@@ -16,11 +16,18 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/answers/code_names.hpp"
+#include "runtime/answers/raw.hpp"
 #include "runtime/answers/sheet.hpp"
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
+#include "runtime/base/time.hpp"
 #include "runtime/record/state.hpp"
+
+namespace mainstay::integration {
+struct Definitions;
+}  // namespace mainstay::integration
 
 namespace mainstay::answers {
 
@@ -33,6 +40,9 @@ inline constexpr std::size_t kept_bytes_max = 256U << 20U;
 struct Asker {
   std::function<bool(std::string_view collection)> may_see;
   bool wants_csv = false;
+  bool wants_name_columns = false;
+  WallTime now = {};
+  std::shared_ptr<const integration::Definitions> adapters = {};  // Those of this node, or null.
 };
 
 // A reason why an answer is partial.
@@ -72,6 +82,12 @@ class Question {
       return next == items.size();
     });
   }
+  // Visits the open dead letters of inbound messages, whatever the asker's rights.
+  void then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit);
+  // Makes the answer partial if a source of these collections has stopped, or has a dead letter
+  // that may concern one of the subjects. Without subjects, each of their letters counts.
+  void then_check_sources(std::vector<std::string> collections,
+                          const std::set<std::string>& subjects);
 
   // The remaining functions are for the steps.
   const record::StateReader& view() const { return *view_; }
@@ -95,16 +111,20 @@ class Question {
   void add_row(const json::Value& row);
   // Sets a field of the JSON answer. `count` defaults to the number of rows.
   void set(std::string name, json::Value value) { fields_.set(std::move(name), std::move(value)); }
-  void add_gap(const Gap& gap, std::string_view name);
+  // `detail` appears only in the gap's text.
+  void add_gap(const Gap& gap, std::string_view name, std::string_view detail = {});
+  // Adds the names of the codes in rows that do not pass through add_row().
+  void note_names(const json::Value& rows) { names_.note(view(), rows); }
 
  private:
   struct Found {
     std::string text;
-    std::set<std::string> names;
+    std::map<std::string, std::set<std::string>> names;  // Each has its details.
     bool has_more = false;
   };
 
   Asker asker_;
+  CodeNames names_{asker_.may_see};
   std::deque<std::function<bool()>> steps_;
   const record::StateReader* view_ = nullptr;
   std::size_t budget_ = 0, kept_ = 0, count_ = 0;

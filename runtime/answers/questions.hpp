@@ -21,6 +21,7 @@ struct StockQuery {
   std::string at, zone;  // An empty `at` asks for the current stock.
   bool by_commit_time = false;
   bool all_locations = false;
+  bool in_base_units = false;
 };
 Result<QuestionPtr> ask_stock(Asker asker, StockQuery query);
 
@@ -29,10 +30,12 @@ struct OrderQuery {
   std::optional<bool> open;
   std::size_t limit = SIZE_MAX;
   bool only_count = false;
+  std::string key, today;  // The default of `today` is the date in UTC.
+  std::optional<bool> overdue;
 };
 Result<QuestionPtr> ask_orders(Asker asker, OrderQuery query);
 
-QuestionPtr ask_recall(Asker asker, std::string lot);
+QuestionPtr ask_recall(Asker asker, const std::string& lot);
 
 // `limit` applies to each collection.
 QuestionPtr ask_search(Asker asker, const std::string& number, std::size_t limit);

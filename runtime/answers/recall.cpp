@@ -1,12 +1,14 @@
-// The shipments and customers that received a lot, or anything that was made of it. One pass over
-// the production records and the ledger builds a graph of lots and production orders, so the cost
-// does not depend on the number of production stages.
+// The shipments and customers that received a lot, or anything that was made of it. LotTrace finds
+// the lots, and this file compares their moves with the shipments.
 #include <algorithm>
-#include <unordered_map>
-#include <unordered_set>
 
-#include "runtime/answers/moves.hpp"
+#include <fmt/format.h>
+
+#include "runtime/answers/lot_trace.hpp"
 #include "runtime/answers/questions.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/canonical/copies.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
 
 namespace mainstay::answers {
 
@@ -14,317 +16,374 @@ namespace {
 
 using json::Value;
 
-// The first letter of a node tells its kind. An empty node is one that the records do not name.
-std::string lot_node(const std::string& lot) {
-  return lot.empty() || lot == "-" ? "" : "L" + lot;
-}
-std::string job_node(const std::string& order) {
-  return order.empty() ? "" : "J" + order;
+constexpr Gap unlisted_gap{"unlisted_deliveries",
+                           "More of these lots went to customers than the shipments list"};
+
+Value sum_value(const Decimal& sum) {
+  return quantity_value(rounded_sum(sum));
 }
 
-class Recall final : public Question {
+// A value on which all records agree, or "".
+std::string only_one_of(const std::set<std::string>& values) {
+  return values.size() == 1 ? *values.begin() : "";
+}
+
+class Recall final : public LotTrace {
  public:
-  Recall(Asker who, std::string lot) : Question{std::move(who)}, lot_{std::move(lot)} {
+  Recall(Asker who, const std::string& lot) : LotTrace{std::move(who), lot} {
     set_columns({"shipment", "status", "shipped_at", "order", "customer", "item", "lot", "quantity",
                  "unit", "collection", "key"});
-    scan("locations", &Recall::take_location);
-    scan("production_orders", &Recall::take_job);
-    scan("production_reports", &Recall::take_report);
-    scan("stock_moves", &Recall::take_move);
-    reach("L" + lot_);
-    then_each(queue_, [this](const std::string& node) { follow(node); });
-    scan("shipments", &Recall::take_shipment);
-    then_each(departures_, [this](const auto& one) { take_departure(one.first, one.second); });
-    then_each(unnamed_, [this](const Delivery& one) {
-      if (Decimal{} < surplus_[one.lot]) deliveries_.push_back(one);
+    then_scan("shipments", [this](std::string_view key, const record::Record& stored) {
+      if (!integration::may_be_copy(stored.value.view())) return take_shipment(key, stored, {});
+      keep(key.size());
+      possible_copies_.emplace_back(key);
     });
+    then_each(possible_copies_, [this](const std::string& key) { take_possible_copy(key); });
     then([this] {
+      check_lines_without_lot();
+      return true;
+    });
+    then_each(trace().lots, [this](const std::string& reached) { balance(reached); });
+    then([this] {
+      plan_customers();
       plan_rows();
       return true;
     });
   }
 
  private:
-  struct Delivery {
-    std::string shipment, status, time, order, customer, item, lot, unit, collection, key;
-    std::optional<Decimal> quantity;
-
-    bool has_left() const { return status == "shipped" || status == "delivered"; }
+  enum class Kind : std::uint8_t { line, move, returned };
+  struct Entry {
+    Kind kind;
+    const std::string* lot;
+    Flow* flow;
+  };
+  struct Customer {
+    std::set<std::string> shipments;
+    std::map<std::pair<std::string, std::string>, Totals> totals;  // By item and unit.
+  };
+  // What the records with one number say.
+  struct Parties {
+    std::set<std::string> customers, orders;
   };
 
-  void scan(const char* collection, void (Recall::*take)(std::string_view, Raw)) {
-    then_scan(collection, [this, take](std::string_view key, const record::Record& record) {
-      (this->*take)(key, Raw{record.value.view()});
-    });
-  }
-
-  void link(const std::string& from, const std::string& to) {
-    is_known_ = is_known_ || from == queue_.front() || to == queue_.front();
-    if (!from.empty() && made_into_[from].insert(to).second) keep(from.size() + to.size());
-  }
-
-  void note_item(const std::string& node, const std::string& item) {
-    if (!node.empty() && items_of_[node].insert(item).second) keep(node.size() + item.size());
-  }
-
-  void take_location(std::string_view key, Raw location) {
-    keep(key.size());
-    locations_.add(location);
-  }
-
-  void take_job(std::string_view, Raw order) {
-    const std::string job = job_node(order["order"].text()), made = lot_node(order["lot"].text());
-    link(job, made);
-    note_item(made, order["item"].text());
-    note_item(job, order["item"].text());
-    order["inputs"].items([&](Raw input) { link(lot_node(input["lot"].text()), job); });
-  }
-
-  // Material may be reported before the lot that it goes into, so it counts for the whole order.
-  void take_report(std::string_view, Raw report) {
-    const std::string job = job_node(report["order"].text()), made = lot_node(report["lot"].text());
-    link(job, made);
-    if (const auto items = items_of_.find(job); items != items_of_.end())
-      for (const std::string& item : items->second) note_item(made, item);
-    report["consumed"].items(
-        [&](Raw input) { link(lot_node(input["lot"].text()), job.empty() ? made : job); });
-  }
-
-  void take_move(std::string_view id, Raw entry) {
-    move_.read(entry.source());
-    if (const Raw undone = move_.field("reverses"); undone.is_string()) {
-      keep(id.size());
-      reversed_.insert(undone.text());
-      return;
-    }
-    const std::string from = lot_node(move_.dimension("from", "lot"));
-    const std::string to = lot_node(move_.dimension("to", "lot"));
-    is_known_ = is_known_ || from == queue_.front();
-    if (from != to) link(from, to);
-    const std::string item = move_.dimension("to", "item");
-    note_item(to, item);
-    std::string reason, job, shipment;
-    move_.field("data").fields([&](std::string_view name, Raw value) {
-      if (name == "shipment") shipment = value.text();
-      if (name == "reason") reason = value.text();
-      if (name == "production_order") job = job_node(value.text());
-    });
-    const std::string target = locations_.type_of(move_.dimension("to", "location"));
-    if (reason == "ship" || target == "customer" ||
-        (!shipment.empty() && reason.empty() && target.empty())) {
-      keep(id.size());
-      departures_.emplace_back(to.empty() ? from : to, id);
-      if (!departures_.back().first.empty() && lot_in_ledger_.insert(shipment + '\0' + item).second)
-        keep(shipment.size() + item.size());
-    }
-    if (reason == "consumption" || target == "production")
-      link(from, job);
-    else if (reason == "production" ||
-             (reason.empty() && !job.empty() &&
-              locations_.type_of(move_.dimension("from", "location")) == "production"))
-      link(job, to);
-  }
-
-  void reach(const std::string& node) {
-    if (!node.empty() && reached_.insert(node).second) queue_.push_back(node);
-  }
-
-  bool leads_to(const std::string& node, char kind) {
-    return std::ranges::any_of(made_into_[node],
-                               [kind](const std::string& next) { return next.starts_with(kind); });
-  }
-
-  void follow(const std::string& node) {
-    reached_items_.merge(items_of_[node]);
-    for (const std::string& next : made_into_[node]) {
-      reach(next);
-      const bool is_lost =
-          next.empty() ? !leads_to(node, 'J') : next[0] == 'J' && !leads_to(next, 'L');
-      if (is_lost && node[0] == 'L')
-        add_gap({"untraced_lots", "These lots went into a product whose lot is not recorded"},
-                node.substr(1));
-    }
-  }
-
-  void count_surplus(const std::string& lot, const Decimal& quantity) {
-    Decimal& surplus = surplus_[lot];
-    surplus = surplus.plus(quantity).value_or(surplus);
-  }
-
-  // If neither a line nor the ledger names the lot, it may be any lot of the item.
-  void check_line_without_lot(Raw shipment, Raw line) {
-    const std::string item = line["item"].text();
-    if (!reached_items_.contains(item)) return;
-    Delivery one;
-    one.shipment = shipment["shipment"].text();
-    one.status = shipment["status"].text();
-    const auto shipped = Decimal::parse(line["shipped"].text());
-    if (!one.has_left() || (shipped && shipped->is_zero())) return;
-    if (!lot_in_ledger_.contains(one.shipment + '\0' + item))
-      add_gap({"shipments_without_lot", "These shipments have an affected item without a lot"},
-              one.shipment);
-  }
-
-  void take_shipment(std::string_view key, Raw shipment) {
-    std::optional<Delivery> head;
+  // `counted` has the items that the shipment's original accounts for.
+  void take_shipment(std::string_view key, const record::Record& stored,
+                     const std::set<std::string>& counted) {
+    const Raw shipment{stored.value.view()};
+    std::optional<Flow> head;
     shipment["lines"].items([&](Raw line) {
-      const std::string lot = line["lot"].text();
-      if (lot_node(lot).empty()) check_line_without_lot(shipment, line);
-      if (!reached_.contains("L" + lot)) return;
-      is_known_ = true;
-      if (!head) {
-        head.emplace();
-        head->shipment = shipment["shipment"].text();
-        head->status = shipment["status"].text();
-        head->time = shipment["shipped_at"].text();
-        head->order = shipment["order"].text();
-        head->customer = shipment["customer"].text();
-        head->collection = "shipments";
-        head->key = key;
-      }
-      Delivery one = *head;
-      if (one.status == "cancelled") return;
-      if (line["order"].is_string()) one.order = line["order"].text();
-      one.item = line["item"].text();
-      one.lot = lot;
-      one.unit = line["unit"].text();
-      for (const char* name : {"requested", "picked", "shipped"})
-        if (const auto quantity = Decimal::parse(line[name].text())) one.quantity = *quantity;
-      if (one.has_left()) {
-        documented_.emplace(one.shipment, lot);
-        count_surplus(lot, one.quantity.value_or(Decimal{}).negated());
-      }
-      keep(sizeof one);
+      const std::string lot = named_lot(line["lot"].text());
+      const auto book = trace().books.find(lot);
+      if (book == trace().books.end() && !lot.empty()) return;
+      trace().is_known = trace().is_known || !lot.empty();
+      if (!head) head = head_of(key, shipment);
+      const std::string item = line["item"].text();
+      if (head->status == "cancelled" || counted.contains(item)) return;
+      if (lot.empty()) return note_line_without_lot(*head, item, line);
+      trace().items.insert(item);
+      Flows& flows =
+          integration::has_left(head->status) ? book->second.delivered : book->second.waiting;
+      convert(flows.emplace_back(line_of(*head, line)), stored);
+      keep(sizeof(Flow));
       spend(parse_cost_factor * row_cost);
-      deliveries_.push_back(std::move(one));
     });
+  }
+
+  static Flow head_of(std::string_view key, Raw shipment) {
+    Flow head;
+    head.key = key;
+    shipment.fields([&head](std::string_view name, Raw value) {
+      if (name == "shipment") head.document = value.text();
+      if (name == "status") head.status = value.text();
+      if (name == "shipped_at") head.time = value.text();
+      if (name == "order") head.order = value.text();
+      if (name == "customer") head.customer = value.text();
+    });
+    return head;
+  }
+
+  // One truck can carry the orders of several customers, so a line's own order decides.
+  static Flow line_of(Flow flow, Raw line) {
+    if (const std::string order = line["order"].text(); !order.empty() && order != flow.order) {
+      flow.order = order;
+      flow.customer.clear();
+    }
+    flow.item = line["item"].text();
+    flow.stated_unit = line["unit"].text();
+    for (const char* name : {"shipped", "picked", "requested"})
+      if (const auto quantity = Decimal::parse(line[name].text())) {
+        flow.stated = *quantity;
+        break;
+      }
+    return flow;
+  }
+
+  // If neither a line nor the ledger names the lot, it may be any lot of the item. A later shipment
+  // can still show that the item is affected.
+  void note_line_without_lot(const Flow& head, const std::string& item, Raw line) {
+    constexpr std::size_t numbers_max = 21;  // One more than a gap names.
+    std::set<std::string>& numbers = without_lot_[item];
+    if (numbers.size() == numbers_max || !integration::has_left(head.status)) return;
+    const auto shipped = Decimal::parse(line["shipped"].text());
+    if ((shipped && shipped->is_zero()) || graph().has_lot_for(head.document, item)) return;
+    if (numbers.insert(head.document).second) keep(head.document.size());
+  }
+
+  void check_lines_without_lot() {
+    for (const std::string& item : trace().items)
+      for (const std::string& number : without_lot_[item])
+        add_gap({"shipments_without_lot", "These shipments have an affected item without a lot"},
+                number);
+  }
+
+  // The lines of the ERP's copy count only where they know lots that the original lacks.
+  void take_possible_copy(const std::string& key) {
+    const auto stored = view().find_record("shipments", key);
+    if (!stored || stored->tombstone) return;
+    spend(stored->value.size());
+    bool has_item = false, has_lot = false;
+    Raw{stored->value.view()}["lines"].items([&](Raw line) {
+      has_item = has_item || trace().items.contains(line["item"].text());
+      has_lot = has_lot || trace().books.contains(line["lot"].text());
+    });
+    if (!has_item && !has_lot) return take_shipment(key, *stored, {});
+    integration::Fact copy{key, read("shipments", key)};
+    copy.at = integration::fact_time(copy.value, *stored);
+    const auto original = integration::original_of(view(), "shipments", key, copy.value);
+    if (!original) return take_shipment(key, *stored, {});
+    const std::string number = text_of(original->value, "shipment");
+    originals_[key.substr(0, key.find('/') + 1) + text_of(copy.value, "shipment")] = number;
+    keep(key.size() + number.size());
+    std::set<std::string> counted;
+    for (const Value& line : items_at(original->value, "lines")) {
+      const std::string lot = named_lot(text_of(line, "lot")), item = text_of(line, "item");
+      has_lot = has_lot || trace().books.contains(lot);
+      if (!lot.empty() || graph().has_lot_for(number, item)) counted.insert(item);
+    }
+    if (!has_lot) return;
+    if (!integration::copy_agrees("shipments", *original, copy, units()))
+      add_gap({"differing_copies", "These documents differ from their copies in the ERP"},
+              original->key, key);
+    take_shipment(key, *stored, counted);
   }
 
   // The ledger also knows of shipments whose document is late, is purged or names no lots.
-  void take_departure(const std::string& node, const std::string& id) {
-    if (!reached_.contains(node) || reversed_.contains(id)) return;
-    const auto entry = view().find_record("stock_moves", id);
-    if (!entry) return;
-    spend(parse_cost_factor * row_cost);
-    move_.read(entry->value.view());
-    const Raw data = move_.field("data");
-    Delivery one;
-    one.shipment = data["shipment"].text();
-    one.lot = node.substr(1);
-    const bool is_documented = documented_.contains({one.shipment, one.lot});
-    if (is_documented || one.shipment.empty()) count_surplus(one.lot, move_.quantity());
-    if (is_documented) return;
-    overtaken_.emplace(one.shipment, one.lot);
-    one.status = "shipped";
-    one.time = data["time"].text();
-    one.order = data["order"].text();
-    one.item = move_.dimension("to", "item");
-    one.unit = move_.dimension("to", "unit");
-    one.quantity = move_.quantity();
-    one.collection = "stock_moves";
-    one.key = id;
-    keep(sizeof one);
-    (one.shipment.empty() ? unnamed_ : deliveries_).push_back(std::move(one));
+  void balance(const std::string& lot) {
+    DeliveryBook& book = trace().books[lot];
+    for (Flows* flows : {&book.departures, &book.corrections, &book.returns, &book.delivered})
+      for (Flow& flow : *flows) {
+        spend(row_cost);
+        const auto original =
+            originals_.find(flow.key.substr(0, flow.key.find('/') + 1) + flow.document);
+        if (original != originals_.end()) flow.document = original->second;
+      }
+    for (const Flow& excess : book.balance()) add_remainder(unlisted_gap, lot, excess);
+    // Next to a line without moves, a move without a line may be the same delivery.
+    const bool has_unmoved = std::ranges::any_of(book.delivered, has_rest);
+    if (has_unmoved || !book.departures.empty()) matches_ledger_ = false;
+    for (Flows* flows : {&book.delivered, &book.waiting})
+      for (Flow& flow : *flows) entries_.push_back({Kind::line, &lot, &flow});
+    for (Flow& flow : book.departures) {
+      if (flow.document.empty() && (flow.order.empty() || has_unmoved))
+        add_remainder(unlisted_gap, lot, flow);
+      entries_.push_back({Kind::move, &lot, &flow});
+    }
+    for (Flow& flow : book.returns) entries_.push_back({Kind::returned, &lot, &flow});
   }
 
-  // Fills in the deliveries that lack a customer from the document that has their `number`. A
-  // number that several systems use tells nothing.
-  void plan_lookup(const char* collection, const char* field, std::string Delivery::*number) {
-    const auto found = std::make_shared<std::map<std::string, std::vector<Delivery>>>();
-    then([this, found, number] {
-      for (const Delivery& one : deliveries_)
-        if (one.customer.empty() && !(one.*number).empty()) found->try_emplace(one.*number);
-      return true;
+  // A missing customer comes from the order, or else from the shipment's header if that is about
+  // the same order. A number that several systems use for different customers tells nothing.
+  void plan_customers() {
+    for (const Entry& entry : entries_) {
+      if (!entry.flow->customer.empty()) continue;
+      unknown_[entry.flow->document].push_back(entry.flow);
+      of_orders_.try_emplace(entry.flow->order);
+    }
+    if (unknown_.empty()) return;
+    then_scan("shipments", [this](std::string_view key, const record::Record& stored) {
+      note_parties(key, Raw{stored.value.view()});
     });
-    then_scan(collection, [found, field](std::string_view, const record::Record& record) {
-      const Raw document{record.value.view()};
-      const auto at = found->find(document[field].text());
-      if (at == found->end() || at->second.size() > 1) return;
-      Delivery& known = at->second.emplace_back();
-      known.customer = document["customer"].text();
-      known.order = document["order"].text();
+    then_scan("orders", [this](std::string_view, const record::Record& stored) {
+      const Raw order{stored.value.view()};
+      if (const auto at = of_orders_.find(order["order"].text());
+          at != of_orders_.end() && !at->first.empty())
+        at->second.insert(order["customer"].text());
     });
-    then([this, found, number] {
-      for (Delivery& one : deliveries_) {
-        const auto at = found->find(one.*number);
-        if (!one.customer.empty() || at == found->end() || at->second.size() != 1) continue;
-        one.customer = at->second.front().customer;
-        if (one.order.empty()) one.order = at->second.front().order;
+    then_each(entries_, [this](const Entry& entry) {
+      Flow& flow = *entry.flow;
+      if (!flow.customer.empty()) return;
+      const Parties& said = of_shipments_[&flow];
+      if (flow.order.empty()) flow.order = only_one_of(said.orders);
+      const std::set<std::string>& ordering = of_orders_[flow.order];
+      flow.customer = only_one_of(ordering);
+      if (flow.customer.empty()) flow.customer = only_one_of(said.customers);
+    });
+  }
+
+  void note_parties(std::string_view key, Raw shipment) {
+    const auto flows = unknown_.find(shipment["shipment"].text());
+    if (flows == unknown_.end() || flows->first.empty()) return;
+    const Flow head = head_of(key, shipment);
+    std::map<std::string, std::set<std::string>> orders;  // By item.
+    shipment["lines"].items(
+        [&](Raw line) { orders[line["item"].text()].insert(line_of(head, line).order); });
+    for (const Flow* flow : flows->second) {
+      const bool is_line = flow->from.empty();
+      if (is_line && flow->key != key) continue;
+      std::set<std::string> own =
+          flow->order.empty() && !is_line ? orders[flow->item] : std::set{flow->order};
+      if (own.empty()) own.insert(head.order);
+      Parties& said = of_shipments_[flow];
+      for (const std::string& order : own) {
+        of_orders_.try_emplace(order);
+        said.orders.insert(order);
+        const bool is_of_head = head.order.empty() ? own.size() == 1 : head.order == order;
+        said.customers.insert(is_of_head ? head.customer : "");
       }
-      return true;
-    });
+    }
+  }
+
+  // A purge does not matter if the ledger has the lots' whole life, and agrees with what is left.
+  void check_purges() {
+    const bool is_booked = trace().remainders.empty() &&
+                           std::ranges::all_of(trace().lots, [this](const std::string& lot) {
+                             return graph().lot(lot).begins_in_ledger;
+                           });
+    if (!is_booked || !matches_ledger_ || !graph().books_lots_to(Side::customer, trace().items))
+      check_purged("shipments");
+    if (!is_booked || trace().has_issues || !graph().books_lots_to(Side::production, trace().items))
+      for (const char* name : {"production_orders", "production_reports"}) check_purged(name);
   }
 
   void plan_rows() {
-    for (const char* name : {"production_orders", "production_reports", "shipments"})
-      check_purged(name);
-    if (std::ranges::any_of(deliveries_,
-                            [](const Delivery& one) { return one.customer.empty(); })) {
-      plan_lookup("shipments", "shipment", &Delivery::shipment);
-      plan_lookup("orders", "order", &Delivery::order);
-    }
-    then_each(deliveries_, [this](const Delivery& one) { list(one); });
     then([this] {
-      json::Array lots, customers;
-      for (const std::string& node : queue_)
-        if (node[0] == 'L') lots.push_back(string_value(node.substr(1)));
-      for (const auto& [customer, shipments] : customers_)
-        customers.push_back(Value::object({{"customer", string_value(customer)},
-                                           {"shipments", Value::number(shipments.size())}}));
-      if (!is_known_ && asker().wants_csv)
-        add_gap({"unknown_lot", "No record names this lot"}, lot_);
-      set("known", Value::boolean(is_known_));
-      set("lots", Value::array(std::move(lots)));
-      set("customers", Value::array(std::move(customers)));
+      check_purges();
+      std::ranges::stable_sort(
+          entries_, {}, [](const Entry& entry) { return std::tie(entry.kind, entry.flow->key); });
       return true;
     });
+    then_each(entries_, [this](const Entry& entry) { list(entry); });
+    then([this] {
+      sum_up();
+      return true;
+    });
+    std::set<std::string> shipments{trace().lots.begin(), trace().lots.end()}, jobs = shipments;
+    for (const Entry& entry : entries_) shipments.insert(entry.flow->document);
+    jobs.merge(trace().jobs);
+    then_check_sources({"production_orders", "production_reports", "stock_moves"}, jobs);
+    then_check_sources({"shipments"}, shipments);
   }
 
-  void list(const Delivery& one) {
-    if (!one.has_left() && overtaken_.contains({one.shipment, one.lot})) return;
-    const std::string& name = one.shipment.empty() ? one.key : one.shipment;
-    if (one.has_left() && one.customer.empty())
-      add_gap({"unknown_customers", "No stored record names the customer of these shipments"},
-              name);
-    else if (one.has_left())
-      customers_[one.customer].insert(name);
-    add_row(Value::object(
-        {{"shipment", string_value(one.shipment)},
-         {"status", string_value(one.status)},
-         {"shipped_at", string_value(one.time)},
-         {"order", string_value(one.order)},
-         {"customer", string_value(one.customer)},
-         {"item", string_value(one.item)},
-         {"lot", string_value(one.lot)},
-         {"quantity", one.quantity ? quantity_value(*one.quantity) : string_value("")},
-         {"unit", string_value(one.unit)},
-         {"collection", string_value(one.collection)},
-         {"key", string_value(one.key)}}));
+  void count(const Entry& entry, const Decimal& amount) {
+    const Flow& flow = *entry.flow;
+    const bool is_return = entry.kind == Kind::returned;
+    const auto total = is_return ? &Totals::returned : &Totals::shipped;
+    add_to(trace().totals[{flow.item, *entry.lot, flow.unit}].*total, amount);
+    const std::string& name = flow.document.empty() ? flow.key : flow.document;
+    if (!flow.customer.empty()) {
+      Customer& customer = customers_[flow.customer];
+      add_to(customer.totals[{flow.item, flow.unit}].*total, amount);
+      if (!is_return) customer.shipments.insert(name);
+    } else if (!is_return) {
+      add_gap({"unknown_customers", "No stored record names the customer of these shipments"}, name,
+              sum_value(amount).text() + " " + flow.unit);
+    }
   }
 
-  const std::string lot_;
-  bool is_known_ = false;
-  Locations locations_;
-  Move move_;
-  std::unordered_map<std::string, std::set<std::string>> made_into_, items_of_;
-  std::set<std::string> reached_items_;
-  std::unordered_set<std::string> lot_in_ledger_;  // Each is a shipment, a zero byte and an item.
-  std::unordered_set<std::string> reached_, reversed_;
-  std::deque<std::string> queue_;  // The reached nodes in order, starting with the lot.
-  // The lot's node and the ID of each move to a customer.
-  std::deque<std::pair<std::string, std::string>> departures_;
-  // The shipments and lots that have left by their documents, and those that only the ledger shows.
-  std::set<std::pair<std::string, std::string>> documented_, overtaken_;
-  // A move that names no shipment is listed only if more of its lot left than the documents show.
-  std::deque<Delivery> deliveries_, unnamed_;
-  std::map<std::string, Decimal> surplus_;
-  std::map<std::string, std::set<std::string>> customers_;  // Each has its shipments.
+  void list(const Entry& entry) {
+    const Flow& flow = *entry.flow;
+    const bool is_whole = entry.kind == Kind::line || flow.rest == flow.amount;
+    if (integration::has_left(flow.status)) count(entry, is_whole ? flow.amount : flow.rest);
+    const Value stated = flow.stated ? quantity_value(*flow.stated) : string_value("");
+    Value row = Value::object(
+        {{"shipment", string_value(flow.document)},
+         {"status", string_value(flow.status)},
+         {entry.kind == Kind::returned ? "time" : "shipped_at", string_value(flow.time)},
+         {"order", string_value(flow.order)},
+         {"customer", string_value(flow.customer)},
+         {"item", string_value(flow.item)},
+         {"lot", string_value(*entry.lot)},
+         {"quantity", is_whole ? stated : sum_value(flow.rest)},
+         {"unit", string_value(is_whole ? flow.stated_unit : flow.unit)},
+         {"collection", string_value(entry.kind == Kind::line ? "shipments" : "stock_moves")},
+         {"key", string_value(flow.key)}});
+    if (entry.kind != Kind::returned) return add_row(row);
+    for (const char* name : {"status", "collection"}) row.erase(name);
+    returns_.push_back(std::move(row));
+  }
+
+  static Value totals_row(const std::string& item, const std::string& unit, const Totals& totals) {
+    return Value::object({{"item", string_value(item)},
+                          {"unit", string_value(unit)},
+                          {"shipped", sum_value(totals.shipped)},
+                          {"returned", sum_value(totals.returned)}});
+  }
+
+  void set_list(const char* name, json::Array rows) {
+    Value list = Value::array(std::move(rows));
+    note_names(list);
+    set(name, std::move(list));
+  }
+
+  void sum_up() {
+    json::Array lots, customers, totals, remainders;
+    for (const std::string& lot : trace().lots) lots.push_back(string_value(lot));
+    for (const auto& [code, customer] : customers_) {
+      json::Array own;
+      for (const auto& [goods, sums] : customer.totals)
+        own.push_back(totals_row(goods.first, goods.second, sums));
+      customers.push_back(Value::object({{"customer", string_value(code)},
+                                         {"shipments", Value::number(customer.shipments.size())},
+                                         {"totals", Value::array(std::move(own))}}));
+    }
+    for (const auto& [goods, sums] : trace().totals) {
+      const auto& [item, lot, unit] = goods;
+      Value& row = totals.emplace_back(totals_row(item, unit, sums));
+      row.set("lot", string_value(lot));
+      row.set("in_transit", sum_value(sums.in_transit));
+      row.set("on_hand", sum_value(sums.on_hand));
+    }
+    for (const auto& [place, rest] : trace().remainders) {
+      const auto& [gap, lot, document, item, unit] = place;
+      add_gap(*gap, lot,
+              fmt::format("{} {}{}{}", sum_value(rest).text(), unit, document.empty() ? "" : " in ",
+                          document));
+      remainders.push_back(Value::object({{"code", string_value(gap->code)},
+                                          {"lot", string_value(lot)},
+                                          {"item", string_value(item)},
+                                          {"quantity", sum_value(rest)},
+                                          {"unit", string_value(unit)},
+                                          {"document", string_value(document)}}));
+    }
+    if (!trace().is_known && asker().wants_csv)
+      add_gap({"unknown_lot", "No record names this lot"}, trace().lots.front());
+    set("known", Value::boolean(trace().is_known));
+    set("balanced", Value::boolean(trace().has_moves && remainders.empty()));
+    set_list("lots", std::move(lots));
+    set_list("customers", std::move(customers));
+    set_list("totals", std::move(totals));
+    set_list("returns", std::move(returns_));
+    set_list("remainders", std::move(remainders));
+  }
+
+  std::vector<std::string> possible_copies_;
+  std::map<std::string, std::string>
+      originals_;  // Shipment numbers, by the copy's system and number.
+  std::map<std::string, std::set<std::string>> without_lot_;  // Shipment numbers, by item.
+  std::vector<Entry> entries_;
+  bool matches_ledger_ = true;
+  std::map<std::string, std::vector<const Flow*>> unknown_;  // Without a customer, by shipment.
+  std::map<const Flow*, Parties> of_shipments_;
+  std::map<std::string, std::set<std::string>> of_orders_;  // The customers of each order number.
+  std::map<std::string, Customer> customers_;
+  json::Array returns_;
 };
 
 }  // namespace
 
-QuestionPtr ask_recall(Asker asker, std::string lot) {
-  return std::make_shared<Recall>(std::move(asker), std::move(lot));
+QuestionPtr ask_recall(Asker asker, const std::string& lot) {
+  return std::make_shared<Recall>(std::move(asker), lot);
 }
 
 }  // namespace mainstay::answers

@@ -1,10 +1,14 @@
 // Finds records by a business number: in keys, in keys after the system's name, and in indexes.
+// Names, barcodes, lots and rejected messages have no index, so they are found by scanning.
 #include <algorithm>
 
+#include "runtime/answers/missing_messages.hpp"
 #include "runtime/answers/questions.hpp"
+#include "runtime/base/ascii.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/time_state.hpp"
@@ -37,10 +41,45 @@ std::string in_ascii_capitals(std::string_view text) {
   return capitals;
 }
 
+// Also capitalizes U+00E0 to U+00FE, the accented letters of western Europe.
+std::string folded_name(std::string_view name) {
+  std::string folded = in_ascii_capitals(name);
+  for (std::size_t at = 1; at < folded.size(); ++at)
+    if (folded[at - 1] == '\xC3' && folded[at] != '\xBF')
+      folded[at] = static_cast<char>(folded[at] & ~0x20);
+  return folded;
+}
+
+std::string_view without_zeros(std::string_view barcode) {
+  return barcode.substr(std::min(barcode.find_first_not_of('0'), barcode.size()));
+}
+
+bool is_master_data(std::string_view collection) {
+  return collection == "items" || collection == "parties" || collection == "locations";
+}
+
+// These fields are scanned unless they have an index. A slash leads into an object or a list.
+using SearchedFields = std::vector<std::string_view>;
+const std::map<std::string, SearchedFields>& searched_fields() {
+  static const std::map<std::string, SearchedFields> fields{
+      {"items", {"item", "gtin", "description"}},
+      {"locations", {"name"}},
+      {"orders", {"order", "customer", "customer_reference"}},
+      {"parties", {"party", "gln", "name"}},
+      {"production_orders", {"lot", "inputs/lot"}},
+      {"production_reports", {"lot", "consumed/lot"}},
+      {"quality_results", {"lot"}},
+      {"receipts", {"delivery_note", "lines/lot"}},
+      {"shipments", {"order", "tracking", "lines/lot"}},
+      {"stock_moves", {"lot", "from/lot", "to/lot"}},
+      {"stock_observations", {"lot"}}};
+  return fields;
+}
+
 class Search final : public Question {
  public:
   Search(Asker who, const std::string& number, std::size_t limit)
-      : Question{std::move(who)}, spellings_{number}, limit_{limit} {
+      : Question{std::move(who)}, spellings_{number}, name_{folded_name(number)}, limit_{limit} {
     spellings_.insert(in_ascii_capitals(number));
     set_columns({"collection", "key", "match", "index", "version", "revision", "time"});
     then([this] {
@@ -49,19 +88,15 @@ class Search final : public Question {
         return true;
       });
       then([this] {
-        std::ranges::stable_sort(hits_, {}, &Hit::match);
-        // Purged records may share an indexed value, or be all that a system had.
-        if (hits_.empty() || hits_.front().match != Match::key)
-          for (const std::string& collection : searched_) check_purged(collection);
+        plan_scans();
         return true;
       });
-      then_each(hits_, [this](const Hit& hit) { list(hit); });
       return true;
     });
   }
 
  private:
-  enum class Match : std::uint8_t { key, index, prefix };
+  enum class Match : std::uint8_t { key, index, field, rejected, prefix, part };
   struct Hit {
     Match match;
     std::string collection, key, index;
@@ -77,15 +112,90 @@ class Search final : public Question {
       return true;
     });
     then([this, collection] { return search_next_system(collection); });
-    then([this, collection] {
-      std::ranges::stable_sort(found_, {}, &Hit::match);
-      std::set<std::string> keys;
-      for (const Hit& hit : std::exchange(found_, {}))
-        if (keys.insert(hit.key).second && keys.size() <= limit_) hits_.push_back(hit);
-      if (keys.size() > limit_)
-        add_gap({"limit", "These collections have more matches"}, collection);
+  }
+
+  // Scanning all documents is slow, so a number that identifies a sale ends the search. Plain
+  // digits can be a lot as well.
+  bool is_identified() const {
+    return !all_digits(name_) && std::ranges::any_of(hits_, [](const Hit& hit) {
+      return hit.match <= Match::index &&
+             (hit.collection == "orders" || hit.collection == "shipments");
+    });
+  }
+
+  void plan_scans() {
+    const bool scans_documents = !is_identified();
+    for (const std::string& collection : searched_)
+      if (const auto fields = searched_fields().find(collection); fields != searched_fields().end())
+        if (scans_documents || is_master_data(collection)) plan_scan(collection, fields->second);
+    if (asker().may_see(integration::hub::letters))
+      then_scan_letters([this, words = Subjects{spellings_}](const std::string& key, Raw letter) {
+        if (words.are_named_by(letter))
+          add_scanned({Match::rejected, integration::hub::letters, key, ""});
+      });
+    then([this] {
+      std::ranges::stable_sort(hits_, {}, &Hit::match);
+      check_missing();
       return true;
     });
+    then_each(hits_, [this](const Hit& hit) { list(hit); });
+  }
+
+  void plan_scan(const std::string& collection, SearchedFields fields) {
+    std::erase_if(fields, [&](std::string_view field) {
+      return !is_master_data(collection) && index_of(collection, std::string{field});
+    });
+    if (fields.empty()) return;
+    then_scan(collection, [this, collection, fields](std::string_view key,
+                                                     const record::Record& row) {
+      const std::string_view stored = row.value.view();
+      const auto is_in = [stored](std::string_view part) {
+        return stored.find(part) != stored.npos;
+      };
+      if (!is_master_data(collection) && !is_in("\\") && std::ranges::none_of(spellings_, is_in))
+        return;
+      spend(fields.size() * stored.size());
+      for (const std::string_view path : fields)
+        if (const auto match = match_at(Raw{stored}, path))
+          return add_scanned(
+              {*match, collection, std::string{key}, std::string{path.substr(path.find('/') + 1)}});
+    });
+  }
+
+  std::optional<Match> match_at(Raw object, std::string_view path) const {
+    if (const std::size_t slash = path.find('/'); slash != path.npos) {
+      const Raw inner = object[path.substr(0, slash)];
+      auto match = match_at(inner, path.substr(slash + 1));
+      inner.items([&](Raw line) {
+        if (!match) match = match_at(line, path.substr(slash + 1));
+      });
+      return match;
+    }
+    const std::string text = object[path].text();
+    if (text.empty()) return std::nullopt;
+    if (spellings_.contains(text) ||
+        (path == "gtin" && without_zeros(text) == without_zeros(name_)))
+      return Match::field;
+    if (path != "name" && path != "description") return std::nullopt;
+    const std::string name = folded_name(text);
+    if (name.find(name_) == std::string::npos) return std::nullopt;
+    return name == name_ ? Match::field : Match::part;
+  }
+
+  void add_scanned(Hit hit) {
+    if (scanned_[{hit.collection, hit.match}]++ <= limit_) hits_.push_back(std::move(hit));
+  }
+
+  // Purged records may share a value with the hits, unless the number is a document's own.
+  void check_missing() {
+    const auto is_shared = [](const Hit& hit) {
+      return hit.match == Match::field || hit.index == "customer" ||
+             (hit.match == Match::key &&
+              (is_master_data(hit.collection) || hit.collection == "lot_status"));
+    };
+    if (hits_.empty() || hits_.front().match != Match::key || std::ranges::any_of(hits_, is_shared))
+      for (const std::string& collection : searched_) check_purged(collection);
+    if (hits_.empty()) then_check_sources(searched_, spellings_);
   }
 
   void search_keys(const std::string& collection, const std::string& prefix) {
@@ -98,7 +208,7 @@ class Search final : public Question {
           if (!row.tombstone) {
             ++live;
             keep(key.size());
-            found_.push_back(
+            hits_.push_back(
                 {key == prefix ? Match::key : Match::prefix, collection, std::string{key}, ""});
           }
           if (++seen == walked_keys_max) add_gap(unsearched, collection);
@@ -153,7 +263,7 @@ class Search final : public Question {
           const Value document = read(collection, key);
           const Value* field = json::find(document, text_of(declared, "pointer"));
           if (field != nullptr && *field == value)
-            found_.push_back({Match::index, collection, key, index->name});
+            hits_.push_back({Match::index, collection, key, index->name});
           else if (keys.size() > limit_)
             add_gap(unsearched, collection);
         }
@@ -162,9 +272,15 @@ class Search final : public Question {
   }
 
   void list(const Hit& hit) {
-    constexpr const char* matches[] = {"key", "index", "prefix"};
+    constexpr const char* matches[] = {"key", "index", "field", "rejected", "prefix", "field"};
+    std::set<std::string>& keys = listed_[hit.collection];
+    if (!keys.insert(hit.key).second) return;
+    if (keys.size() > limit_)
+      return add_gap({"limit", "These collections have more matches"}, hit.collection);
     const auto row = view().find_record(hit.collection, hit.key);
     if (!row || row->tombstone) return;
+    Value value = read(hit.collection, hit.key);
+    if (hit.match == Match::rejected) value.erase("body");
     const Millis time{static_cast<Millis::rep>(record::read_time_state(view()).time_of(*row))};
     add_row(Value::object({{"collection", string_value(hit.collection)},
                            {"key", string_value(hit.key)},
@@ -173,15 +289,17 @@ class Search final : public Question {
                            {"version", Value::number(row->version)},
                            {"revision", Value::number(row->revision)},
                            {"time", string_value(time_text(WallTime{time}))},
-                           {"value", read(hit.collection, hit.key)}}));
+                           {"value", std::move(value)}}));
   }
 
   std::set<std::string> spellings_;
+  const std::string name_;
   const std::size_t limit_;
   std::vector<Hit> hits_;
   std::vector<std::string> searched_;
+  std::map<std::pair<std::string, Match>, std::size_t> scanned_;  // The number of hits.
+  std::map<std::string, std::set<std::string>> listed_;           // The keys, by collection.
   // These belong to the collection that is being searched.
-  std::vector<Hit> found_;
   std::string after_;
   std::size_t walked_ = 0;
 };

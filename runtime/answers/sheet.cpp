@@ -1,8 +1,10 @@
 #include "runtime/answers/sheet.hpp"
 
 #include <algorithm>
-#include <iterator>
+#include <span>
+#include <utility>
 
+#include "runtime/base/ascii.hpp"
 #include "runtime/base/time_parts.hpp"
 #include "runtime/text/table.hpp"
 
@@ -16,7 +18,10 @@ constexpr std::string_view amount_and_date_fields[] = {
     "end",     "expires",  "good",       "high",     "low",         "open",         "ordered",
     "planned", "price",    "produced",   "quantity", "received_at", "requested",    "rework",
     "scrap",   "shipped",  "shipped_at", "since",    "start",       "time",         "total",
-    "picked",  "received", "put_away",   "expected"};
+    "picked",  "received", "put_away",   "expected", "value"};
+constexpr std::string_view code_fields[] = {
+    "key",  "id",       "item",  "lot",      "location", "order",
+    "line", "shipment", "party", "customer", "supplier", "customer_reference"};
 constexpr std::size_t spreadsheet_digits_max = 15;
 
 void flatten_into(json::Object& out, const std::string& prefix, const json::Value& object) {
@@ -30,8 +35,8 @@ void flatten_into(json::Object& out, const std::string& prefix, const json::Valu
   }
 }
 
-bool is_exact_in_spreadsheet(std::string_view number) {
-  return json::is_number(number) && json::number_of(number).digits.size() <= spreadsheet_digits_max;
+bool is_among(std::span<const std::string_view> fields, std::string_view title) {
+  return std::ranges::count(fields, title.substr(title.rfind('.') + 1)) != 0;
 }
 
 }  // namespace
@@ -43,16 +48,54 @@ json::Value flattened(const json::Value& value) {
   return json::Value::object(std::move(fields));
 }
 
-std::string sheet_cell(std::string_view column, const json::Value& value) {
+SheetColumn::SheetColumn(std::string_view title)
+    : has_amounts_or_dates_{is_among(amount_and_date_fields, title)},
+      has_codes_{is_among(code_fields, title)} {}
+
+bool SheetColumn::can_be_number(const json::Value& value) const {
+  const std::string& number = value.text();
+  if (json::number_of(number).digits.size() > spreadsheet_digits_max) return false;
+  if (value.is(json::Type::number) || has_amounts_or_dates_) return true;
+  // Any other text may be a code, so the spreadsheet must show the same digits.
+  const std::size_t point = number.find('.'), sign = number.starts_with('-') ? 1 : 0;
+  if (has_codes_ && (sign != 0 || point != std::string::npos)) return false;
+  return number.find_first_of("eE") == std::string::npos &&
+         (point == std::string::npos || !number.ends_with('0')) &&
+         !text::as_text_cell(number.substr(0, point).substr(sign)).starts_with('\'');
+}
+
+void SheetColumn::learn(const json::Value& value) {
+  if (protects_numbers_ || !(value.is(json::Type::string) || value.is(json::Type::number))) return;
+  protects_numbers_ =
+      json::is_number(value.text()) ? !can_be_number(value) : is_whole_number(value.text());
+}
+
+std::string SheetColumn::draft(const json::Value& value) const {
   if (value.is(json::Type::null)) return {};
   if (!value.is(json::Type::string) && !value.is(json::Type::number)) return json::to_text(value);
-  const bool is_typed =
-      value.is(json::Type::number) ||
-      std::ranges::find(amount_and_date_fields, column.substr(column.rfind('.') + 1)) !=
-          std::end(amount_and_date_fields);
-  if (is_typed && (is_exact_in_spreadsheet(value.text()) || time_parts_of(value.text())))
-    return value.text();
+  if (json::is_number(value.text())) return (can_be_number(value) ? "" : "'") + value.text();
+  if (has_amounts_or_dates_ && time_parts_of(value.text())) return value.text();
   return text::as_text_cell(value.text());
+}
+
+std::string SheetColumn::finished(std::string draft) const {
+  if (protects_numbers_ && json::is_number(draft)) draft.insert(0, 1, '\'');
+  return draft;
+}
+
+std::string SheetColumn::cell(const json::Value& value) const {
+  return finished(draft(value));
+}
+
+std::string sheet_line(const std::vector<std::string>& cells) {
+  std::string line;
+  for (const std::string& cell : cells) {
+    if (&cell != cells.data()) line += ',';
+    if (cell.empty() && cells.size() > 1) continue;
+    const std::size_t other = cell.find_first_of(";\t");
+    line += text::table_line({cell}, other == std::string::npos ? ',' : cell[other], "");
+  }
+  return line;
 }
 
 Sheet::Sheet(const std::vector<std::string>& columns) {
@@ -61,7 +104,10 @@ Sheet::Sheet(const std::vector<std::string>& columns) {
 
 std::size_t Sheet::column_of(const std::string& name) {
   const auto [at, is_new] = columns_.try_emplace(name, titles_.size());
-  if (is_new) titles_.push_back(text::as_text_cell(name));
+  if (is_new) {
+    titles_.push_back(text::as_text_cell(name));
+    kinds_.emplace_back(name);
+  }
   return at->second;
 }
 
@@ -71,18 +117,29 @@ void Sheet::add(const json::Value& row) {
   for (const auto& [name, value] : flat.members()) {
     const std::size_t column = column_of(name);
     cells.resize(titles_.size());
-    cells[column] = sheet_cell(name, value);
+    kinds_[column].learn(value);
+    cells[column] = kinds_[column].draft(value);
   }
-  lines_.emplace_back(text::table_line(cells, ',', ""), cells.size());
-  bytes_ += lines_.back().first.size();
+  widths_.push_back(static_cast<std::uint32_t>(cells.size()));
+  for (const std::string& cell : cells) {
+    drafts_ += cell;
+    sizes_.push_back(static_cast<std::uint32_t>(cell.size()));
+  }
 }
 
 std::string Sheet::file(const std::vector<std::string>& notes) const {
   // Without the byte-order mark, Excel reads the file in the system's code page.
-  std::string out = "\xEF\xBB\xBF" + text::table_line(titles_, ',', "\r\n");
-  for (const auto& [line, cells] : lines_)
-    out.append(line).append(titles_.size() - cells, ',').append("\r\n");
-  for (const std::string& note : notes) out += text::table_line({note}, ',', "\r\n");
+  std::string out = "\xEF\xBB\xBF" + sheet_line(titles_) + "\r\n";
+  std::size_t at = 0, next = 0;
+  for (const std::size_t width : widths_) {
+    std::vector<std::string> cells(titles_.size());
+    for (std::size_t column = 0; column < width; ++column) {
+      cells[column] = kinds_[column].finished(drafts_.substr(at, sizes_[next]));
+      at += sizes_[next++];
+    }
+    out.append(sheet_line(cells)).append("\r\n");
+  }
+  for (const std::string& note : notes) out.append(sheet_line({note})).append("\r\n");
   return out;
 }
 

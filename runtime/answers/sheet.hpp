@@ -2,10 +2,10 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "runtime/base/json.hpp"
@@ -16,9 +16,29 @@ namespace mainstay::answers {
 // brackets, so that it differs from a nested field.
 json::Value flattened(const json::Value& value);
 
-// The cell for a value. Amounts and dates in the standard fields stay usable in calculations. Any
-// other text that a spreadsheet would convert or run gets an apostrophe.
-std::string sheet_cell(std::string_view column, const json::Value& value);
+// Text that a spreadsheet would convert or run gets an apostrophe. Formulas skip such cells without
+// a warning, so either all numbers of a column get one, or none does.
+class SheetColumn {
+ public:
+  explicit SheetColumn(std::string_view title);
+
+  // Call it for all values before the first cell().
+  void learn(const json::Value& value);
+  std::string cell(const json::Value& value) const;
+
+  // The two halves of cell(), for a writer that reads its values only once.
+  std::string draft(const json::Value& value) const;
+  std::string finished(std::string draft) const;
+
+ private:
+  bool can_be_number(const json::Value& value) const;
+
+  bool has_amounts_or_dates_, has_codes_;
+  bool protects_numbers_ = false;
+};
+
+// A line of CSV without its end. It also quotes the other separators that spreadsheets accept.
+std::string sheet_line(const std::vector<std::string>& cells);
 
 class Sheet {
  public:
@@ -26,8 +46,8 @@ class Sheet {
   explicit Sheet(const std::vector<std::string>& columns = {});
 
   void add(const json::Value& row);
-  // At least the size of the rows in the file.
-  std::size_t bytes() const { return bytes_ + lines_.size() * (titles_.size() + 1); }
+  // About the size of the rows in the file.
+  std::size_t bytes() const { return drafts_.size() + widths_.size() * (titles_.size() + 1); }
   // Each note becomes a final row.
   std::string file(const std::vector<std::string>& notes) const;
 
@@ -36,8 +56,9 @@ class Sheet {
 
   std::map<std::string, std::size_t> columns_;
   std::vector<std::string> titles_;
-  std::vector<std::pair<std::string, std::size_t>> lines_;  // Each has its number of cells.
-  std::size_t bytes_ = 0;
+  std::vector<SheetColumn> kinds_;
+  std::string drafts_;                         // All cells, without separators.
+  std::vector<std::uint32_t> sizes_, widths_;  // The bytes of each cell, and the cells of each row.
 };
 
 }  // namespace mainstay::answers

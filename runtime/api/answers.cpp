@@ -47,7 +47,7 @@ Result<QuestionPtr> pose_stock(const Call& call, const record::StateReader& view
     else
       request.query.emplace_back(name, value);
   TRY(check_question(request, {"item", "lot", "location", "unit", "by", "at", "zone", "basis",
-                               "all", "ledger", "format", "level"}));
+                               "all", "units", "ledger", "names", "format", "level"}));
   query.ledger = text_parameter(request, "ledger", "stock_moves");
   TRY(record::check_collection_name(query.ledger));
   TRY(call.principal.need_collection(query.ledger));
@@ -65,6 +65,8 @@ Result<QuestionPtr> pose_stock(const Call& call, const record::StateReader& view
   query.zone = text_parameter(request, "zone");
   TRY_ASSIGN(const std::string basis, choice_parameter(request, "basis", {"business", "commit"}));
   TRY_ASSIGN(const std::string all, choice_parameter(request, "all", {"true", "false"}));
+  TRY_ASSIGN(const std::string units, choice_parameter(request, "units", {"base"}));
+  query.in_base_units = !units.empty();
   query.by_commit_time = basis == "commit";
   query.all_locations = all == "true";
   return ask_stock(std::move(asker), std::move(query));
@@ -72,8 +74,9 @@ Result<QuestionPtr> pose_stock(const Call& call, const record::StateReader& view
 
 Result<QuestionPtr> pose_orders(const Call& call, const record::StateReader& view, Asker asker) {
   const http::Request& request = call.request;
-  TRY(check_question(request, {"customer", "open", "progress", "status", "item", "from", "to",
-                               "count", "limit", "after", "format", "level"}));
+  TRY(check_question(
+      request, {"customer", "open", "progress", "status", "item", "from", "to", "key", "overdue",
+                "today", "count", "limit", "after", "names", "format", "level"}));
   TRY(call.principal.need_collection("orders"));
   TRY(collection_in(view, "orders"));
   answers::OrderQuery query;
@@ -90,6 +93,10 @@ Result<QuestionPtr> pose_orders(const Call& call, const record::StateReader& vie
                                                "closed", "cancelled", "draft"}));
   TRY_ASSIGN(const std::string open, choice_parameter(request, "open", {"true", "false"}));
   if (!open.empty()) query.open = open == "true";
+  query.key = text_parameter(request, "key");
+  query.today = text_parameter(request, "today");
+  TRY_ASSIGN(const std::string overdue, choice_parameter(request, "overdue", {"true", "false"}));
+  if (!overdue.empty()) query.overdue = overdue == "true";
   TRY_ASSIGN(const std::string count, choice_parameter(request, "count", {"true", "false"}));
   query.only_count = count == "true";
   if (query.only_count && asker.wants_csv)
@@ -99,14 +106,14 @@ Result<QuestionPtr> pose_orders(const Call& call, const record::StateReader& vie
 }
 
 Result<QuestionPtr> pose_recall(const Call& call, const record::StateReader&, Asker asker) {
-  TRY(check_question(call.request, {"lot", "format", "level"}));
+  TRY(check_question(call.request, {"lot", "names", "format", "level"}));
   const std::string lot = text_parameter(call.request, "lot", "-");
   if (lot == "-") return fail(Errc::invalid_argument, "the parameter 'lot' must name a lot");
   return ask_recall(std::move(asker), lot);
 }
 
 Result<QuestionPtr> pose_search(const Call& call, const record::StateReader&, Asker asker) {
-  TRY(check_question(call.request, {"q", "limit", "format", "level"}));
+  TRY(check_question(call.request, {"q", "limit", "names", "format", "level"}));
   const std::string number{trimmed(text_parameter(call.request, "q"), " \t\r\n")};
   if (number.empty()) return fail(Errc::invalid_argument, "the parameter 'q' must name a number");
   TRY_ASSIGN(const std::size_t limit, limit_of(call.request, 20));

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "runtime/answers/raw.hpp"
+#include "runtime/api/flows.hpp"
 #include "runtime/api/reading.hpp"
 
 namespace mainstay::api {
@@ -44,8 +45,13 @@ class LongRead : public std::enable_shared_from_this<LongRead> {
     if (!question_) {
       TRY_ASSIGN(const std::string format,
                  choice_parameter(call_->request, "format", {"json", "csv"}));
+      TRY_ASSIGN(const std::string names,
+                 choice_parameter(call_->request, "names", {"true", "false"}));
       const auto may_see = [this](std::string_view name) { return call_->principal.may_see(name); };
-      TRY_ASSIGN(question_, pose_(*call_, *view, {may_see, format == "csv"}));
+      TRY_ASSIGN(question_,
+                 pose_(*call_, *view,
+                       {may_see, format == "csv", names == "true", call_->context->clock.wall(),
+                        adapter_definitions(*call_->context)}));
     }
     TRY_ASSIGN(const bool is_ready, question_->advance(*view));
     if (is_ready) return true;

@@ -4,6 +4,7 @@
 
 #include "runtime/api/foreign_session.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/integration/canonical/collections.hpp"
 
 namespace mainstay::api {
 
@@ -46,6 +47,12 @@ Result<std::optional<record::Collection>> collection_in(const record::StateReade
                                                         const std::string& name) {
   auto row = view.find_collection(name);
   if (row || record::system_declaration(name) != nullptr) return row;
+  if (std::ranges::count(integration::canonical_collections(), name,
+                         &integration::DeclaredCollection::name) != 0)
+    return fail(Errc::not_found,
+                "there is no collection '" + name +
+                    "'. For the hub's canonical records, run `mainstay collection declare " + name +
+                    " --standard`. Otherwise, declare it with PUT /v1/collections/" + name);
   return fail(Errc::not_found,
               "there is no collection '" + name + "'. Declare it with PUT /v1/collections/" + name);
 }

@@ -49,6 +49,18 @@ std::string without_line_end(std::string_view text) {
   return std::string{text};
 }
 
+// A truth value, or a date that starts with its month, such as DEC-26 or "March 1, 2026".
+bool is_converted_word(std::string_view text) {
+  constexpr std::string_view date_signs = "0123456789 -/.,:";
+  constexpr std::string_view months =
+      " january february march april may june july august september october november december";
+  const std::string word = lower(text.substr(0, text.find_first_of(date_signs)));
+  text.remove_prefix(word.size());
+  if (text.empty()) return word == "true" || word == "false";
+  return word.size() >= 3 && text.find_first_not_of(date_signs) == std::string_view::npos &&
+         months.find(' ' + word) != std::string_view::npos;
+}
+
 }  // namespace
 
 Result<Table> Table::open(Source source, TableForm form) {
@@ -276,7 +288,8 @@ bool is_full_totals_row(const std::vector<std::string>& fields) {
 }
 
 std::string as_text_cell(std::string text) {
-  if (!text.empty() && !is_letter(text.front()) && !is_short_number(text)) text.insert(0, 1, '\'');
+  if (!text.empty() && (is_letter(text.front()) ? is_converted_word(text) : !is_short_number(text)))
+    text.insert(0, 1, '\'');
   return text;
 }
 

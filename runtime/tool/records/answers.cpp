@@ -1,5 +1,6 @@
 #include "runtime/tool/records/answers.hpp"
 
+#include <algorithm>
 #include <cctype>
 #include <map>
 #include <memory>
@@ -7,6 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
+#include "runtime/base/limits.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/tool/print.hpp"
 
@@ -32,12 +36,61 @@ struct QuestionCommand {
   }
 };
 
-void print_answer_table(const Run& run, const json::Value& answer,
-                        std::vector<std::string> fields) {
-  const json::Array& rows = items_at(answer, "rows");
+// The answer's names, by the field and the code that they belong to.
+using NamesOfCodes = std::map<std::string, std::map<std::string, std::string>>;
+
+NamesOfCodes names_of_codes(const json::Value& answer) {
+  NamesOfCodes names;
+  for (const auto& [field, pointer] : {std::pair{"item", "/names/items"},
+                                       {"customer", "/names/parties"},
+                                       {"location", "/names/locations"}}) {
+    auto& own = names[field];
+    if (const json::Value* known = json::find(answer, pointer))
+      for (const auto& [code, name] : known->members()) own[code] = name.text();
+  }
+  return names;
+}
+
+// It goes to standard error, because scripts read the table of shipments.
+void tell_recall_summary(const Run& run, const json::Value& answer) {
+  NamesOfCodes names = names_of_codes(answer);
+  const auto named = [&names](const json::Value& row, const char* field) {
+    const std::string code = text_of(row, field), &name = names[field][code];
+    return name.empty() ? code : code + " (" + name + ")";
+  };
+  std::vector<Row> customers{{"CUSTOMER", "ITEM", "SHIPPED", "RETURNED", "UNIT"}};
+  for (const json::Value& customer : items_at(answer, "customers"))
+    for (const json::Value& sum : items_at(customer, "totals"))
+      customers.push_back({named(customer, "customer"), named(sum, "item"), text_of(sum, "shipped"),
+                           text_of(sum, "returned"), text_of(sum, "unit")});
+  std::vector<Row> lots{{"ITEM", "LOT", "SHIPPED", "RETURNED", "IN_TRANSIT", "ON_HAND", "UNIT"}};
+  for (const json::Value& sum : items_at(answer, "totals")) {
+    Row& row = lots.emplace_back(Row{named(sum, "item")});
+    for (const char* field : {"lot", "shipped", "returned", "in_transit", "on_hand", "unit"})
+      row.push_back(text_of(sum, field));
+  }
+  for (const auto* table : {&customers, &lots})
+    if (table->size() > 1) run.world.err << table_text(*table) << "\n";
+}
+
+void add_name_columns(const json::Value& answer, json::Array& rows,
+                      std::vector<std::string>& fields) {
+  for (auto& [field, names] : names_of_codes(answer)) {
+    const auto code = std::ranges::find(fields, field);
+    if (code == fields.end()) continue;
+    fields.insert(code + 1, field + "_name");
+    for (json::Value& row : rows) row.set(field + "_name", text(names[text_of(row, field)]));
+  }
+}
+
+void print_answer_table(const Run& run, const json::Value& answer, const QuestionCommand& asked) {
+  tell_recall_summary(run, answer);
+  json::Array rows = items_at(answer, "rows");
   if (rows.empty()) return tell_notice(run, "nothing matches");
+  std::vector<std::string> fields = asked.fields;
   if (fields.empty())
     for (const auto& field : rows.front().members()) fields.push_back(field.first);
+  if (asked.query.contains("names")) add_name_columns(answer, rows, fields);
   std::vector<Column> columns;
   for (const std::string& field : fields) {
     columns.push_back({field, field});
@@ -52,20 +105,54 @@ void print_answer_table(const Run& run, const json::Value& answer,
                          ".");
 }
 
+Result<json::Value> ask_whole(Run& run, const std::string& target) {
+  TRY_ASSIGN(const http::Reply reply, ask_patiently(run, target));
+  return object_of(reply);
+}
+
+// A count has the gaps and totals of the whole list, and the pages add its rows.
+Result<json::Value> ask_order_pages(Run& run, const std::string& target) {
+  TRY_ASSIGN(json::Value answer, ask_whole(run, target + "&count=true"));
+  json::Array rows;
+  std::string after;
+  for (std::size_t limit = limits::list_records_max;;) {
+    auto page = ask_whole(run, fmt::format("{}&limit={}{}", target, limit, after));
+    if (!page && page.error().code == Errc::too_large && limit > 1) {
+      limit /= 2;
+      continue;
+    }
+    if (!page) return page;
+    for (json::Value row : items_at(*page, "rows")) {
+      if (!run.json) row.erase("lines");
+      rows.push_back(std::move(row));
+    }
+    if (const json::Value* names = page->find("names"))
+      json::merge(answer, json::Value::object({{"names", *names}}));
+    if (text_of(*page, "next").empty()) break;
+    after = "&after=" + http::percent_encode(text_of(*page, "next"));
+  }
+  answer.set("count", number(rows.size()));
+  answer.set("rows", json::Value::array(std::move(rows)));
+  return answer;
+}
+
 Result<int> run_question(Run& run, const QuestionCommand& asked) {
   std::string target = "/v1/" + asked.command->get_name() + "?level=linearizable";
   for (const auto& [name, value] : asked.query)
     target.append("&").append(name).append("=").append(http::percent_encode(value));
   if (asked.csv) return print_csv(run, target);
-  TRY_ASSIGN(const http::Reply reply, ask_patiently(run, target));
-  TRY_ASSIGN(const json::Value answer, object_of(reply));
+  auto whole = ask_whole(run, target);
+  if (!whole && whole.error().code == Errc::too_large && asked.command->get_name() == "orders" &&
+      !asked.query.contains("count"))
+    whole = ask_order_pages(run, target);
+  TRY_ASSIGN(const json::Value answer, std::move(whole));
   if (!flag_at(answer, "known", true) && flag_at(answer, "complete"))
     return fail(Errc::not_found, "no move, production record or shipment names the lot '" +
                                      asked.query.at("lot") + "'. Check its spelling");
   if (run.json || asked.query.contains("count"))
     print(run, answer, cell_of(answer.find("count")));
   else
-    print_answer_table(run, answer, asked.fields);
+    print_answer_table(run, answer, asked);
   for (const json::Value& gap : items_at(answer, "gaps"))
     tell_notice(run, "The answer is incomplete. " + on_one_line(text_of(gap, "text")));
   return flag_at(answer, "complete") ? 0 : 1;
@@ -115,12 +202,15 @@ void add_answer_commands(CLI::App& app, Run& run) {
   stock->option("--basis", "Date entries by `data.time` (default) or by their commit.")
       ->check(CLI::IsMember({"business", "commit"}));
   stock->option("--ledger", "Name of the ledger. Default: `stock_moves`.");
+  stock->option("--units", "With `base`, convert all quantities to the item's base unit.");
   stock->flag("all", "Include suppliers, customers, production, losses and transit.");
 
   const auto orders = add_question(app, run, "orders", "List sales orders with their progress.",
                                    {"order", "customer", "ordered", "progress", "percent"});
   orders->option("customer", "Code of the customer. Default: all customers.");
   orders->flag("open", "List only orders that still have something to ship.");
+  orders->flag("overdue", "List only open orders whose requested date has passed.");
+  orders->option("--today", "Date by which orders are overdue. Default: today in UTC.");
   orders->option("--progress", "List only orders with this progress, such as `partial`.");
   orders->option("--status", "List only orders with this stored status.");
   orders->option("--item", "List only orders for this item.");
@@ -128,14 +218,18 @@ void add_answer_commands(CLI::App& app, Run& run) {
   orders->option("--to", "List only orders placed on or before this date.");
   orders->flag("count", "Print only the number of orders.");
 
-  add_question(app, run, "recall", "List the shipments of a lot and of its products.",
-               {"shipment", "status", "customer", "order", "item", "lot", "quantity", "unit"})
-      ->option("lot", "Number of the lot.")
-      ->required();
+  const auto recall =
+      add_question(app, run, "recall", "List the shipments of a lot and of its products.",
+                   {"shipment", "status", "customer", "order", "item", "lot", "quantity", "unit"});
+  recall->option("lot", "Number of the lot.")->required();
+  for (const auto& asked : {stock, orders, recall})
+    asked->flag("names", "Add the names of items, customers and locations.");
 
-  const auto search = add_question(app, run, "search", "Find records by a business number.",
-                                   {"collection", "key", "match", "index"});
-  search->option("number", "An order number, item code or other indexed value.", "q")->required();
+  const auto search =
+      add_question(app, run, "search", "Find records by a business number or a name.",
+                   {"collection", "key", "match", "index"});
+  search->option("number", "A document number, code, barcode, lot, or part of a name.", "q")
+      ->required();
   search->option("--limit", "Show at most this many records per collection. Default: 20.");
 }
 

@@ -1,4 +1,6 @@
 // collection declare, patch, show, list, delete.
+#include "runtime/integration/canonical/collections.hpp"
+
 #include <algorithm>
 #include <ostream>
 
@@ -15,7 +17,7 @@ namespace {
 
 struct CollectionOptions {
   std::string name, value, file, operation;
-  bool accept_loss = false;
+  bool accept_loss = false, standard = false;
 };
 using CollectionOptionsPtr = std::shared_ptr<CollectionOptions>;
 
@@ -60,6 +62,17 @@ int print_declared(Run& run, const std::string& what, const json::Value& result)
       what + ": version " + cell_of(result.find("version")) + (unchanged ? ", as it was" : ""));
 }
 
+Result<std::string> standard_declaration(const std::string& name) {
+  std::vector<std::string> names;
+  for (const auto& standard : integration::canonical_collections()) {
+    if (standard.name == name) return standard.declaration;
+    names.push_back(standard.name);
+  }
+  return fail(Errc::invalid_argument,
+              fmt::format("'{}' is not a standard collection. Use one of: {}", name,
+                          fmt::join(names, ", ")));
+}
+
 // Without a declaration, the command only makes sure that the collection exists.
 Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
   if (run.plan) {
@@ -74,6 +87,10 @@ Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
   const auto reply = send_write(run, std::move(write));
   if (reply) {
     TRY_ASSIGN(const json::Value result, object_of(*reply));
+    if (!run.json && standard_declaration(options.name))
+      tell_notice(run,
+                  "this collection has no schema or indexes. If it is for the hub's canonical "
+                  "records, repeat the command with --standard");
     return print_declared(run, "declared " + options.name, result);
   }
   if (reply.error().code != Errc::precondition_failed) return Failure{reply.error()};
@@ -86,8 +103,11 @@ Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
 }
 
 Result<int> declare(Run& run, const CollectionOptions& options) {
-  if (options.value.empty() && options.file.empty()) return declare_if_absent(run, options);
-  TRY_ASSIGN(const std::string declaration, json_text_of(run, options.value, options.file));
+  if (options.value.empty() && options.file.empty() && !options.standard)
+    return declare_if_absent(run, options);
+  TRY_ASSIGN(const std::string declaration, options.standard
+                                                ? standard_declaration(options.name)
+                                                : json_text_of(run, options.value, options.file));
   TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
   if (run.plan) {
     if (!stored) return tell_plan(run, "declare " + options.name);
@@ -206,6 +226,10 @@ void add_collection_commands(CLI::App& app, Run& run) {
       "omit it, the command creates a plain document collection and leaves an existing collection "
       "unchanged.");
   declare_command->add_option("--file", options->file, "Read the declaration from this file.");
+  declare_command
+      ->add_flag("--standard", options->standard,
+                 "Use the hub's schema and indexes for this name, such as `orders`.")
+      ->excludes("declaration", "--file");
   add_operation(run, declare_command, options->operation);
   on(run, declare_command, [&run, options] { return declare(run, *options); });
 

@@ -44,6 +44,9 @@ struct ExportOptions {
   std::string cell_of_text(const std::string& text) const {
     return spreadsheet ? text::as_text_cell(text) : text;
   }
+  std::string line_of(const std::vector<std::string>& cells) const {
+    return spreadsheet ? answers::sheet_line(cells) + "\n" : text::table_line(cells, ',', "\n");
+  }
   // The title of the keys has an apostrophe in any case: by it import knows where to take them off.
   std::vector<std::string> header() const {
     std::vector<std::string> titles{spreadsheet ? "'" + key : key};
@@ -89,7 +92,8 @@ Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   const auto with_header = table_of(form);
   if (!with_header) return no_export(options.file);
   const std::vector<std::string>& titles = with_header->columns();
-  if (with_header->header_text() != text::table_line(titles, ',', ""))
+  if (with_header->header_text() != text::table_line(titles, ',', "") &&
+      with_header->header_text() != answers::sheet_line(titles))
     return no_export(options.file);  // saved by another program
   options.spreadsheet = beginning == mark && titles.front().starts_with('\'');
   const auto text_of = [&options](const std::string& cell) {
@@ -160,6 +164,10 @@ class Export {
 
   Result<std::uint64_t> all(const Held& held) {
     count_ = held.records;
+    chosen_ = held.bytes == 0 && !options_.columns.empty();
+    if (options_.csv) {
+      TRY(survey(held.bytes == 0 && !chosen_));
+    }
     if (options_.csv && held.bytes == 0) {
       TRY(write_header());
     }
@@ -200,27 +208,34 @@ class Export {
     return {};
   }
 
-  // Without --columns there is one for each member that any record has: all are read once before.
-  Result<void> write_header() {
-    chosen_ = !options_.columns.empty();
-    std::set<std::string> seen;
-    const auto add = [&](const std::string& name) {
-      if (seen.insert(name).second) options_.columns.push_back(name);
+  answers::SheetColumn& kind_of(const std::string& column) {
+    return kinds_.try_emplace(column, column).first->second;
+  }
+
+  // Reads all records once before, to find the columns or their types.
+  Result<void> survey(bool finds_columns) {
+    if (!finds_columns && !options_.spreadsheet) return {};
+    const auto add = [&](const std::string& name, const json::Value& member) {
+      if (finds_columns && !kinds_.contains(name)) options_.columns.push_back(name);
+      kind_of(name).learn(member);
     };
-    if (!chosen_) {
-      TRY(each("", [&](const json::Value& record) {
-        const json::Value* value = options_.content_of(record);
-        if (value == nullptr || !value->is(json::Type::object)) add("value");
-        if (value != nullptr && value->is(json::Type::object))
-          for (const auto& [name, member] : value->members()) add(name);
-        return true;
-      }));
-    }
+    return each("", [&](const json::Value& record) {
+      keys_.learn(text(text_of(record, options_.id_member())));
+      const json::Value* value = options_.content_of(record);
+      if (value != nullptr && value->is(json::Type::object))
+        for (const auto& [name, member] : value->members()) add(name, member);
+      else
+        add("value", value == nullptr ? json::Value{} : *value);
+      return true;
+    });
+  }
+
+  Result<void> write_header() {
     if (std::count(options_.columns.begin(), options_.columns.end(), options_.key) != 0)
       return fail(Errc::conflict, "the records have a field named '" + options_.key +
                                       "', which is also the name of the key column. Use --key to "
                                       "give the key column a different name");
-    out_ << (options_.spreadsheet ? mark : "") << text::table_line(options_.header(), ',', "\n");
+    out_ << (options_.spreadsheet ? mark : "") << options_.line_of(options_.header());
     return {};
   }
 
@@ -232,11 +247,11 @@ class Export {
     }
     const std::string key = text_of(record, options_.id_member());
     const json::Value* value = options_.content_of(record);
-    std::vector<std::string> row{options_.cell_of_text(key)};
+    std::vector<std::string> row{options_.spreadsheet ? keys_.cell(text(key)) : key};
     for (const std::string& column : options_.columns)
       row.push_back(options_.ledger && column == options_.time_column ? field_of(&record, "time")
                                                                       : field_of(value, column));
-    out_ << text::table_line(row, ',', "\n");
+    out_ << options_.line_of(row);
     if (chosen_ || value == nullptr) return;
     // A record that came since the columns were found, or since the file was begun.
     if (!value->is(json::Type::object) && !columns_.contains("value"))
@@ -246,14 +261,13 @@ class Export {
         if (!columns_.contains(name)) left_out_.emplace(name, key);
   }
 
-  std::string field_of(const json::Value* value, const std::string& column) const {
+  std::string field_of(const json::Value* value, const std::string& column) {
     if (value == nullptr) return {};
     const bool object = value->is(json::Type::object);
     const json::Value* member = object ? value->find(column) : column == "value" ? value : nullptr;
     if (member == nullptr || member->is(json::Type::null)) return {};
-    if (options_.flatten && options_.spreadsheet) return answers::sheet_cell(column, *member);
-    if (!member->is(json::Type::string)) return json::to_text(*member);
-    return options_.cell_of_text(member->text());
+    if (options_.spreadsheet) return kind_of(column).cell(*member);
+    return member->is(json::Type::string) ? member->text() : json::to_text(*member);
   }
 
   Run& run_;
@@ -263,6 +277,8 @@ class Export {
   std::uint64_t count_ = 0;
   bool chosen_ = false;  // the columns, by whoever asks
   std::set<std::string> columns_;
+  answers::SheetColumn keys_{"key"};
+  std::map<std::string, answers::SheetColumn> kinds_;
   std::map<std::string, std::string> left_out_;  // members, with the first record's key
 };
 

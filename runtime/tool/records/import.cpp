@@ -9,6 +9,7 @@
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/import_position.hpp"
+#include "runtime/tool/records/import_schema.hpp"
 #include "runtime/tool/records/import_source.hpp"
 #include "runtime/tool/records/import_writer.hpp"
 
@@ -170,9 +171,13 @@ Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFil
 Result<int> plan_import(Run& run, const ImportCommand& options, ImportSource source) {
   std::uint64_t count = 0, faults = 0;
   while (true) {
-    TRY_ASSIGN(const auto item, source.next());
+    TRY_ASSIGN(auto item, source.next());
     if (!item) break;
     if (item->is_skipped) continue;
+    if (item->fault.empty())
+      if (const auto fits = check_import_item(*item, options.source.declaration); !fits)
+        item->fault = "line " + std::to_string(item->line) + " (" + on_one_line(item->key) +
+                      "): " + fits.error().message;
     ++(item->fault.empty() ? count : faults);
     if (!item->fault.empty()) tell_problem(run, {Errc::invalid_argument, item->fault});
   }
@@ -216,8 +221,15 @@ Result<int> import_file(Run& run, ImportCommand options) {
     return fail(Errc::invalid_argument, "--unpacked-max: " + unpacked_max.error().message);
   options.source.unpacked_bytes_max = *unpacked_max;
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.source.collection)));
-  if (const json::Value* declaration = collection.find("declaration"))
+  if (const json::Value* declaration = collection.find("declaration")) {
     options.source.ledger = text_of(*declaration, "kind") == "ledger";
+    // A newer node may know more settings. It checks each row in any case.
+    if (auto parsed = record::parse_declaration(json::to_text(*declaration)))
+      options.source.declaration = *std::move(parsed);
+    else if (run.plan)
+      tell_notice(run,
+                  "the rows are not checked against the declaration: " + parsed.error().message);
+  }
   options.source.time_column = entry_time_column(collection);
   PositionFile place{options.source.file, run.world.environment, options.source.sheet};
   TRY_ASSIGN(ImportPosition from, where_to_begin(run, options, place));

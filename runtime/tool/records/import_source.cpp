@@ -16,6 +16,7 @@
 #include "runtime/text/header.hpp"
 #include "runtime/tool/document.hpp"
 #include "runtime/tool/print.hpp"
+#include "runtime/tool/records/import_schema.hpp"
 #include "runtime/tool/records/import_wording.hpp"
 #include "runtime/workbook/workbook.hpp"
 
@@ -463,11 +464,10 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) const {
   if (const json::Value* value = exported_value(*object, key_name, options_.ledger)) {
     content = *value;
   } else {
-    content = std::move(*object);
-    content.erase(key_name);
-    if (options_.ledger && std::holds_alternative<text::Table>(reader_))
-      content.erase(options_.time_column);
+    content =
+        content_of_row(std::move(*object), options_, std::holds_alternative<text::Table>(reader_));
   }
+  add_missing_data(content, options_.declaration);
   if (json::to_text(content).size() > limits::record_value_bytes_max)
     return fail(Errc::too_large, "the record's value exceeds the size limit of 1 MiB");
   json::Value target = json::Value::object({{"collection", text(options_.collection)}});

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "runtime/base/json.hpp"
+#include "runtime/record/declaration.hpp"
 #include "runtime/text/documents.hpp"
 #include "runtime/text/report_rows.hpp"
 #include "runtime/text/table.hpp"
@@ -35,7 +36,8 @@ struct ImportOptions {
   // Excel workbooks
   std::string sheet;  // Its name or position. Empty: the only one that has the key column.
   std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
-  std::string time_column = {};  // Of a ledger's export. It is not part of the entries.
+  std::string time_column = {};          // Of a ledger's export. It is not part of the entries.
+  record::Declaration declaration = {};  // Of the collection.
 };
 
 // The CSV column for the time at which an entry was posted: "time", or "@time" if the ledger has a

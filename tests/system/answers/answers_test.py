@@ -32,11 +32,13 @@ def cells(answer, *names):
     return [tuple(row[name] for name in names) for row in answer.rows]
 
 
-class Answers(unittest.TestCase):
+class Plant(unittest.TestCase):
     def setUp(self):
         directory = scratch.make("answers")
         self.addCleanup(scratch.remove, directory)
-        self.cluster = Cluster(directory, 1, OPTIONS.build, token="mst_answers1_" + "a" * 43)
+        self.adapters = pathlib.Path(directory, "adapters").resolve()
+        self.adapters.mkdir()
+        self.cluster = Cluster(directory, 1, OPTIONS.build, {"adapters.directory": str(self.adapters)}, token="mst_answers1_" + "a" * 43)
         self.addCleanup(self.cluster.stop)
         self.cluster.start()
         self.http, self.client, self.moves = self.cluster.client(), self.client_with(self.cluster.token), 0
@@ -76,6 +78,8 @@ class Answers(unittest.TestCase):
         self.put("shipments", f"wms/{number}", shipment=number, order=order, status=status, **more, lines=[
             {"line": "1", "order_line": "10", "item": "F-02", "unit": "EA", "shipped": str(quantity), **(line or {})}])
 
+
+class Answers(Plant):
     def test_stock_counts_only_what_is_on_hand(self):
         self.put("locations", "wms/BUYERS", location="客户", type="customer")
         self.put("locations", "wms/ACME", location="ACME", parent="客户")
@@ -105,7 +109,7 @@ class Answers(unittest.TestCase):
                                    (datetime.date(2024, 3, 31), "UTC", 15), ("2024-04-01T00:00:00+08:00", None, 3), ("2199-01", "Z", 31)):
             self.assertEqual(cells(self.client.stock(at=at, zone=zone), "quantity"), [(quantity,)], (at, zone))
         self.assertEqual(self.client.stock(at="2024-03", zone="Europe/Berlin").details,
-                         {"until": "2024-03-31T22:00:00.000Z", "late": 3, "undated": 0})
+                         {"until": "2024-03-31T22:00:00.000Z", "late": 3, "undated": 1})
         self.assertEqual(self.client.stock(at="2024-03", zone="UTC", basis="commit").rows, [])
 
     def test_progress_follows_from_shipments_and_responses(self):
@@ -138,6 +142,13 @@ class Answers(unittest.TestCase):
         self.order("3", system="shop")
         self.ship("S5", "1", line={"unit": "KGM"})
         self.assertEqual(gaps(self.client.orders(open=True)), {"unknown_progress": ["erp/1", "erp/3", "shop/3"]})
+
+    def test_an_operator_sees_replaced_factors(self):
+        for size in ("120", "12"):
+            self.put("items", "erp/F-02", item="F-02", unit="EA", conversions=[{"unit": "BX", "quantity": size}])
+        self.move("SUPPLIER", "A", 2, unit="BX", time="2020-01-01T10:00:00Z")
+        self.assertEqual(self.send("GET", "stock?units=base")["rows"][0]["quantity"], "240")
+        self.assertRegex(self.cluster.run_tool("flow", "factors", "erp/F-02"), "BX +120 +EA")
 
     def test_an_old_response_closes_nothing_but_the_erp_can(self):
         self.order("1")

@@ -25,34 +25,36 @@ class AnswerCalls:
     def stock(
         self, item: str | None = None, *, location: str | None = None, lot: str | None = None, by: Iterable[str] | None = None,
         at: str | date | None = None, zone: str | None = None, basis: str | None = None, all: bool = False,
-        ledger: str | None = None, timeout: float = SECONDS
+        ledger: str | None = None, units: str | None = None, timeout: float = SECONDS
     ) -> Answer:
         """The stock on hand per item and location. `at` is a month such as "2026-11", a day or a time, and needs a `zone` unless it has
-        an offset. With basis="commit", late postings count from when they were posted. `all` includes suppliers and customers."""
+        an offset. With basis="commit", late postings count from when they were posted. `all` includes suppliers and customers.
+        With units="base", all quantities are in the item's base unit."""
         return self._ask("stock", {
             "item": item, "location": location, "lot": lot, "by": by if by is None or isinstance(by, str) else ",".join(by),
             "at": at.isoformat() if isinstance(at, date) else at, "zone": zone, "basis": basis, "all": all, "ledger": ledger,
+            "units": units,
         }, _answers.answer, timeout)
 
     def orders(
         self, customer: str | None = None, *, open: bool | None = None, progress: str | None = None, status: str | None = None,
         item: str | None = None, since: str | date | None = None, until: str | date | None = None, count: bool = False,
-        limit: int | None = None, after: str | None = None, timeout: float = SECONDS
+        limit: int | None = None, after: str | None = None, overdue: bool = False, today: str | date | None = None, timeout: float = SECONDS
     ) -> Answer:
         """Sales orders with their progress. `since` and `until` are order dates, both included. With `count`, there are no rows. With
         `limit`, pass details["next"] as `after` to continue."""
         return self._ask("orders", {
             "customer": customer, "open": open, "progress": progress, "status": status, "item": item, "from": since, "to": until,
-            "count": count, "limit": limit, "after": after,
+            "count": count, "limit": limit, "after": after, "overdue": overdue or None, "today": today,
         }, _answers.answer, timeout)
 
     def recall(self, lot: str, *, timeout: float = SECONDS) -> Answer:
-        """The shipment lines with this lot or with a product of it. `details` has the `customers`, the `lots`, and whether the lot is
-        `known` at all."""
+        """The shipment lines with this lot or with a product of it. `details` has the `customers`, `lots`, `totals` and `returns`, and
+        whether the lot is `known` and `balanced`."""
         return self._ask("recall", {"lot": lot}, _answers.answer, timeout)
 
     def search(self, number: str, *, limit: int | None = None, timeout: float = SECONDS) -> Answer:
-        """Records that have this number in their key or in an indexed field. `limit` applies to each collection."""
+        """Records and rejected messages with this number, barcode, lot or name. `limit` applies to each collection."""
         return self._ask("search", {"q": number, "limit": limit}, _answers.answer, timeout)
 
     def csv(self, route: str, parameters: Mapping[str, Any] | None = None, *, timeout: float = SECONDS) -> bytes:

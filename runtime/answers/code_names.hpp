@@ -1,0 +1,45 @@
+// The names of the items, parties and locations whose codes appear in an answer. Passive.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "runtime/base/json.hpp"
+#include "runtime/record/state.hpp"
+
+namespace mainstay::answers {
+
+class CodeNames {
+ public:
+  explicit CodeNames(std::function<bool(std::string_view)> may_see)
+      : may_see_{std::move(may_see)} {}
+
+  // Looks up the codes in a row, in its `lines` and in its `value`.
+  void note(const record::StateReader& view, const json::Value& row);
+  // Adds a field such as `item_name` for each code in the row.
+  json::Value beside_codes(const record::StateReader& view, const json::Value& row);
+  // The names that were found, by collection and code. Null if there are none.
+  json::Value found() const;
+
+ private:
+  struct Collection {
+    const char* name;
+    const char* field;
+    std::optional<std::vector<std::string>> key_prefixes = {};
+    std::map<std::string, std::string> names = {};
+  };
+  Collection* collection_of(std::string_view field);
+  const std::string& name_of(const record::StateReader& view, Collection& collection,
+                             const std::string& code);
+
+  std::function<bool(std::string_view)> may_see_;
+  std::array<Collection, 3> collections_{
+      {{"items", "description"}, {"parties", "name"}, {"locations", "name"}}};
+};
+
+}  // namespace mainstay::answers

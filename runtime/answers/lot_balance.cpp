@@ -1,0 +1,154 @@
+#include "runtime/answers/lot_balance.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace mainstay::answers {
+
+namespace {
+
+// Flows offset each other if they have the same unit and label. An empty label matches nothing.
+using Label = std::function<std::string(const Flow&)>;
+
+Label by(std::string Flow::*field) {
+  return [field](const Flow& flow) {
+    return (flow.*field).empty() ? "" : flow.*field + '\0' + flow.item;
+  };
+}
+
+Label without(std::string Flow::*field, Label label = by(&Flow::item)) {
+  return [field, label = std::move(label)](const Flow& flow) {
+    return (flow.*field).empty() ? label(flow) : "";
+  };
+}
+
+// A sum that overflows stays as it is. The recall then fails when it adds up its totals.
+void add_rest(Flow& flow, const Decimal& more) {
+  flow.rest = flow.rest.plus(more).value_or(flow.rest);
+}
+
+void offset(Flows& debits, const Label& debit_label, Flows& credits, const Label& credit_label) {
+  if (std::ranges::none_of(debits, has_rest)) return;
+  std::multimap<std::string, Flow*> open;
+  for (Flow& credit : credits)
+    if (const std::string label = has_rest(credit) ? credit_label(credit) : ""; !label.empty())
+      open.emplace(label + '\0' + credit.unit, &credit);
+  for (Flow& debit : debits) {
+    if (open.empty()) return;
+    const std::string label = debit_label(debit) + '\0' + debit.unit;
+    for (auto at = open.lower_bound(label); at != open.end() && at->first == label;
+         at = open.erase(at)) {
+      const Decimal shared = std::min(debit.rest, at->second->rest).negated();
+      add_rest(debit, shared);
+      add_rest(*at->second, shared);
+      if (has_rest(*at->second)) break;
+    }
+  }
+}
+
+void offset(Flows& debits, Flows& credits, const Label& label) {
+  offset(debits, label, credits, label);
+}
+
+// A correction that names nothing never cancels a named move, which could hide a customer.
+void net_moves(Flows& moves, Flows& corrections) {
+  offset(moves, by(&Flow::key), corrections, by(&Flow::reverses));
+  offset(moves, corrections, by(&Flow::document));
+  offset(moves, corrections, by(&Flow::order));
+  offset(moves, without(&Flow::document, without(&Flow::order)), corrections, by(&Flow::item));
+}
+
+enum class Merge : bool { sum, largest };
+
+Flows merged(Flows flows, Merge how, const Label& label) {
+  std::map<std::string, std::size_t> places;
+  Flows result;
+  for (Flow& flow : flows) {
+    const auto [at, is_new] = places.try_emplace(
+        label(flow) + '\0' + flow.document + '\0' + flow.item + '\0' + flow.unit, result.size());
+    if (is_new)
+      result.push_back(std::move(flow));
+    else if (how == Merge::sum)
+      add_rest(result[at->second], flow.rest);
+    else
+      result[at->second].rest = std::max(result[at->second].rest, flow.rest);
+  }
+  return result;
+}
+
+void append(Flows& flows, const Flows& more) {
+  flows.insert(flows.end(), more.begin(), more.end());
+}
+
+std::set<std::string> documents_of(const Flows& flows) {
+  std::set<std::string> numbers;
+  for (const Flow& flow : flows) numbers.insert(flow.document);
+  return numbers;
+}
+
+}  // namespace
+
+Decimal rounded_sum(const Decimal& sum) {
+  if (sum.scale() < 12) return sum;
+  Decimal::Units step = 1;
+  for (unsigned scale = 6; scale < sum.scale(); ++scale) step *= 10;
+  return {(sum.units() + (sum.is_negative() ? -step : step) / 2) / step, 6};
+}
+
+Flows ProductionBook::uses() {
+  net_moves(issues, unused);
+  std::erase_if(issues, std::not_fn(has_rest));
+  const std::set<std::string> reporting = documents_of(reported);
+  std::erase_if(planned, [&](const Flow& flow) { return reporting.contains(flow.document); });
+  append(finished, planned);
+  Flows listed = merged(
+      merged(merged(std::move(reported), Merge::sum, &Flow::key), Merge::largest, &Flow::counter),
+      Merge::sum, &Flow::document);
+  append(listed, merged(std::move(finished), Merge::sum, &Flow::key));
+  listed = merged(std::move(listed), Merge::largest, &Flow::document);
+  Flows credits = listed;
+  offset(issues, credits, by(&Flow::document));
+  offset(issues, without(&Flow::document), credits, by(&Flow::item));
+  append(issues, listed);
+  offset(issues, made, by(&Flow::document));  // Rework returns the lot under its own number.
+  return merged(std::move(issues), Merge::sum, &Flow::document);
+}
+
+Flows DeliveryBook::balance() {
+  offset(departures, by(&Flow::reverses), returns, by(&Flow::key));
+  net_moves(departures, corrections);
+  // Goods can leave in several steps, such as by a dock or a truck. Only the last step counts.
+  if (std::ranges::any_of(departures, [](const Flow& flow) { return !flow.to.empty(); })) {
+    Flows onward = departures;
+    const auto at = [](std::string Flow::*place) {
+      return [place](const Flow& flow) { return flow.document + '\0' + by(place)(flow); };
+    };
+    offset(departures, at(&Flow::to), onward, at(&Flow::from));
+    offset(departures, by(&Flow::to), onward, without(&Flow::document, by(&Flow::from)));
+    offset(departures, without(&Flow::document, by(&Flow::to)), onward, by(&Flow::from));
+  }
+  append(returns, corrections);
+  std::erase_if(returns, std::not_fn(has_rest));
+
+  offset(departures, delivered, by(&Flow::document));
+  offset(departures, delivered, &Flow::document);  // Two systems may use different item codes.
+  offset(departures, without(&Flow::document, by(&Flow::order)), delivered, by(&Flow::order));
+  offset(departures, without(&Flow::document), delivered, without(&Flow::order));
+  offset(departures, without(&Flow::document, without(&Flow::order)), delivered, by(&Flow::item));
+  std::erase_if(departures, std::not_fn(has_rest));
+  if (departures.empty()) return {};
+
+  const std::set<std::string> documented = documents_of(delivered),
+                              moved = documents_of(departures);
+  std::erase_if(waiting, [&](const Flow& flow) { return moved.contains(flow.document); });
+  Flows excess, taken_back = returns;
+  for (Flow& flow : std::exchange(departures, {}))
+    (documented.contains(flow.document) ? excess : departures).push_back(std::move(flow));
+  offset(excess, taken_back, by(&Flow::document));
+  return excess;
+}
+
+}  // namespace mainstay::answers

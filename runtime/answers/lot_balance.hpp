@@ -1,0 +1,54 @@
+// Compares the moves of one lot with its documents. A ledger always balances with itself, so only
+// this comparison shows that a recall has found every use of the lot. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runtime/base/decimal.hpp"
+
+namespace mainstay::answers {
+
+// A quantity of a lot in a move or in a line of a document.
+struct Flow {
+  std::string key, item;
+  std::string document;  // The number of the shipment or the production order, or "".
+  std::string order, customer, status, time;
+  std::string from, to, reverses;  // Of a move. `to` is empty at a customer's location.
+  std::string counter;             // Flows of one document and counter repeat a running total.
+  std::optional<Decimal> stated;
+  std::string stated_unit;
+  std::string unit;      // All flows of an item have the same one, unless a factor is missing.
+  Decimal amount, rest;  // In `unit`. Balancing reduces `rest`.
+};
+using Flows = std::vector<Flow>;
+
+// Conversions keep twelve decimal places, so that a sum is rounded only once, by this function.
+Decimal rounded_sum(const Decimal& sum);
+inline bool has_rest(const Flow& flow) {
+  return !rounded_sum(flow.rest).is_zero();
+}
+
+struct ProductionBook {
+  Flows issues;
+  Flows unused, made;  // The moves out of production.
+  // The material that documents list. A report replaces the plan of an unfinished order.
+  Flows reported, planned, finished;
+
+  // Assigns issues that name no job to the documented uses. Returns the net use of each job, and
+  // what no job accounts for.
+  Flows uses();
+};
+
+struct DeliveryBook {
+  Flows departures, corrections, returns;  // Moves.
+  Flows delivered;                         // The lines of the shipments that have left.
+  Flows waiting;                           // Those of the other shipments.
+
+  // Leaves only the departures that no document lists. Returns by how much the moves of each
+  // documented shipment exceed its lines.
+  Flows balance();
+};
+
+}  // namespace mainstay::answers

@@ -1,0 +1,194 @@
+#include "runtime/answers/lot_graph.hpp"
+
+#include <algorithm>
+
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::answers {
+
+namespace {
+
+// The ledger's own `reverses` accepts no partial correction, so mappings put the number of the
+// corrected move into the extension or the note. Returns that number.
+std::string read_move_data(Raw data, LotMove& move) {
+  constexpr std::string_view note = "reverses ";
+  std::string corrected;
+  data.fields([&](std::string_view name, Raw value) {
+    if (name == "reason") move.reason = value.text();
+    if (name == "shipment") move.shipment = value.text();
+    if (name == "production_order") move.job = value.text();
+    if (name == "extension" && corrected.empty()) corrected = value["reverses"].text();
+    if (name == "note" && value.text().starts_with(note))
+      corrected = value.text().substr(note.size());
+  });
+  return corrected;
+}
+
+// The types of the locations give the direction. The reason decides only where they are silent.
+void infer_sides(LotMove& move) {
+  LotMove::End& source = move.reverses.empty() ? move.from : move.to;
+  LotMove::End& target = move.reverses.empty() ? move.to : move.from;
+  const auto assume = [&](LotMove::End& end, Side side) {
+    if (source.type != side && target.type != side) end.side = side;
+  };
+  const bool is_sale = !move.shipment.empty();
+  if (move.reason == "ship" || (is_sale && move.reason.empty() && target.type == Side::untyped))
+    assume(target, Side::customer);
+  if (is_sale && move.reason == "return" && source.type == Side::untyped)
+    assume(source, Side::customer);
+  if (move.reason == "consumption") assume(target, Side::production);
+  if (move.reason == "production") assume(source, Side::production);
+}
+
+}  // namespace
+
+std::string named_lot(std::string lot) {
+  if (lot == "-") lot.clear();
+  return lot;
+}
+
+LotGraph::Lot& LotGraph::lot(const std::string& name) {
+  const auto [at, is_new] = lots_.try_emplace(name);
+  if (is_new) keep_(sizeof(Lot));
+  return at->second;
+}
+
+LotGraph::Job& LotGraph::job(const std::string& number) {
+  const auto [at, is_new] = jobs_.try_emplace(number);
+  if (is_new) keep_(sizeof(Job));
+  return at->second;
+}
+
+void LotGraph::insert(std::set<std::string>& names, const std::string& name) {
+  if (!name.empty() && names.insert(name).second) keep_(name.size());
+}
+
+void LotGraph::add_record(const std::string& name, Collection collection, std::string_view key) {
+  if (name.empty()) return;
+  std::string& records = lot(name).records;
+  const std::size_t capacity = records.capacity();
+  records.append(1, collection).append(key).push_back('\0');
+  if (records.capacity() != capacity) keep_(records.capacity() - capacity);
+}
+
+void LotGraph::add_job(std::string_view key, Raw order) {
+  Job& known = job(order["order"].text());
+  const std::string status = order["status"].text();
+  if (status == "running" || status == "completed" || status == "closed") known.has_started = true;
+  insert(known.items, order["item"].text());
+  if (const std::string made = named_lot(order["lot"].text()); !made.empty()) {
+    insert(known.lots, made);
+    insert(lot(made).items, order["item"].text());
+  }
+  std::set<std::string> inputs;
+  order["inputs"].items([&](Raw input) { inputs.insert(named_lot(input["lot"].text())); });
+  for (const std::string& input : inputs) add_record(input, jobs, key);
+}
+
+// Material may be reported before the lot that it goes into, so it counts for the whole order. A
+// report without an order is a job of its own.
+void LotGraph::add_report(std::string_view key, Raw report) {
+  const std::string number = report["order"].text();
+  Job& known = job(number.empty() ? std::string{key} : number);
+  known.has_started = true;
+  if (const std::string made = named_lot(report["lot"].text()); !made.empty()) {
+    insert(known.lots, made);
+    Lot& output = lot(made);
+    for (const std::string& item : known.items) insert(output.items, item);
+  }
+  std::set<std::string> inputs;
+  report["consumed"].items([&](Raw input) { inputs.insert(named_lot(input["lot"].text())); });
+  for (const std::string& input : inputs) add_record(input, reports, key);
+}
+
+Side LotGraph::type_of(const std::string& location) {
+  static const std::map<std::string, Side> sides{
+      {"", Side::untyped},        {"customer", Side::customer}, {"production", Side::production},
+      {"transit", Side::transit}, {"supplier", Side::supplier}, {"loss", Side::loss}};
+  const auto [at, is_new] = types_.try_emplace(location, Side::stock);
+  if (!is_new) return at->second;
+  keep_(location.size());
+  if (const auto side = sides.find(locations_.type_of(location)); side != sides.end())
+    at->second = side->second;
+  return at->second;
+}
+
+LotMove LotGraph::meaning_of(const record::StateReader& view, std::string_view key,
+                             const Move& entry) {
+  const auto end_of = [&](std::string_view name) {
+    LotMove::End end{named_lot(entry.dimension(name, "lot")), entry.dimension(name, "location")};
+    end.type = end.side = type_of(end.location);
+    return end;
+  };
+  LotMove move{end_of("from"), end_of("to"), {}, {}, {}, entry.field("reverses").text()};
+  const std::string corrected = read_move_data(entry.field("data"), move);
+  if (move.reverses.empty() && !corrected.empty())
+    move.reverses =
+        std::string{key.substr(0, key.find('/') + 1)} + integration::key_part(corrected);
+  if (!move.reverses.empty())
+    if (const auto original = view.find_record(collections[moves], move.reverses))
+      read_move_data(Raw{original->value.view()}["data"], move);
+  infer_sides(move);
+  return move;
+}
+
+void LotGraph::add_output(const LotMove& move, const Move& entry) {
+  const bool is_undone = move.from.side != Side::production;
+  if (is_undone && (move.to.side != Side::production || move.reverses.empty())) return;
+  if (move.job.empty() || move.reason == "consumption" || move.reason == "return") return;
+  if (move.to.side == Side::loss && move.reason != "production") return;
+  Job& known = job(move.job);
+  known.has_started = true;
+  const std::string& name = is_undone ? move.from.lot : move.to.lot;
+  if (name.empty()) return insert(known.items, entry.dimension("to", "item"));
+  const auto [at, is_new] =
+      (move.reason == "production" ? known.made : known.moved_out).try_emplace(name);
+  if (is_new) keep_(name.size());
+  const Decimal quantity = is_undone ? entry.quantity().negated() : entry.quantity();
+  at->second = at->second.plus(quantity).value_or(quantity);
+}
+
+void LotGraph::add_move(const record::StateReader& view, std::string_view key, const Move& entry) {
+  const LotMove move = meaning_of(view, key, entry);
+  const LotMove::End &from = move.from, &to = move.to;
+  const std::string item = entry.dimension("to", "item");
+  if (!to.lot.empty()) {
+    Lot& known = lot(to.lot);
+    insert(known.items, item);
+    if (from.type == Side::supplier && move.reason != "opening") known.is_purchased = true;
+    if (known.is_purchased || from.side == Side::production || from.lot != to.lot)
+      known.begins_in_ledger = true;
+  }
+  if (from.lot == to.lot && from.side <= Side::stock && to.side <= Side::stock) return;
+  add_record(from.lot, moves, key);
+  if (from.lot != to.lot) {
+    add_record(to.lot, moves, key);
+    if (!from.lot.empty() && !entry.field("reverses").is_string())
+      insert(lot(from.lot).relabeled_as, to.lot);
+  }
+  add_output(move, entry);
+  const bool has_lot = !from.lot.empty() || !to.lot.empty();
+  insert(items_without_lot_[to.side], has_lot ? std::string{} : item);
+  if (has_lot && to.side == Side::customer &&
+      shipped_with_lot_.insert(move.shipment + '\0' + item).second)
+    keep_(move.shipment.size() + item.size());
+}
+
+std::set<std::string> LotGraph::outputs_of(const std::string& number) {
+  const Job& known = job(number);
+  std::set<std::string> outputs = known.lots;
+  for (const auto& [name, quantity] : known.made)
+    if (!quantity.is_zero()) outputs.insert(name);
+  for (const auto& [name, quantity] : known.moved_out)
+    if (!quantity.is_zero() && !lot(name).is_purchased) outputs.insert(name);
+  return outputs;
+}
+
+bool LotGraph::books_lots_to(Side side, const std::set<std::string>& items) const {
+  const auto booked = items_without_lot_.find(side);
+  return booked != items_without_lot_.end() &&
+         std::ranges::none_of(
+             items, [&](const std::string& item) { return booked->second.contains(item); });
+}
+
+}  // namespace mainstay::answers

@@ -1,0 +1,95 @@
+// Lots and production orders, with the records that name them. One pass over the production records
+// and the ledger builds it, so a recall's cost does not depend on the number of production stages.
+// Quantities are read later, and only for the lots that the recall reaches. Passive.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+
+#include "runtime/answers/moves.hpp"
+#include "runtime/record/state.hpp"
+
+namespace mainstay::answers {
+
+// Returns "" for the lot "-", which a ledger uses for goods without a lot.
+std::string named_lot(std::string lot);
+
+enum class Side : std::uint8_t { untyped, stock, customer, production, transit, supplier, loss };
+
+// What a stock move means for its lots.
+struct LotMove {
+  struct End {
+    std::string lot, location;
+    Side type = Side::untyped;
+    Side side = Side::untyped;  // The type, unless only the move's reason shows where goods went.
+  };
+  End from, to;
+  std::string reason, job, shipment;
+  std::string reverses;  // The key of the move that this one corrects, wholly or in part.
+};
+
+class LotGraph {
+ public:
+  struct Lot {
+    std::set<std::string> items, relabeled_as;
+    // Each key follows the index of its collection in `collections`, and ends with a zero byte.
+    std::string records;
+    bool is_purchased = false;
+    bool begins_in_ledger = false;  // It is no opening stock, which may have shipped before.
+  };
+  struct Job {
+    std::set<std::string> items, lots;
+    // The net quantity of each lot that came from production, for that reason or for another one.
+    std::map<std::string, Decimal> made, moved_out;
+    bool has_started = false;
+  };
+  enum Collection : char { jobs, reports, moves };
+  static constexpr const char* collections[] = {"production_orders", "production_reports",
+                                                "stock_moves"};
+
+  // `keep` is told about the memory that the graph takes.
+  explicit LotGraph(std::function<void(std::size_t)> keep) : keep_{std::move(keep)} {}
+
+  // Add the collections in this order.
+  void add_location(Raw location) { locations_.add(location); }
+  void add_job(std::string_view key, Raw order);
+  void add_report(std::string_view key, Raw report);
+  void add_move(const record::StateReader& view, std::string_view key, const Move& entry);
+
+  LotMove meaning_of(const record::StateReader& view, std::string_view key, const Move& entry);
+  bool knows(const std::string& name) const { return lots_.contains(name); }
+  Lot& lot(const std::string& name);
+  Job& job(const std::string& number);
+  std::set<std::string> outputs_of(const std::string& number);
+
+  // Whether a move names a lot for this item of the shipment.
+  bool has_lot_for(const std::string& shipment, const std::string& item) const {
+    return shipped_with_lot_.contains(shipment + '\0' + item);
+  }
+  // Whether the plant books such moves at all, and always with a lot for these items.
+  bool books_lots_to(Side side, const std::set<std::string>& items) const;
+
+ private:
+  Side type_of(const std::string& location);
+  void add_record(const std::string& name, Collection collection, std::string_view key);
+  void add_output(const LotMove& move, const Move& entry);
+  void insert(std::set<std::string>& names, const std::string& name);
+
+  std::function<void(std::size_t)> keep_;
+  Locations locations_;
+  std::unordered_map<std::string, Side> types_;
+  std::unordered_map<std::string, Lot> lots_;
+  std::unordered_map<std::string, Job> jobs_;
+  std::unordered_set<std::string> shipped_with_lot_;
+  std::map<Side, std::set<std::string>> items_without_lot_;  // It has each side that got goods.
+};
+
+}  // namespace mainstay::answers

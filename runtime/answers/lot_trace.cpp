@@ -1,0 +1,222 @@
+#include "runtime/answers/lot_trace.hpp"
+
+#include <utility>
+
+#include "runtime/base/mutant.hpp"
+
+namespace mainstay::answers {
+
+namespace {
+
+constexpr Gap untraced_gap{"untraced_lots",
+                           "These lots went into a product whose lot is not recorded"};
+
+}  // namespace
+
+LotTrace::LotTrace(Asker who, const std::string& lot) : Question{std::move(who)} {
+  then_scan("locations", [this](std::string_view key, const record::Record& stored) {
+    keep(key.size());
+    graph_.add_location(Raw{stored.value.view()});
+  });
+  then_scan("production_orders", [this](std::string_view key, const record::Record& stored) {
+    graph_.add_job(key, Raw{stored.value.view()});
+  });
+  then_scan("production_reports", [this](std::string_view key, const record::Record& stored) {
+    graph_.add_report(key, Raw{stored.value.view()});
+  });
+  then_scan("stock_moves", [this](std::string_view key, const record::Record& stored) {
+    entry_.read(stored.value.view());
+    graph_.add_move(view(), key, entry_);
+  });
+  then([this, lot] {
+    trace_.is_known = graph_.knows(lot);
+    reach(lot);
+    return true;
+  });
+  then([this] { return follow(); });
+}
+
+integration::ItemUnits& LotTrace::units() {
+  if (!units_) units_.emplace(view(), "", asker().may_see("items"));
+  units_->look_at(view());
+  return *units_;
+}
+
+void LotTrace::convert(Flow& flow, const record::Record& stored) {
+  std::string& common = common_units_[flow.item];
+  if (common.empty()) common = units().base_unit(flow.item);
+  if (common.empty()) common = flow.stated_unit;
+  flow.unit = flow.stated_unit;
+  flow.rest = flow.amount = flow.stated.value_or(Decimal{});
+  if (flow.unit == common) return;
+  const auto converted = [&]() -> Result<Decimal> {
+    TRY_ASSIGN(const Decimal millionths, flow.amount.times({1'000'000, 0}));
+    const WallTime at = integration::fact_time(flow.time, stored);
+    TRY_ASSIGN(const Decimal total,
+               units().total(flow.item, {{millionths, flow.unit, at}}, common));
+    return rounded_sum(total).times({1, 6});
+  }();
+  spend(parse_cost_factor * row_cost);
+  if (!converted)
+    return add_gap({"unconverted_units", "A factor between the units of these items is missing"},
+                   flow.item, flow.document.empty() ? flow.key : flow.document);
+  flow.unit = common;
+  flow.rest = flow.amount = *converted;
+}
+
+void LotTrace::add_to(Decimal& sum, const Decimal& more) {
+  if (const auto result = sum.plus(more))
+    sum = *result;
+  else
+    give_up(result.error());
+}
+
+void LotTrace::add_remainder(const Gap& gap, const std::string& lot, const Flow& flow) {
+  if (has_rest(flow) && !MUTANT(rule_lot_not_balanced))
+    add_to(trace_.remainders[{&gap, lot, flow.document, flow.item, flow.unit}], flow.rest);
+}
+
+void LotTrace::reach(const std::string& lot) {
+  if (trace_.books.try_emplace(lot).second) trace_.lots.push_back(lot);
+}
+
+// Reads one record, or finishes one lot. Returns whether all lots are finished.
+bool LotTrace::follow() {
+  const std::string& lot = trace_.lots[followed_];
+  const LotGraph::Lot& known = graph_.lot(lot);
+  if (next_record_ == known.records.size()) {
+    trace_.items.insert(known.items.begin(), known.items.end());
+    balance_production(lot);
+    for (const std::string& next : known.relabeled_as) reach(next);
+    next_record_ = 0;
+    return ++followed_ == trace_.lots.size();
+  }
+  const auto collection = static_cast<LotGraph::Collection>(known.records[next_record_]);
+  const std::string key{&known.records[next_record_ + 1]};
+  next_record_ += key.size() + 2;
+  const auto stored = view().find_record(LotGraph::collections[collection], key);
+  if (!stored || stored->tombstone) return false;
+  spend(parse_cost_factor * stored->value.size());
+  if (collection == LotGraph::moves)
+    read_move(lot, key, *stored);
+  else
+    read_uses(lot, key, *stored, collection == LotGraph::reports);
+  return false;
+}
+
+void LotTrace::read_uses(const std::string& lot, const std::string& key,
+                         const record::Record& stored, bool is_report) {
+  const Raw document{stored.value.view()};
+  Flow flow;
+  flow.key = flow.counter = key;
+  flow.document = document["order"].text();
+  if (flow.document.empty()) flow.document = key;
+  flow.time = document[is_report ? "time" : "start"].text();
+  if (document["cumulative"].source() == "true")
+    flow.counter = document["machine"].text() + '\0' + document["session"].text() + '\0' +
+                   document["segment"].text();
+  Flows* uses = graph_.job(flow.document).has_started ? &production_.planned : &unstarted_;
+  if (const std::string status = document["status"].text();
+      status == "completed" || status == "closed")
+    uses = &production_.finished;
+  if (is_report) uses = &production_.reported;
+  document[is_report ? "consumed" : "inputs"].items([&](Raw line) {
+    if (line["lot"].text() != lot) return;
+    flow.item = line["item"].text();
+    flow.stated = Decimal::parse(line["quantity"].text()).value_or(Decimal{});
+    flow.stated_unit = line["unit"].text();
+    convert(flow, stored);
+    keep(sizeof flow);
+    uses->push_back(flow);
+  });
+}
+
+void LotTrace::read_move(const std::string& lot, const std::string& key,
+                         const record::Record& stored) {
+  trace_.has_moves = true;
+  entry_.read(stored.value.view());
+  const LotMove move = graph_.meaning_of(view(), key, entry_);
+  Flow flow;
+  flow.key = key;
+  flow.reverses = move.reverses;
+  flow.status = "shipped";
+  flow.time = entry_.field("data")["time"].text();
+  flow.stated = entry_.quantity();
+  for (const LotMove::End* end : {&move.from, &move.to}) {
+    if (end->lot != lot) continue;
+    const bool is_source = end == &move.from;
+    flow.item = entry_.dimension(is_source ? "from" : "to", "item");
+    flow.stated_unit = entry_.dimension(is_source ? "from" : "to", "unit");
+    convert(flow, stored);
+    count_stock(lot, end->type, flow, is_source ? flow.amount.negated() : flow.amount);
+    if (is_source) enter_source(lot, move, flow);
+    if (!is_source || move.to.lot.empty()) enter_target(lot, move, flow);
+  }
+}
+
+void LotTrace::count_stock(const std::string& lot, Side type, const Flow& flow,
+                           const Decimal& change) {
+  Totals& totals = trace_.totals[{flow.item, lot, flow.unit}];
+  if (type <= Side::stock) add_to(totals.on_hand, change);
+  if (type == Side::transit) add_to(totals.in_transit, change);
+}
+
+// Enters what the move took from the lot.
+void LotTrace::enter_source(const std::string& lot, const LotMove& move, const Flow& flow) {
+  const bool is_output =
+      move.reason == "production" && (move.from.side == Side::production || !move.reverses.empty());
+  const bool is_issue = move.to.side == Side::production && !is_output;
+  const bool loses_lot =
+      move.to.lot.empty() && (move.to.side <= Side::stock || move.to.side == Side::transit);
+  if (loses_lot && move.reverses.empty()) add_remainder(untraced_gap, lot, flow);
+  if (!is_issue) return;
+  keep(sizeof flow);
+  production_.issues.emplace_back(flow).document = move.job;
+}
+
+// Enters what the move delivered, or brought back.
+void LotTrace::enter_target(const std::string& lot, const LotMove& move, const Flow& flow) {
+  const bool is_correction = !move.reverses.empty() || move.reason == "correction";
+  if (move.from.side == Side::production) {
+    const bool is_handed_on = move.to.side == Side::production && move.reason != "production";
+    const bool is_unused = !move.reverses.empty() || move.reason == "consumption" ||
+                           move.reason == "return" ||
+                           (graph_.lot(lot).is_purchased && move.job.empty());
+    Flows& flows = is_handed_on || is_unused ? production_.unused : production_.made;
+    flows.emplace_back(flow).document = is_handed_on ? "" : move.job;
+    keep(sizeof flow);
+  }
+  if (move.to.side != Side::customer && move.from.side != Side::customer) return;
+  DeliveryBook& book = trace_.books[lot];
+  Flows& back = is_correction || move.reason == "ship" ? book.corrections : book.returns;
+  Flow& entered = (move.to.side == Side::customer ? book.departures : back).emplace_back(flow);
+  entered.document = move.shipment;
+  entered.order = entry_.field("data")["order"].text();
+  entered.from = move.from.location;
+  if (move.to.type != Side::customer) entered.to = move.to.location;
+  keep(sizeof flow);
+}
+
+// The plan of a job that has not started leads to its lots, but accounts for no issue.
+void LotTrace::balance_production(const std::string& lot) {
+  Flows uses = std::exchange(production_, {}).uses();
+  std::set<std::string> working;
+  for (const Flow& use : uses) working.insert(use.document);
+  for (Flow& plan : std::exchange(unstarted_, {}))
+    if (!working.contains(plan.document)) uses.push_back(std::move(plan));
+  for (const Flow& use : uses) {
+    trace_.has_issues = true;
+    std::set<std::string> outputs;
+    if (!use.document.empty()) {
+      const LotGraph::Job& job = graph_.job(use.document);
+      trace_.jobs.insert(use.document);
+      trace_.items.insert(job.items.begin(), job.items.end());
+      outputs = graph_.outputs_of(use.document);
+      if (!job.lots.contains(lot)) outputs.erase(lot);
+    }
+    for (const std::string& output : outputs) reach(output);
+    if (outputs.empty()) add_remainder(untraced_gap, lot, use);
+  }
+}
+
+}  // namespace mainstay::answers

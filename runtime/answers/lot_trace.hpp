@@ -1,0 +1,71 @@
+// The first half of a recall. It follows a lot through production, and reads the moves of each lot
+// that it reaches.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <unordered_map>
+
+#include "runtime/answers/lot_balance.hpp"
+#include "runtime/answers/lot_graph.hpp"
+#include "runtime/answers/question.hpp"
+#include "runtime/integration/canonical/item_units.hpp"
+
+namespace mainstay::answers {
+
+class LotTrace : public Question {
+ protected:
+  struct Totals {
+    Decimal shipped, returned, in_transit, on_hand;
+  };
+  using Remainder = std::tuple<const Gap*, std::string, std::string, std::string, std::string>;
+  struct Trace {
+    std::deque<std::string> lots;  // In the order in which they were reached.
+    std::unordered_map<std::string, DeliveryBook> books;  // By lot.
+    std::set<std::string> items, jobs;
+    std::map<std::tuple<std::string, std::string, std::string>, Totals>
+        totals;                               // By item, lot and unit.
+    std::map<Remainder, Decimal> remainders;  // By gap, lot, document, item and unit.
+    bool is_known = false, has_moves = false, has_issues = false;
+  };
+
+  // Plans the steps that fill trace().
+  LotTrace(Asker who, const std::string& lot);
+
+  Trace& trace() { return trace_; }
+  LotGraph& graph() { return graph_; }
+  integration::ItemUnits& units();
+  // Sets the flow's amount from its stated quantity.
+  void convert(Flow& flow, const record::Record& stored);
+  void add_to(Decimal& sum, const Decimal& more);
+  void add_remainder(const Gap& gap, const std::string& lot, const Flow& flow);
+
+ private:
+  void reach(const std::string& lot);
+  bool follow();
+  void read_uses(const std::string& lot, const std::string& key, const record::Record& stored,
+                 bool is_report);
+  void read_move(const std::string& lot, const std::string& key, const record::Record& stored);
+  void enter_source(const std::string& lot, const LotMove& move, const Flow& flow);
+  void enter_target(const std::string& lot, const LotMove& move, const Flow& flow);
+  void count_stock(const std::string& lot, Side type, const Flow& flow, const Decimal& change);
+  void balance_production(const std::string& lot);
+
+  LotGraph graph_{[this](std::size_t bytes) { keep(bytes); }};
+  Trace trace_;
+  Move entry_;
+  std::optional<integration::ItemUnits> units_;
+  std::unordered_map<std::string, std::string> common_units_;  // By item.
+  std::size_t followed_ = 0;
+  // These belong to the lot that is being followed.
+  std::size_t next_record_ = 0;
+  ProductionBook production_;
+  Flows unstarted_;  // The planned material of jobs that show no work yet.
+};
+
+}  // namespace mainstay::answers

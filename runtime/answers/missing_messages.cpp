@@ -1,0 +1,89 @@
+#include "runtime/answers/missing_messages.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/ascii.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/status/adapter_health.hpp"
+
+namespace mainstay::answers {
+
+namespace {
+
+// Trouble with outbound calls keeps no message from arriving.
+bool receives_nothing(const integration::AdapterHealth& health) {
+  using State = integration::AdapterState;
+  const bool is_retired = health.kind.empty() && health.hosting.placed.paused;
+  if (is_retired) return false;
+  return health.state >= State::no_node || health.state == State::verifying ||
+         health.hosting.state == placement::Health::State::stopped ||
+         std::ranges::any_of(health.paths, [](const auto& path) {
+           return path.row.path == integration::source_path &&
+                  (path.is_overdue || path.row.waiting || !path.row.trouble.empty());
+         });
+}
+
+}  // namespace
+
+std::vector<std::string> stopped_sources(const record::StateReader& view, WallTime now) {
+  std::vector<std::string> names;
+  if (!view.find_collection(integration::hub::adapters)) return names;
+  for (const auto& [name, health] : integration::adapter_health(view, now, {}))
+    if (receives_nothing(health)) names.push_back(name);
+  return names;
+}
+
+bool may_write(const integration::Definitions* definitions, std::string_view adapter,
+               const std::string& type, const std::string& collection) {
+  // These letters report a partner's rejection or a doubtful count, and hold back no document.
+  for (const char* report : {"TA1", "AK9", "UCI", "counter_doubt"})
+    if (type == report) return false;
+  const auto* definition =
+      definitions == nullptr ? nullptr : integration::definition_named(*definitions, adapter);
+  if (definition == nullptr) return true;
+  if (!definition->source) return !type.empty();
+  const auto& types = definition->source->types;
+  return std::ranges::any_of(types, [&](const auto& one) {
+    return (one.first == type || !types.contains(type)) &&
+           std::ranges::count(one.second->collections(), collection) != 0;
+  });
+}
+
+Subjects::Subjects(const std::set<std::string>& words) {
+  for (const std::string& word : words)
+    if (!word.empty()) words_.insert(lower(word));
+}
+
+bool Subjects::begins_with_one(std::string_view text) const {
+  for (std::size_t size = 1; size <= text.size(); ++size) {
+    const auto word = words_.lower_bound(text.substr(0, size));
+    if (word == words_.end() || !word->starts_with(text.substr(0, size))) break;
+    if (word->size() == size && (size == text.size() || !is_alphanumeric(text[size]))) return true;
+  }
+  return false;
+}
+
+bool Subjects::are_named_by(Raw letter) const {
+  std::string text = letter["body"].text();
+  if (text.find('\\') != std::string::npos)
+    if (const auto document = json::parse(text)) text = json::to_text(*document);
+  // The subject defaults to the message's ID, which may be a file's name and a row number.
+  if (const std::string subject = letter["subject"].text(); subject != letter["id"].text())
+    text += '\n' + subject;
+  text = lower(text + '\n' + letter["trace"].text());
+  bool may_begin = true;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (may_begin && begins_with_one(std::string_view{text}.substr(at))) return true;
+    may_begin = !is_alphanumeric(text[at]) || (may_begin && text[at] == '0');
+  }
+  return false;
+}
+
+bool Subjects::may_concern(Raw letter) const {
+  return words_.empty() || letter["body_hash"].is_string() ||
+         letter["class"].text() == to_string(integration::LetterClass::unparsable) ||
+         are_named_by(letter);
+}
+
+}  // namespace mainstay::answers

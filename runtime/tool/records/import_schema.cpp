@@ -1,0 +1,89 @@
+#include "runtime/tool/records/import_schema.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_pointer.hpp"
+#include "runtime/integration/hub/inbound/violation.hpp"
+#include "runtime/record/actions.hpp"
+#include "runtime/record/ledger.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+bool is_empty_cell(const json::Value& field) {
+  return field.is(json::Type::string) && field.text().empty();
+}
+
+void fit_to_schema(json::Value& row, const record::Schema& schema, const std::string& key,
+                   bool is_table) {
+  const auto is_required = [&schema](const std::string& name) {
+    return std::ranges::count(json::items_at(schema.source(), "required"),
+                              json::Value::string(name)) != 0;
+  };
+  // An export adds the column `key` to records that do not have such a field.
+  if (!is_required(key) &&
+      (key == "key" || json::find(schema.source(), "/properties" + json::step_to(key)) == nullptr))
+    row.erase(key);
+  const auto may_go = [&](const auto& field) {
+    return (field.first == key || (is_table && is_empty_cell(field.second))) &&
+           !is_required(field.first);
+  };
+  while (std::ranges::any_of(row.members(), may_go)) {
+    const auto violation = schema.check(row);
+    const auto is_cause = [&](const auto& field) {
+      return violation && json::step_to(field.first) == violation->pointer && may_go(field);
+    };
+    if (std::erase_if(row.members(), is_cause) == 0) return;
+  }
+}
+
+Result<void> check_imported(const record::Declaration& declaration, const json::Value& value,
+                            std::string_view under) {
+  if (declaration.schema)
+    if (const auto why = integration::explain_violation(*declaration.schema, value, under))
+      return fail(Errc::invalid_argument, *why);
+  return {};
+}
+
+}  // namespace
+
+json::Value content_of_row(json::Value row, const ImportOptions& options, bool is_table) {
+  const record::Schema* schema = options.declaration.schema.get();
+  if (!options.ledger && schema != nullptr)
+    fit_to_schema(row, *schema, options.key, is_table);
+  else
+    row.erase(options.key);
+  if (options.ledger && is_table)
+    std::erase_if(row.members(), [&](const auto& field) {
+      const auto& [name, cell] = field;
+      return name == options.time_column ||
+             (is_empty_cell(cell) &&
+              (name != "data" || (schema != nullptr && schema->check(cell))));
+    });
+  return row;
+}
+
+void add_missing_data(json::Value& entry, const record::Declaration& declaration) {
+  if (declaration.ledger && declaration.schema && entry.is(json::Type::object) &&
+      entry.find("data") == nullptr && declaration.schema->check({}))
+    entry.set("data", json::Value::object());
+}
+
+Result<void> check_import_item(const ImportItem& item, const record::Declaration& declaration) {
+  TRY(record::check_record_key(item.key));
+  const json::Value* posted = json::find(item.write, "/post/entry");
+  if (posted == nullptr) {
+    TRY(record::check_size(declaration, json::to_text(item.value()).size()));
+    return check_imported(declaration, item.value(), "");
+  }
+  if (!declaration.ledger) return {};
+  TRY_ASSIGN(const auto entry,
+             record::parse_entry(*declaration.ledger, item.key, json::to_text(*posted)));
+  TRY(record::check_size(declaration, record::to_json(entry).size()));
+  return check_imported(declaration, entry.data, "/data");
+}
+
+}  // namespace mainstay::tool

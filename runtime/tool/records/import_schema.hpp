@@ -1,0 +1,18 @@
+// Fits the rows of an imported file to the collection's declaration. Pure.
+#pragma once
+
+#include "runtime/tool/records/import_source.hpp"
+
+namespace mainstay::tool {
+
+// The record or entry for a row. It keeps its key field only if the schema names that field. A
+// table cannot omit a field, so the empty cells that the declaration rejects are left out.
+json::Value content_of_row(json::Value row, const ImportOptions& options, bool is_table);
+
+// Gives an entry an empty `data` object if the ledger's schema needs one.
+void add_missing_data(json::Value& entry, const record::Declaration& declaration);
+
+// Checks what does not depend on stored records. Errors: invalid_argument, too_large.
+Result<void> check_import_item(const ImportItem& item, const record::Declaration& declaration);
+
+}  // namespace mainstay::tool
