@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "actors/adapters/file/row_rules.hpp"
+#include "actors/adapters/file/sheet_cells.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/json_items.hpp"
 #include "runtime/text/table.hpp"
@@ -115,6 +116,7 @@ struct PlacedRow {
   std::string text;
   std::string rejection = {};  // Why the message that has this row cannot be decoded.
   bool is_alone = false;       // It belongs to no group, and is a message of its own.
+  CellOrigins cells = {};
 };
 
 // The rows of a table that was checked before, each with the message that it belongs to.
@@ -146,8 +148,8 @@ class PlacedRows {
       const bool is_alone = !why.empty() || !is_grouped();
       // The fault of a CSV row is found again when its message is decoded.
       if (why.empty() && is_sheet()) why = std::move(row->fault);
-      return PlacedRow{number_, grouping_.name_of(*row), std::move(row->text), std::move(why),
-                       is_alone};
+      return PlacedRow{number_,  grouping_.name_of(*row), std::move(row->text), std::move(why),
+                       is_alone, origins_of(*row)};
     }
     return std::nullopt;
   }
@@ -165,6 +167,7 @@ class PlacedRows {
 
 void add_row(FilePart& part, PlacedRow row) {
   part.body.append(row.text).append("\n");
+  append_origins(part.cells, row.cells);
   if (row.rejection.empty() || std::exchange(part.is_rejected, true)) return;
   std::replace_if(
       row.rejection.begin(), row.rejection.end(), [](char c) { return c == '\r' || c == '\n'; },
@@ -417,6 +420,7 @@ Result<FileParts> table_as_one_part(Table table, const CsvForm& form) {
     const std::string why = row->fault.empty() ? rules.objection(*row) : row->fault;
     if (!why.empty()) return fail(Errc::invalid_argument, why);
     part.body.append(row->text).append("\n");
+    append_origins(part.cells, origins_of(*row));
     if (rows * table.columns().size() > json::document_values_max ||
         part.body.size() > sheet_bytes_held_max)
       return too_many_fields();

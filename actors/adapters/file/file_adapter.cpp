@@ -1,16 +1,15 @@
 #include "actors/adapters/file/file_adapter.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <set>
-#include <span>
 
+#include "actors/adapters/file/row_rules.hpp"
+#include "actors/adapters/file/sheet_cells.hpp"
 #include "actors/adapters/file/xlsx.hpp"
 #include "actors/adapters/folder/folder_place.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/config/values.hpp"
-#include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::adapters {
 
@@ -26,32 +25,6 @@ using json::Type;
 using json::Value;
 
 constexpr std::size_t observed_max = 1'000;  // in one page
-
-// The errors in columns that `columns` does not list arrive as #VALUE!. They matter only if they
-// are used.
-Result<void> check_error_cells(const Value& document, const FileForm& form,
-                               const integration::Mapping& mapping) {
-  const std::vector<std::string>& listed = form.csv.columns;
-  if (form.format != FileFormat::xlsx || listed.empty()) return {};
-  const Value* list = document.find("rows");
-  const bool has_rows = list != nullptr && list->is(Type::array);
-  const auto rows =
-      has_rows ? std::span<const Value>{list->items()} : std::span<const Value>{&document, 1};
-  std::function<bool(const Value&)> is_read;
-  for (const Value& row : rows)
-    for (const auto& [column, cell] : row.members()) {
-      if (cell.text() != "#VALUE!" ||
-          std::find(listed.begin(), listed.end(), column) != listed.end())
-        continue;
-      if (!is_read) is_read = integration::values_read_by(mapping, document);
-      if (is_read(cell) || is_read(row) || is_read(document) || (has_rows && is_read(*list)))
-        return fail(Errc::invalid_argument,
-                    "the mapping uses the column '" + column +
-                        "', whose cell contains an error or an invalid value. Correct the cell and "
-                        "save the workbook again");
-    }
-  return {};
-}
 
 std::string_view content_type_of(FileFormat format) {
   switch (format) {
@@ -181,7 +154,7 @@ RawMessage message_of(const FileIn& in, const std::string& name, const std::stri
   message.version = part.gathered ? content_hash(version + "gathered") : version;
   if (part.is_rejected) message.version = content_hash(version + part.body);
   message.type = in.type;
-  message.content_type = content_type_of(in.form.format);
+  message.content_type = std::string{content_type_of(in.form.format)} + cells_parameter(part);
   message.body = std::move(part.body);
   if (!in.subject.empty()) {
     // One without a subject is decoded again, where its error belongs to it alone.
@@ -222,7 +195,13 @@ FileAdapter::FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock
                 return split(name, std::move(content), version);
               }},
       files_{*folder_, clock, source_, sinks_of(options_)},
-      export_order_{*folder_} {}
+      export_order_{*folder_} {
+  // The other formats show by their syntax that a file is incomplete.
+  source_.report_to(*this, [this](std::string_view name) {
+    const FileIn* in = in_of_name(name);
+    return in != nullptr && in->form.format == FileFormat::csv;
+  });
+}
 
 integration::AdapterTraits FileAdapter::traits() const {
   return {
@@ -281,8 +260,13 @@ Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
                 "the adapter definition has no [[settings.in]] table with the type '" +
                     message.type + "' and a file name pattern that matches '" + message.id + "'");
   TRY_ASSIGN(Value document, read_part(message.body, in->form));
-  if (const auto mapping = mappings_.find(message.type); mapping != mappings_.end())
-    TRY(check_error_cells(document, in->form, *mapping->second));
+  if (message.content_type != integration::keys_only_content) {
+    const auto known = mappings_.find(message.type);
+    const integration::Mapping* mapping = known == mappings_.end() ? nullptr : known->second.get();
+    TRY(check_group(document, in->form.csv, mapping));
+    if (mapping != nullptr && in->form.format == FileFormat::xlsx)
+      TRY(fit_cells(document, message, in->form, *mapping));
+  }
   std::vector<Value> documents;
   documents.push_back(std::move(document));
   return documents;
@@ -312,6 +296,7 @@ Result<std::optional<Value>> FileAdapter::lookup(const Effect& effect) {
 }
 
 Result<void> FileAdapter::probe() {
+  if (options_.out.empty()) TRY(folder_->exists(options_.source.directory + "/"));
   for (const FileOut& out : options_.out) TRY(folder_->exists(out.sink.directory));
   return {};
 }

@@ -15,6 +15,7 @@
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -53,6 +54,7 @@ struct FileAdapterOptions {
 class FileAdapter final : public integration::Adapter,
                           public integration::Numbered,
                           public integration::ReadsMappings,
+                          public integration::ReportsNotices,
                           public integration::ExchangesFiles {
  public:
   // `clock` must outlive this.

@@ -1,24 +1,45 @@
 #include "actors/adapters/file/row_rules.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/mapping/reads.hpp"
 #include "runtime/text/shape.hpp"
 
 namespace mainstay::adapters {
 
 namespace {
 
-// An order has one customer or supplier and one order date, even if the file does not show it.
-bool names_order_data(const std::string& column) {
-  constexpr std::array usual{"customer",   "customer no", "customer id", "supplier", "vendor",
-                             "order date", "kunde",       "客户",        "供应商",   "订单日期"};
-  return std::any_of(usual.begin(), usual.end(), [&column](const char* name) {
+bool is_column_among(const std::string& column, const std::vector<std::string>& names) {
+  return std::any_of(names.begin(), names.end(), [&column](const std::string& name) {
     return text::column_of({column}, name).has_value();
   });
+}
+
+bool names_party(const std::string& column) {
+  return is_column_among(column, {"customer", "customer no", "customer id", "supplier", "vendor",
+                                  "kunde", "客户", "供应商"});
+}
+
+// An order has one customer or supplier and one order date, even if the file does not show it.
+bool names_order_data(const std::string& column) {
+  return names_party(column) || is_column_among(column, {"order date", "订单日期"});
+}
+
+// Returns the first value of a column, and the first that contradicts it. Either may be null.
+std::pair<const json::Value*, const json::Value*> contradiction_in(const json::Array& rows,
+                                                                   const std::string& column) {
+  const json::Value* first = nullptr;
+  for (const json::Value& row : rows) {
+    const json::Value* cell = row.find(column);
+    if (cell == nullptr || cell->text().empty()) continue;
+    if (first == nullptr) first = cell;
+    if (*cell != *first && lower(cell->text()) != lower(first->text())) return {first, cell};
+  }
+  return {first, nullptr};
 }
 
 }  // namespace
@@ -136,6 +157,30 @@ std::string RowRules::objection(const text::TableRow& row) {
   }
   if (!why.empty()) rejected_line_ = row.line;
   return why;
+}
+
+Result<void> check_group(const json::Value& document, const CsvForm& form,
+                         const integration::Mapping* mapping) {
+  const json::Array& rows = json::items_at(document, "rows");
+  if (form.group_by.empty() || rows.size() < 2) return {};
+  for (const auto& [column, unused] : rows.front().members()) {
+    const auto [first, other] = contradiction_in(rows, column);
+    if (other == nullptr) continue;
+    if (form.group_columns) {
+      if (!is_column_among(column, *form.group_columns)) continue;
+    } else {
+      if (mapping == nullptr || !names_party(column)) continue;
+      const auto is_read = integration::values_read_by(*mapping, document);
+      if (is_read(*first) == is_read(*other)) continue;
+    }
+    const std::string& key = form.group_by.front();
+    return fail(
+        Errc::invalid_argument,
+        fmt::format("the rows with the '{}' '{}' disagree in the column '{}': '{}' and '{}'. "
+                    "Correct the rows, or add the column to 'group_by' and to the record's key",
+                    key, text_of(rows.front(), key), column, first->text(), other->text()));
+  }
+  return {};
 }
 
 }  // namespace mainstay::adapters

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/adapters/file/csv.hpp"
+#include "runtime/integration/mapping/mapping.hpp"
 #include "runtime/text/report_rows.hpp"
 #include "runtime/text/table.hpp"
 
@@ -51,5 +52,11 @@ class RowRules {
   text::TableRow first_;             // Of the current group. Its line is 0 if there is none.
   std::uint64_t rejected_line_ = 0;  // Of a rejected row since the last row with a key.
 };
+
+// Checks that the rows of a decoded group agree in its group_columns. Without that setting, they
+// must agree in a customer or supplier that `mapping` takes from only some of them. `mapping` may
+// be null. Errors: invalid_argument.
+Result<void> check_group(const json::Value& document, const CsvForm& form,
+                         const integration::Mapping* mapping);
 
 }  // namespace mainstay::adapters

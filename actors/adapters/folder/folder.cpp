@@ -16,4 +16,9 @@ void IgnoredEntries::report(const std::string& directory, const std::vector<std:
   reported = {names.begin(), names.end()};
 }
 
+std::set<std::string> IgnoredEntries::in(const std::string& directory) const {
+  const auto names = reported_.find(directory);
+  return names == reported_.end() ? std::set<std::string>{} : names->second;
+}
+
 }  // namespace mainstay::adapters

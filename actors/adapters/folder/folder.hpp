@@ -27,6 +27,7 @@ struct FolderEntry {
 class IgnoredEntries {
  public:
   void report(const std::string& directory, const std::vector<std::string>& names);
+  std::set<std::string> in(const std::string& directory) const;
 
  private:
   std::map<std::string, std::set<std::string>> reported_;  // By directory.
@@ -63,6 +64,8 @@ class Folder {
   }
   // The folder's path or URL.
   virtual std::string place() const { return {}; }
+  // The symbolic links and special files that the last list() of the directory has left out.
+  virtual std::set<std::string> ignored(const std::string&) const { return {}; }
 };
 
 }  // namespace mainstay::adapters

@@ -23,9 +23,16 @@ constexpr Millis listing_pause_per_file{10};
 }  // namespace
 
 FolderFiles::FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSource& source,
-                         const std::vector<FolderSink>& sinks)
-    : folder_{folder}, clock_{clock}, source_{source} {
+                         const std::vector<FolderSink>& sinks, BeforeReplay before_replay)
+    : folder_{folder}, clock_{clock}, source_{source}, before_replay_{std::move(before_replay)} {
   for (const FolderSink& sink : sinks) outbound_[sink.directory] |= !sink.done.empty();
+}
+
+// Only the receipt of a newly written file has a hash.
+bool FolderFiles::may_repeat(const json::Value& receipt) const {
+  const std::string file = text_of(receipt, "file");
+  const auto directory = outbound_.find(file.substr(0, file.rfind('/')));
+  return receipt.find("hash") != nullptr && directory != outbound_.end() && !directory->second;
 }
 
 // A local folder counts nanoseconds, and a server counts seconds.

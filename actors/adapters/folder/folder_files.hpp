@@ -13,9 +13,11 @@ namespace mainstay::adapters {
 
 class FolderFiles final : public integration::ExchangeFiles {
  public:
+  using BeforeReplay = std::function<Result<void>(const integration::RawMessage&)>;
+
   // The first three must outlive this.
   FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSource& source,
-              const std::vector<FolderSink>& sinks);
+              const std::vector<FolderSink>& sinks, BeforeReplay before_replay = nullptr);
 
   Result<integration::LeftFiles> unread() override;
   Result<integration::LeftFiles> uncollected() override;
@@ -24,6 +26,11 @@ class FolderFiles final : public integration::ExchangeFiles {
     return source_.quarantined();
   }
   const std::vector<std::string>& files_of_page() const override { return source_.files_of_page(); }
+  std::uint64_t waiting() const override { return source_.waiting(); }
+  bool may_repeat(const json::Value& receipt) const override;
+  Result<void> before_replay(const integration::RawMessage& message) override {
+    return before_replay_ ? before_replay_(message) : Result<void>{};
+  }
 
  private:
   struct Left {
@@ -41,6 +48,7 @@ class FolderFiles final : public integration::ExchangeFiles {
   Folder& folder_;
   const sys::Clock& clock_;
   const FolderSource& source_;
+  const BeforeReplay before_replay_;
   // The outbound directories, and whether the external system is known to move their files away.
   std::map<std::string, bool> outbound_;
   std::map<std::string, Times> times_;  // By directory.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/adapters/folder/folder_doubts.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/log.hpp"
@@ -64,6 +65,11 @@ FolderSource::FolderSource(Folder& folder, const sys::Clock& clock, FolderSource
       archive_{folder_, clock_, options_},
       order_{folder_},
       archive_order_{folder_} {}
+
+void FolderSource::report_to(const integration::ReportsNotices& notices, HasLines has_lines) {
+  doubts_ = std::make_shared<FolderDoubts>(folder_, clock_, *this, notices, type_of_,
+                                           std::move(has_lines));
+}
 
 Result<std::vector<FolderSource::Done>> FolderSource::files_in(const json::Value* list) {
   std::vector<Done> files;
@@ -224,6 +230,7 @@ Result<std::vector<FolderEntry>> FolderSource::list_and_watch(const Position& at
              watched.error().message);
   is_watched_ = path && watched;
   for (FolderEntry& entry : all) give_name_back(entry);
+  if (doubts_) TRY(doubts_->review());
   return all;
 }
 
@@ -350,6 +357,27 @@ Result<void> FolderSource::prepare() {
   return {};
 }
 
+// Passes over a file that has gone. A file that may still grow ends the round, because it would
+// overwrite a later correction if it were read after that.
+Result<void> FolderSource::open_next(const Position& at) {
+  const FolderEntry& entry = round_[cursor_];
+  const auto seen = seen_.find(entry.name);
+  if (doubts_ && seen != seen_.end() && at.part_name != entry.name) {
+    TRY_ASSIGN(const MonotonicTime readable, doubts_->readable_at(entry, seen->second.since));
+    if (readable > seen->second.since) {
+      next_settled_ = std::min(next_settled_, readable);
+      round_.resize(cursor_);
+      return {};
+    }
+  }
+  TRY_ASSIGN(opened_, open(options_.directory + "/" + entry.name, entry.name, entry.stamp,
+                           [this, &entry](std::string_view content) {
+                             return archive_.version_of(entry, content);
+                           }));
+  if (!opened_) ++cursor_;
+  return {};
+}
+
 Result<Page> FolderSource::fetch(const std::string& position, std::size_t messages_max) {
   TRY(prepare());
   TRY_ASSIGN(Position at, parse(position));
@@ -375,17 +403,9 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
   files_of_page_.clear();
   std::size_t bytes = 0;
   while (cursor_ < round_.size() && page.messages.size() < messages_max && bytes < page_bytes_max) {
+    if (!opened_) TRY(open_next(at));
+    if (!opened_) continue;
     const FolderEntry& entry = round_[cursor_];
-    if (!opened_) {
-      TRY_ASSIGN(opened_, open(options_.directory + "/" + entry.name, entry.name, entry.stamp,
-                               [this, &entry](std::string_view content) {
-                                 return archive_.version_of(entry, content);
-                               }));
-      if (!opened_) {
-        ++cursor_;
-        continue;
-      }
-    }
     FileMessages& messages = opened_->messages;
     const bool begun = at.part_name == entry.name && at.part_stamp == entry.stamp &&
                        at.part_hash == opened_->version;
@@ -422,6 +442,8 @@ Result<void> FolderSource::put_away(const Done& file) {
   TRY_ASSIGN(const bool is_waiting, archive_.is_waiting(file.name, file.stamp, file.hash, content));
   if (is_waiting) {
     if (file.reason.empty() && before_archive_) TRY(before_archive_(file.name, std::move(content)));
+    if (!file.reason.empty() && doubts_)
+      TRY(doubts_->quarantine(archive_name(file.name, file.hash)));
     auto moved = archive_.put(file.name, file.stamp, file.hash, file.reason);
     if (!moved && moved.error().code != Errc::not_found) return moved;
     // A server's file may have been touched since it was compared. The next call looks again.

@@ -31,12 +31,15 @@
 #include "runtime/base/json.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/inbound/unreadable.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/directory_watch.hpp"
 
 namespace mainstay::adapters {
 
 using integration::unreadable_content;
+
+class FolderDoubts;
 
 class FolderSource {
  public:
@@ -53,6 +56,11 @@ class FolderSource {
   FolderSource(Folder& folder, const sys::Clock& clock, FolderSourceOptions options, TypeOf type_of,
                Split split, BeforeArchive before_archive = nullptr);
 
+  // Whether a complete file of this name usually ends with a line break.
+  using HasLines = std::function<bool(std::string_view name)>;
+  // Starts to report doubtful files (folder_doubts.hpp). `notices` must outlive this.
+  void report_to(const integration::ReportsNotices& notices, HasLines has_lines = nullptr);
+
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max);
   // Until a file of ours has come since the last fetch, or one that was there then has stood still
   // for long enough; at most `longest`. Errors: unsupported: nothing tells of files here.
@@ -65,6 +73,8 @@ class FolderSource {
   const FolderSourceOptions& options() const { return options_; }
   // The files of the last listing that match no pattern or have a temporary name.
   const std::vector<FolderEntry>& passed_over() const { return passed_over_; }
+  // How many complete files of the last listing are still to be read.
+  std::size_t waiting() const { return round_.size() - cursor_; }
   // For each message of the last page, the name of its file in the archive.
   const std::vector<std::string>& files_of_page() const { return files_of_page_; }
   Result<std::vector<Archive::Archived>> archived() const {
@@ -98,6 +108,7 @@ class FolderSource {
   // Returns false if the next round cannot start yet, and fetch() should be called again at once.
   Result<bool> list_anew(Position& at);
   bool is_settled(const FolderEntry& entry);
+  Result<void> open_next(const Position& at);
   integration::RawMessage unreadable_message(const std::string& name, const std::string& version,
                                              const std::string& reason,
                                              std::string_view quoted) const;
@@ -118,6 +129,7 @@ class FolderSource {
   Archive archive_;
   ArrivalOrder order_;
   ArrivalOrder archive_order_;
+  std::shared_ptr<FolderDoubts> doubts_;  // Null before report_to().
 
   bool prepared_ = false;  // only to be fast
 

@@ -55,6 +55,9 @@ class GuardedFolder final : public Folder {
     return folder_->local_path(directory);
   }
   std::string place() const override { return folder_->place(); }
+  std::set<std::string> ignored(const std::string& directory) const override {
+    return folder_->ignored(directory);
+  }
 
  private:
   Result<void> check_mounted(const std::string& directory);

@@ -26,6 +26,9 @@ class LocalFolder : public Folder {
     return root_ / directory;
   }
   std::string place() const override { return root_.lexically_normal().string(); }
+  std::set<std::string> ignored(const std::string& directory) const override {
+    return ignored_.in(directory);
+  }
 
  private:
   const std::filesystem::path root_;

@@ -26,6 +26,9 @@ class SftpFolder final : public Folder {
   Result<void> make_directory(const std::string& directory) override;
   Result<void> sync(const std::string& directory) override;
   std::string place() const override { return url_; }
+  std::set<std::string> ignored(const std::string& directory) const override {
+    return ignored_.in(directory);
+  }
 
  private:
   Result<void> replace(const std::string& from, const std::string& to);

@@ -5,6 +5,7 @@
 #include "actors/adapters/folder/local_folder.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "tests/actor/adapters/adapter_fixture.hpp"
+#include "tests/actor/adapters/file/test_clock.hpp"
 
 namespace mainstay::adapters {
 namespace {
@@ -178,12 +179,6 @@ TEST_F(FileAdapterTest, RowsOfOneOrderAreOneMessageWhereverTheyStand) {
             R"({"rows":[{"no":"SO-1","sku":"A"},{"no":"SO-1","sku":"B"}]})");
   EXPECT_NE(page.messages[0].version, page.messages[1].version) << "it was read in parts before";
 }
-
-struct TestClock final : sys::Clock {
-  MonotonicTime now;
-  MonotonicTime monotonic() const override { return now; }
-  WallTime wall() const override { return {}; }
-};
 
 TEST_F(FileAdapterTest, AFileMustStandStillForAWhile) {
   TestClock clock;

@@ -23,6 +23,12 @@ class XlsxTest : public FolderTest {
       "pattern":"*.xlsx","format":"xlsx",)" +
                                          settings + "}]}"))
                    .value();
+    if (!rules_.empty())
+      dynamic_cast<integration::ReadsMappings&>(*adapter_).take_mappings(
+          {{"order", integration::Mapping::parse(
+                         json_of(R"({"mapping":"m","version":1,"records":[{"collection":"c",)" +
+                                 rules_ + "}]}"))
+                         .value()}});
     messages_ = adapter_->fetch("", 100).value().messages;
     std::vector<std::string> all;
     for (const auto& message : messages_) {
@@ -32,6 +38,8 @@ class XlsxTest : public FolderTest {
     return all;
   }
 
+  const std::string grouped_ = R"("split":"row","group_by":["no"])";
+  std::string rules_;  // Of the mapping's record, if there is a mapping.
   std::unique_ptr<integration::Adapter> adapter_;
   std::vector<integration::RawMessage> messages_;
 };
@@ -82,6 +90,57 @@ TEST_F(XlsxTest, ReconciliationReadsAWorkbook) {
   const auto adapter = make_file_adapter(context(
       R"({"observe":[{"kind":"stock","directory":"levels","format":"xlsx","id":"/sku"}]})"));
   EXPECT_EQ(adapter.value()->observe("stock", "").value().items.at(1).id, "B");
+}
+
+TEST_F(XlsxTest, AMergedQuantityIsHeldButAMergedPriceIsNot) {
+  rules_ = R"("key":"/rows/0/no","value":{"lines":{"$each":"/rows",
+    "value":{"quantity":{"$decimal":"n"},"price":{"$decimal":"p"}}}})";
+  const TestSheet sheet{
+      {{"no", "n", "p"}, {"7", "100", "1"}, {"", "", "2"}, {"8", "5", "3"}, {"", "5", ""}},
+      "Data",
+      {"A2:A3", "B2:B3", "A4:A5", "C4:C5"}};
+  const auto held = HasSubstr("the quantity 100 in the column 'n' is merged");
+  EXPECT_THAT(documents(sheet, R"("split":"file")"), ElementsAre(held));
+  EXPECT_THAT(documents(sheet, grouped_), ElementsAre(held, HasSubstr(R"({"rows":)")));
+  EXPECT_EQ(messages_[0].body, "no,n,p\n7,100,1\n7,100,2\n") << "a resync must recognize it";
+  messages_[0].body = "no,n,p\n7,60,1\n7,40,2\n";
+  EXPECT_TRUE(adapter_->decode(messages_[0]));
+}
+
+TEST_F(XlsxTest, AMergedQuantityMayRepeatItsOwnRecordButNotEnterAnother) {
+  const TestSheet sheet{
+      {{"no", "n", "bin"}, {"7", "100", "a"}, {"", "", "b"}}, "Data", {"A2:A3", "B2:B3"}};
+  for (const std::string key : {R"("/no")", R"("/bin")", R"({"$context":"id"})"}) {
+    rules_ = R"("value":{"quantity":"/n"},"key":)" + key;
+    EXPECT_THAT(documents(sheet, R"("split":"row")"),
+                ElementsAre(HasSubstr("{"), HasSubstr(key == R"("/no")" ? "{" : "is merged")));
+  }
+}
+
+TEST_F(XlsxTest, ANumberCellKeepsItsValueWhateverTheSeparators) {
+  rules_ = R"("key":"/rows/0/no","value":{"lines":{"$each":"/rows","value":{"code":"c",
+    "a":{"$decimal":"a","point":",","group":"."},"b":{"$decimal":"b","group":","}}}})";
+  const std::string typed = "<c t='inlineStr'><is><t>1.125</t></is></c>";
+  const TestSheet sheet{{{"no", "a", "b", "c"},
+                         {"7", "1.125", "1.125", "1.5"},
+                         {"8", typed, "1", "1"},
+                         {"9", typed, "1", "1"},
+                         {"9", "2.125", "1", "1"}}};
+  EXPECT_THAT(documents(sheet, grouped_),
+              ElementsAre(HasSubstr(R"("a":"1,125","b":"1.125","c":"1.5")"),
+                          HasSubstr(R"("a":"1.125")"), HasSubstr("is ambiguous")));
+  EXPECT_THAT(documents(sheet, grouped_ + R"(,"decimal":"comma")").at(0),
+              HasSubstr(R"("a":"1,125","b":"1.125","c":"1,5")"));
+}
+
+TEST_F(XlsxTest, TwoCustomersDoNotShareAnOrder) {
+  const TestSheet sheet{{{"no", "customer"}, {"7", "A"}, {"8", "A"}, {"8", "a"}, {"7", "B"}}};
+  const auto held = ElementsAre(HasSubstr("'7' disagree in the column 'customer'"), HasSubstr("{"));
+  EXPECT_THAT(documents(sheet, grouped_ + R"(,"group_columns":["Customer"])"), held);
+  rules_ = R"("key":"/rows/0/no","value":{"customer":"/rows/0/customer"})";
+  EXPECT_THAT(documents(sheet, grouped_), held);
+  rules_ = R"("key":"/rows/0/no","value":{"stops":{"$each":"/rows","value":"customer"}})";
+  EXPECT_THAT(documents(sheet, grouped_), testing::Each(HasSubstr("{")));
 }
 
 }  // namespace

@@ -1,0 +1,129 @@
+#include "actors/adapters/folder/folder_doubts.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "actors/adapters/folder/names.hpp"
+
+namespace mainstay::adapters {
+
+namespace {
+
+using integration::Notice;
+
+constexpr const char* quarantined_notice = "quarantined";
+constexpr const char* link_notice = "not_a_file";
+constexpr const char* cut_notice = "maybe_incomplete";
+constexpr Millis quarantine_review_pause{5'000};
+constexpr int cut_upload_settle_periods = 15;
+constexpr Millis cut_upload_wait_max{600'000};
+constexpr std::size_t habit_files_max = 3;
+
+// UTF-16 has zero bytes, and old programs add an end-of-file mark.
+bool ends_within_line(std::string_view content) {
+  const std::size_t last = content.find_last_not_of(std::string_view{"\0\x1a ", 3});
+  return last != std::string_view::npos && content[last] != '\n' && content[last] != '\r';
+}
+
+}  // namespace
+
+std::string FolderDoubts::path_of(const std::string& name) const {
+  return source_.options().directory + "/" + name;
+}
+
+Result<void> FolderDoubts::review() {
+  TRY(review_links());
+  if (clock_.monotonic() < next_review_) return {};
+  next_review_ = clock_.monotonic() + quarantine_review_pause;
+  return review_quarantine();
+}
+
+Result<void> FolderDoubts::review_links() {
+  std::vector<Notice> links;
+  for (const std::string& name : folder_.ignored(source_.options().directory))
+    if (!is_unfinished(name))
+      links.push_back({link_notice, path_of(utf8_name(name)),
+                       "the adapter does not read symbolic links or special files. Deliver a "
+                       "regular file instead"});
+  if (links_ != links) TRY(notices_.report(links, link_notice));
+  links_ = std::move(links);
+  return {};
+}
+
+Result<void> FolderDoubts::quarantine(const std::string& name) {
+  return notices_.report(
+      {{quarantined_notice, source_.options().quarantine + "/" + name,
+        "the file could not be read, as its .reason file explains. Correct it and move it back, or "
+        "remove it if its documents have arrived in another file"}});
+}
+
+Result<void> FolderDoubts::review_quarantine() {
+  TRY_ASSIGN(const std::vector<std::string> reported, notices_.reported(quarantined_notice));
+  if (reported.empty()) return {};
+  const std::string directory = source_.options().quarantine + "/";
+  std::set<std::string> present;
+  TRY_ASSIGN(const bool exists, folder_.exists(directory));
+  if (exists) {
+    TRY_ASSIGN(const auto entries, folder_.list(source_.options().quarantine));
+    for (const FolderEntry& entry : entries) present.insert(directory + entry.name);
+  }
+  std::vector<Notice> withdrawn;
+  for (const std::string& path : reported)
+    if (!present.contains(path)) withdrawn.push_back({quarantined_notice, path});
+  return withdrawn.empty() ? Result<void>{} : notices_.report(withdrawn);
+}
+
+// The archive shows the sender's habit, also after a restart.
+Result<bool> FolderDoubts::never_ends_lines(const std::string& type) {
+  if (open_ended_.contains(type)) return true;
+  TRY_ASSIGN(const auto files, source_.archived());
+  const FolderSourceOptions& options = source_.options();
+  std::size_t seen = 0;
+  for (auto file = files.rbegin(); file != files.rend() && seen < habit_files_max; ++file) {
+    if (type_of_(file->name) != type || !has_lines_(file->name) || file->entry.size == 0) continue;
+    const auto content =
+        folder_.read(options.archive + "/" + file->entry.name, options.file_bytes_max);
+    if (!content || !ends_within_line(*content)) return false;
+    ++seen;
+  }
+  if (seen > 0) open_ended_.insert(type);
+  return seen > 0;
+}
+
+Result<MonotonicTime> FolderDoubts::readable_at(const FolderEntry& entry,
+                                                MonotonicTime unchanged_since) {
+  if (!has_lines_ || !has_lines_(entry.name)) return unchanged_since;
+  const FolderSourceOptions& options = source_.options();
+  const std::string path = path_of(entry.name), type = type_of_(entry.name).value_or("");
+  const MonotonicTime end =
+      unchanged_since + std::min(options.settle * cut_upload_settle_periods, cut_upload_wait_max);
+  const bool is_over = end <= clock_.monotonic();
+  if (!is_over && held_.name == entry.name && held_.stamp == entry.stamp) return end;
+  const auto content = folder_.read(path, options.file_bytes_max);
+  if (!content && (content.error().code == Errc::unavailable ||
+                   content.error().code == Errc::deadline_exceeded))
+    return Failure{content.error()};
+  if (!content) return unchanged_since;  // The reader meets the same error.
+  if (!ends_within_line(*content)) {
+    open_ended_.erase(type);
+    // The next day's file may have the same name, but does not begin with the same bytes.
+    if (held_.name == entry.name &&
+        content_hash(std::string_view{*content}.substr(0, held_.size)) == held_hash_)
+      TRY(notices_.report({{cut_notice, archive_name(entry.name, held_hash_)}}));
+    return unchanged_since;
+  }
+  TRY_ASSIGN(const bool is_habit, never_ends_lines(type));
+  if (is_habit) return unchanged_since;
+  held_ = entry;
+  held_hash_ = content_hash(*content);
+  if (!is_over) return end;
+  TRY(notices_.report(
+      {{cut_notice, archive_name(entry.name, held_hash_),
+        fmt::format("'{}' ends without a line break, so its upload may have broken off. The hub "
+                    "has applied it. Check its last row with the sender",
+                    entry.name)}}));
+  return unchanged_since;
+}
+
+}  // namespace mainstay::adapters

@@ -1,0 +1,134 @@
+// Files whose documents may be missing, incomplete or delivered twice.
+#include <gmock/gmock.h>
+
+#include "actors/adapters/file/file_adapter.hpp"
+#include "actors/adapters/folder/local_folder.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
+#include "tests/actor/adapters/adapter_fixture.hpp"
+#include "tests/actor/adapters/file/test_clock.hpp"
+#include "tests/actor/adapters/notice_board.hpp"
+#include "tests/unit/integration/hub/lane_lab.hpp"
+
+namespace mainstay::adapters {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::StartsWith;
+
+class DoubtfulFilesTest : public FolderTest {
+ protected:
+  DoubtfulFilesTest() { restart(); }
+  void restart() {
+    FileAdapterOptions options;
+    options.in.push_back({"order", "*.csv", "", {}});
+    options.in[0].form.format = FileFormat::csv;
+    options.source.file_bytes_max = 20;
+    adapter_.emplace(std::make_unique<LocalFolder>(root_), clock_, std::move(options));
+    board_.connect(*adapter_);
+  }
+  std::size_t messages_after(int seconds) {
+    inbox_.drain(*adapter_);
+    clock_.now += std::chrono::seconds{seconds};
+    inbox_.drain(*adapter_);
+    return inbox_.order.size();
+  }
+
+  TestClock clock_;
+  NoticeBoard board_;
+  std::optional<FileAdapter> adapter_;
+  Inbox inbox_;
+};
+
+TEST_F(DoubtfulFilesTest, ABrokenUploadWaitsForItsRepetition) {
+  write("in/a.csv", "qty\n12");
+  EXPECT_EQ(messages_after(29), 0u);
+  write("in/a.csv", "qty\n1250\n");
+  EXPECT_EQ(messages_after(2), 1u);
+  EXPECT_THAT(board_.all, IsEmpty());
+}
+
+TEST_F(DoubtfulFilesTest, AnUnfinishedLineIsReportedAndNotOvertaken) {
+  write_aged("in/a.csv", "qty\n12", 1);
+  write("in/b.csv", "qty\n7\n");
+  EXPECT_EQ(messages_after(29), 0u);
+  messages_after(1);
+  EXPECT_THAT(inbox_.order, ElementsAre("a.csv", "b.csv"));
+  write("in/a.csv", "qty\n99\n");
+  messages_after(2);
+  EXPECT_THAT(board_.all, ElementsAre(StartsWith("maybe_incomplete a.")));
+  write("in/a.csv", "qty\n1250\n");
+  messages_after(2);
+  EXPECT_THAT(board_.all, IsEmpty());
+}
+
+TEST_F(DoubtfulFilesTest, ASenderThatNeverEndsItsLastLineIsNotDelayed) {
+  write("archive/a.0123456789abcdef.csv", "qty\n1");
+  write("in/b.csv", "qty\n2");
+  EXPECT_EQ(messages_after(2), 1u);
+  EXPECT_THAT(board_.all, IsEmpty());
+}
+
+TEST_F(DoubtfulFilesTest, ANewlyQuarantinedFileIsReportedUntilItLeaves) {
+  write("quarantine/old.0123456789abcdef.csv", "");
+  write("in/a.csv", std::string(30, '\n'));
+  messages_after(2);
+  write("in/a.csv", "qty\n1\n");
+  restart();
+  EXPECT_EQ(messages_after(9), 2u);
+  const std::string file = "quarantine/" + names("quarantine").at(0);
+  EXPECT_THAT(board_.all, ElementsAre("quarantined " + file));
+  std::filesystem::remove(root_ / file);
+  messages_after(9);
+  EXPECT_THAT(board_.all, IsEmpty());
+}
+
+TEST_F(DoubtfulFilesTest, ALinkIsReportedUntilItIsRemoved) {
+  write("export.csv", "qty\n1\n");
+  messages_after(0);
+  std::filesystem::create_symlink(root_ / "export.csv", root_ / "in/a.csv");
+  EXPECT_EQ(messages_after(2), 0u);
+  EXPECT_THAT(board_.all, ElementsAre("not_a_file in/a.csv"));
+  std::filesystem::remove(root_ / "in/a.csv");
+  restart();
+  messages_after(0);
+  EXPECT_THAT(board_.all, IsEmpty());
+}
+
+TEST_F(DoubtfulFilesTest, WaitingFilesAreCounted) {
+  for (const char* name : {"in/a.csv", "in/b.csv", "in/c.csv"}) write(name, "qty\n1\n");
+  messages_after(0);
+  clock_.now += Millis{2'000};
+  ASSERT_TRUE(adapter_->fetch("", 1));
+  EXPECT_EQ(adapter_->exchange_files()->waiting(), 2u);
+  messages_after(0);
+  EXPECT_EQ(adapter_->exchange_files()->waiting(), 0u);
+}
+
+TEST_F(DoubtfulFilesTest, AFileThatMayHaveBeenCollectedBeforeIsReported) {
+  struct Hub : integration::LaneTest {
+    void TestBody() override {}
+  };
+  for (const std::string done : {"", "done"}) {
+    std::filesystem::remove_all(root_ / "out");
+    Hub hub;
+    hub.definition.effects.lanes = 1;
+    hub.order("A");
+    hub.order("B");
+    hub.export_all();
+    hub.leave_sent("ship/A/1");
+    FileAdapterOptions options;
+    options.out.push_back({hub.effect("ship/A/1", "/type"), "{key}", {"out", done}, {}});
+    FileAdapter adapter{std::make_unique<LocalFolder>(root_), clock_, std::move(options)};
+    integration::Lane lane{hub.definition, hub.tenure, 0, adapter, hub.cluster, hub.random};
+    for (int i = 0; i < 10; ++i) ASSERT_TRUE(lane.step());
+    EXPECT_EQ(names("out").size(), 2u);
+    std::string reported;
+    for (const auto& notice : integration::notices_of(hub.cluster.state, "erp"))
+      reported += notice.document;
+    EXPECT_EQ(reported, done.empty() ? "out/ship_A_1" : "");
+  }
+}
+
+}  // namespace
+}  // namespace mainstay::adapters

@@ -1,0 +1,14 @@
+// A clock that only the test moves.
+#pragma once
+
+#include "runtime/sys/clock.hpp"
+
+namespace mainstay::adapters {
+
+struct TestClock final : sys::Clock {
+  MonotonicTime now;
+  MonotonicTime monotonic() const override { return now; }
+  WallTime wall() const override { return {}; }
+};
+
+}  // namespace mainstay::adapters
