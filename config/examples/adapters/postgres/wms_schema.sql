@@ -78,12 +78,13 @@ create table wms_out.locations (
 
 -- Reports the opening stock as moves from SUPPLIER. Call it once, in the transaction from which the WMS starts to report its moves.
 -- The hub drops a repeated move. If the repeated move has a different quantity, it becomes a dead letter.
-create function wms_out.tell_opening_stock() returns bigint language sql as $$
+-- With the time of the count, such as now(), the hub also recognizes the moves that the opening stock includes.
+create function wms_out.tell_opening_stock(counted_at timestamptz default null) returns bigint language sql as $$
   with told as (
     insert into wms_out.moves (message_id, subject, document)
     select name, name, jsonb_strip_nulls(jsonb_build_object(
       'move', name, 'item', item, 'lot', nullif(lot, ''), 'from', 'SUPPLIER', 'to', location, 'quantity', quantity::text, 'unit', unit,
-      'reason', 'opening'))
+      'reason', 'opening', 'time', counted_at))
     from (select format('opening/%s/%s/%s', item, lot, location) as name, * from wms_out.levels where quantity > 0) as levels
     returning 1)
   select count(*) from told;
