@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "actors/adapters/edi/edi_settings.hpp"
+#include "actors/adapters/edi/rejections.hpp"
 #include "actors/adapters/folder/folder_place.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "runtime/base/ascii.hpp"
@@ -13,6 +14,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/integration/edi/acknowledgement.hpp"
 #include "runtime/integration/edi/charset.hpp"
+#include "runtime/integration/edi/destinations.hpp"
 #include "runtime/integration/edi/levels.hpp"
 #include "runtime/integration/edi/report.hpp"
 
@@ -64,18 +66,6 @@ std::size_t first_item_of(const std::string& id) {
   const std::size_t mark = id.rfind('#');
   const std::string number = mark == std::string::npos ? "" : id.substr(mark + 1);
   return is_whole_number(number) && number.size() <= 9 ? std::stoul(number) : 0;
-}
-
-// What a partner's TA1 says of an interchange that it does not take, for people to see.
-RawMessage rejection(const Interchange& interchange, const edi::InterchangeAnswer& answer) {
-  RawMessage message;
-  message.id = interchange.sender.id + "/TA1/" + answer.control + "/" + interchange.control;
-  message.type = "TA1";
-  message.content_type = unreadable_content;
-  message.body = interchange.sender.id + " says of our interchange " + answer.control + ": " +
-                 (answer.code == "R" ? "rejected" : "accepted with errors") + " (TA1, note " +
-                 answer.note + ")";
-  return message;
 }
 
 void set_text(Value& object, std::string name, const std::string& value) {
@@ -182,18 +172,22 @@ EdiAdapter::EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock,
     : folder_{std::make_unique<GuardedFolder>(std::move(folder), directories_of(options))},
       clock_{clock},
       options_{std::move(options)},
-      source_{*folder_,
-              clock,
-              options_.source,
-              [this](std::string_view name) -> std::optional<std::string> {
-                if (!matches(options_.pattern, name)) return std::nullopt;
-                return "";
-              },
-              [this](const std::string&, const std::string& content, const std::string&) {
-                return split(content);
-              },
-              [this](const std::string&, const std::string& content) { return answer(content); }},
-      files_{*folder_, clock, source_, sinks_of(options_)} {}
+      source_{
+          *folder_,
+          clock,
+          options_.source,
+          [this](std::string_view name) -> std::optional<std::string> {
+            if (!matches(options_.pattern, name)) return std::nullopt;
+            return "";
+          },
+          [this](const std::string&, const std::string& content, const std::string&) {
+            return split(content);
+          },
+          [this](const std::string&, const std::string& content) { return answer_file(content); }},
+      files_{*folder_, clock, source_, sinks_of(options_),
+             [this](const RawMessage& message) { return answer_replay(message); }} {
+  source_.report_to(*this);
+}
 
 // So that what is called from now on is counted, whenever that call comes through.
 void EdiAdapter::take_numbers(integration::Numbers& numbers) {
@@ -210,7 +204,7 @@ integration::AdapterTraits EdiAdapter::traits() const {
       .has_source = options_.has_source, .has_effects = !options_.out.empty(), .idempotent = true};
 }
 
-Result<std::vector<RawMessage>> EdiAdapter::split(const std::string& file) const {
+Result<std::vector<RawMessage>> EdiAdapter::split(const std::string& file) {
   TRY_ASSIGN(const std::string text, edi::text_of(file, options_.encoding));
   TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(text));
   std::vector<RawMessage> messages;
@@ -226,7 +220,28 @@ Result<std::vector<RawMessage>> EdiAdapter::split(const std::string& file) const
       for (const Transaction& transaction : group.transactions)
         add_messages(options_.guides, text, interchange, group, transaction, messages);
   }
+  // These come last, so that the read position of an earlier release counts the same messages.
+  for (const Interchange& interchange : interchanges) {
+    if (interchange.test && !options_.read_tests) continue;
+    for (RawMessage& message : functional_rejections(interchange)) {
+      if (old_rejections_)
+        old_rejections_->push_back({"rejected_by_partner", message.id,
+                                    "the partner has rejected this interchange. Check that a "
+                                    "corrected document was sent"});
+      else
+        messages.push_back(std::move(message));
+    }
+  }
   return messages;
+}
+
+Result<integration::Page> EdiAdapter::backfill(const integration::Range& range,
+                                               const std::string& position,
+                                               std::size_t messages_max) {
+  old_rejections_.emplace();
+  auto page = source_.backfill(range, position, messages_max);
+  TRY(report(*std::exchange(old_rejections_, std::nullopt)));
+  return page;
 }
 
 Result<std::vector<Value>> EdiAdapter::decode(const RawMessage& message) {
@@ -253,6 +268,7 @@ Result<std::vector<Value>> EdiAdapter::decode(const RawMessage& message) {
   TRY_ASSIGN(Value read,
              edi::read_document(*guide, transaction.segments, interchange.delimiters.decimal));
   edi::tell_levels_above(*guide, read);
+  edi::add_destinations(read);
   if (const std::size_t first = first_item_of(message.id); first != 0)
     edi::number_items(*guide, read, first);
   Value document = Value::object();
@@ -263,14 +279,24 @@ Result<std::vector<Value>> EdiAdapter::decode(const RawMessage& message) {
   return documents;
 }
 
+Result<void> EdiAdapter::answer_file(const std::string& file) {
+  if (!options_.acknowledge) return {};
+  TRY_ASSIGN(const std::string text, edi::text_of(file, options_.encoding));
+  return answer(text, content_hash(text).substr(0, 16));
+}
+
+// The partner holds a rejection of this transaction. Like the first acknowledgement, the new one
+// says that the transaction is stored and well-formed, whatever its mapping makes of it.
+Result<void> EdiAdapter::answer_replay(const RawMessage& message) {
+  if (!options_.acknowledge || !decode(message)) return {};
+  return answer(message.body, "replay-" + content_hash(message.id + message.version).substr(0, 16));
+}
+
 // What a file's senders are told once it is committed: under names that follow from the file, so
 // that an acknowledgement that is repeated writes nothing new. A group without control number gets
 // none: nobody could tell what it is about.
-Result<void> EdiAdapter::answer(const std::string& file) {
-  if (!options_.acknowledge) return {};
-  TRY_ASSIGN(const std::string text, edi::text_of(file, options_.encoding));
+Result<void> EdiAdapter::answer(const std::string& text, const std::string& occasion) {
   TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(text));
-  const std::string hash = content_hash(text).substr(0, 16);
   for (const Interchange& interchange : interchanges) {
     edi::Envelope envelope = envelope_now();
     envelope.standard = interchange.standard;
@@ -284,7 +310,7 @@ Result<void> EdiAdapter::answer(const std::string& file) {
       if (!edi::wants_report(interchange, options_.always_contrl)) continue;
       envelope.charset = interchange.charset;
       envelope.version = "D:3:UN";
-      TRY(put_answer(about + hash, std::move(envelope), "CONTRL",
+      TRY(put_answer(about + occasion, std::move(envelope), "CONTRL",
                      edi::report_of(interchange, options_.guides)));
       continue;
     }
@@ -293,7 +319,7 @@ Result<void> EdiAdapter::answer(const std::string& file) {
       envelope.group_sender = group.receiver;
       envelope.group_receiver = group.sender;
       envelope.version = group.version;
-      TRY(put_answer(fmt::format("{}{}/{}", about, group.control, hash), envelope, "997",
+      TRY(put_answer(fmt::format("{}{}/{}", about, group.control, occasion), envelope, "997",
                      edi::acknowledgement_of(group, options_.guides)));
     }
   }
@@ -442,6 +468,7 @@ Result<std::optional<Value>> EdiAdapter::lookup(const Effect& effect) {
 }
 
 Result<void> EdiAdapter::probe() {
+  if (options_.out.empty()) TRY(folder_->exists(options_.source.directory + "/"));
   for (const EdiOut& out : options_.out) TRY(folder_->exists(out.sink.directory));
   return {};
 }

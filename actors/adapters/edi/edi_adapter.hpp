@@ -15,6 +15,7 @@
 #include "runtime/integration/edi/envelope.hpp"
 #include "runtime/integration/edi/guide.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -47,6 +48,7 @@ struct EdiAdapterOptions {
 
 class EdiAdapter final : public integration::Adapter,
                          public integration::Numbered,
+                         public integration::ReportsNotices,
                          public integration::ExchangesFiles {
  public:
   // `clock` must outlive this.
@@ -67,13 +69,13 @@ class EdiAdapter final : public integration::Adapter,
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
   Result<void> probe() override;
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
-                                     std::size_t messages_max) override {
-    return source_.backfill(range, position, messages_max);
-  }
+                                     std::size_t messages_max) override;
 
  private:
-  Result<std::vector<integration::RawMessage>> split(const std::string& file) const;
-  Result<void> answer(const std::string& file);
+  Result<std::vector<integration::RawMessage>> split(const std::string& file);
+  Result<void> answer(const std::string& text, const std::string& occasion);
+  Result<void> answer_file(const std::string& file);
+  Result<void> answer_replay(const integration::RawMessage& message);
   Result<void> put_answer(const std::string& about, edi::Envelope envelope, std::string_view set,
                           const json::Value& document);
   edi::Envelope envelope_now() const;
@@ -91,6 +93,8 @@ class EdiAdapter final : public integration::Adapter,
   FolderSource source_;
   FolderFiles files_;
   integration::Numbers* numbers_ = nullptr;  // null: nobody counts
+  // Set during a backfill, which reports rejections without creating dead letters.
+  std::optional<std::vector<integration::Notice>> old_rejections_;
 };
 
 Result<std::unique_ptr<integration::Adapter>> make_edi_adapter(
