@@ -2,9 +2,13 @@
 // is that the same lookup still finds an applied operation. The next best is that another request
 // reaches the API, and then that the response is like the one before the operation was sent. The
 // wording decides alone only if there is no other evidence.
+//
+// The external system's own 404 is no proof either if that system removes finished objects. Then
+// only a call that it has declined may be repeated.
 #include "actors/adapters/http/absence.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <utility>
 
@@ -68,6 +72,46 @@ bool can_look_up(const HttpOut& out, const Effect& applied) {
           (!applied.subject.empty() || lookup.find("{subject}") == std::string::npos));
 }
 
+// A proxy can also send 503, after the external system has processed the request.
+bool is_own_refusal(const http::Reply& reply) {
+  const std::string text = lower(reply.body);
+  constexpr std::array proxy_words{"upstream", "gateway", "proxy",
+                                   "backend",  "timeout", "timed out"};
+  return reply.status == 503 && !looks_like_gateway(reply) &&
+         std::ranges::none_of(proxy_words, [&text](const char* word) {
+           return text.find(word) != std::string::npos;
+         });
+}
+
+bool was_declined(const Effect& effect, const LookupEvidence& evidence) {
+  const auto call = evidence.failed.find(effect.key);
+  return call != evidence.failed.end() && call->second.was_declined;
+}
+
+// REQUIRES: the lookup has a route. Errors: outcome_unknown; those of the calls.
+Result<void> check_not_removed(HttpCalls& calls, const HttpOut& out, const Effect& effect,
+                               const LookupEvidence& evidence) {
+  if (!evidence.find_applied) return {};
+  const auto failed = evidence.failed.find(effect.key);
+  std::optional<Effect> earlier =
+      failed == evidence.failed.end() ? std::nullopt : failed->second.earlier;
+  if (!earlier) {
+    TRY_ASSIGN(earlier, evidence.find_applied(effect));
+  }
+  if (!evidence.removes && earlier && earlier->key != effect.key && can_look_up(out, *earlier))
+    if (const auto call = lookup_call(out, *earlier)) {
+      TRY_ASSIGN(const http::Reply reply, calls.call(*call));
+      if (reply.status >= 500 || (is_not_found(reply) && names_gateway(reply)))
+        return fail(Errc::unavailable, name_of(*call) + ": " + status_text(reply));
+      evidence.removes = is_not_found(reply);
+    }
+  if (!evidence.removes || was_declined(effect, evidence)) return {};
+  return fail(Errc::outcome_unknown,
+              "the lookup does not find this operation, but the external system removes finished "
+              "objects, so it may have been applied. Check the external system. If the operation "
+              "is missing, replay the dead letter. Otherwise, discard it");
+}
+
 // Returns nothing if no operation is known to be applied.
 Result<std::optional<bool>> finds_applied(HttpCalls& calls, const HttpOut& out,
                                           const Effect& effect, const LookupEvidence& evidence) {
@@ -91,6 +135,10 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
   TRY_ASSIGN(const std::optional<bool> found, finds_applied(calls, out, effect, evidence));
   if (found == true) return true;
   const bool is_as_before = evidence.absent_form == form_of_reply(reply, effect);
+  // The applied operations may have been removed. An empty response is too common to recognize.
+  if (is_as_before &&
+      (was_declined(effect, evidence) || (!reply.body.empty() && !looks_like_gateway(reply))))
+    return true;
   const bool has_changed = found.has_value() || (!evidence.absent_form.empty() && !is_as_before);
   const bool is_familiar = is_as_before && !has_changed && !names_gateway(reply);
   // Most searches report absence with an empty list.
@@ -111,17 +159,36 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
 void learn_absence(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                    LookupEvidence& evidence) {
   // Retries do not ask, so that a slow lookup cannot use up the time of every attempt.
-  if (effect.attempt > 1 || !evidence.find_applied || evidence.applied ||
-      !evidence.absent_form.empty())
-    return;
+  if (effect.attempt > 1 || !evidence.find_applied || !evidence.absent_form.empty()) return;
   const auto call = lookup_call(out, effect);
   if (!call) return;
-  evidence.applied = evidence.find_applied(effect).value_or(std::nullopt);
-  if (evidence.applied && can_look_up(out, *evidence.applied)) return;
-  evidence.applied.reset();
+  if (!evidence.applied) evidence.applied = evidence.find_applied(effect).value_or(std::nullopt);
+  if (evidence.applied && !can_look_up(out, *evidence.applied)) evidence.applied.reset();
+  if (evidence.applied && std::exchange(evidence.has_asked, true)) return;
   const auto reply = calls.call(*call);
   if (reply && (reply->status == 200 || is_not_found(*reply)))
     evidence.absent_form = form_of_reply(*reply, effect);
+}
+
+void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
+                   const integration::EffectResult& result, const http::Reply* reply,
+                   LookupEvidence& evidence) {
+  constexpr std::size_t failed_calls_max = 1'000;
+  evidence.failed.erase(effect.key);
+  bool is_declined = result.verdict == integration::Verdict::conflict;
+  if (!evidence.find_applied || (!is_declined && result.verdict != integration::Verdict::unknown))
+    return;
+  if (reply != nullptr && is_own_refusal(*reply)) {
+    is_declined = wait_asked_by(result).has_value();
+    // An immediate lookup leaves no time to finish and remove the object.
+    if (const auto call = lookup_call(out, effect); call && !is_declined) {
+      const auto now = calls.call(*call);
+      is_declined =
+          now && is_not_found(*now) && form_of_reply(*now, effect) == evidence.absent_form;
+    }
+  }
+  if (evidence.failed.size() == failed_calls_max) evidence.failed.clear();
+  evidence.failed[effect.key] = {evidence.applied, is_declined};
 }
 
 Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& out,
@@ -134,11 +201,13 @@ Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& o
   for (bool is_checked = false;; is_checked = true) {
     TRY_ASSIGN(http::Reply reply, calls.call(call));
     const Said said = what_it_says(reply.body, answers);
-    if (!is_not_found(reply) || said == Said::missing || said == Said::busy)
-      return std::optional{std::move(reply)};
+    if (!is_not_found(reply) || said == Said::busy) return std::optional{std::move(reply)};
     const json::Value body = json::parse(reply.body).value_or(json::Value{});
-    if (is_checked || (is_search && json::find(body, out.lookup_items) != nullptr))
+    if (is_checked || said == Said::missing ||
+        (is_search && json::find(body, out.lookup_items) != nullptr)) {
+      TRY(check_not_removed(calls, out, effect, evidence));
       return std::optional<http::Reply>{};
+    }
     TRY_ASSIGN(const bool has_route, is_routed(calls, out, effect, reply, evidence));
     if (has_route) {
       TRY_ASSIGN(const bool differs, reports_absence_otherwise(calls, out, effect, reply));

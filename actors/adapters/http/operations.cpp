@@ -147,7 +147,8 @@ bool hints_at_failure(const Value& body, const Value& sent) {
          });
 }
 
-EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
+EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& effect,
+                          std::optional<http::Reply>* failure = nullptr) {
   auto call = operation_call(calls, out, effect);
   if (!call) {
     const Errc code = call.error().code;
@@ -164,6 +165,7 @@ EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& ef
   const bool exists = result.verdict == Verdict::conflict && out.lookup.empty() &&
                       what_it_says(reply->body, out.answers) == Said::exists;
   if (result.verdict == Verdict::done || exists) return EffectResult::done(receipt_of(*reply));
+  if (failure != nullptr && reply) *failure = *reply;
   return result;
 }
 
@@ -185,7 +187,10 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
   const bool had_form = !evidence.absent_form.empty();
   EffectResult result = calls.together([&] {
     learn_absence(calls, out, effect, evidence);
-    return send_in_time(calls, out, effect);
+    std::optional<http::Reply> failure;
+    EffectResult sent = send_in_time(calls, out, effect, &failure);
+    learn_outcome(calls, out, effect, sent, failure ? &*failure : nullptr, evidence);
+    return sent;
   });
   if (result.verdict == Verdict::done) {
     // The operation is not repeated, because the external system may still be working on it.
@@ -204,8 +209,10 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
       evidence.applied = effect;
   }
   // A gateway may have rejected both requests.
-  if (!had_form && (result.verdict == Verdict::conflict || result.verdict == Verdict::refused))
+  if (!had_form && (result.verdict == Verdict::conflict || result.verdict == Verdict::refused)) {
     evidence.absent_form.clear();
+    evidence.has_asked = false;
+  }
   return result;
 }
 

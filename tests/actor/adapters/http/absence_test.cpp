@@ -1,6 +1,7 @@
 #include "actors/adapters/http/absence.hpp"
 
 #include "tests/actor/adapters/http/http_fixture.hpp"
+#include "tests/unit/integration/hub/lane_lab.hpp"
 
 namespace mainstay::adapters {
 namespace {
@@ -119,6 +120,47 @@ TEST_F(HttpAdapterTest, AnEchoOfTheDocumentIsNoSignOfFailure) {
   const auto result = adapter->apply({"new", "a", "new", json::parse(body).value()});
   EXPECT_EQ(result.verdict, integration::Verdict::done);
   EXPECT_EQ(result.receipt.find("mainstay_warning"), nullptr);
+}
+
+// The warehouse removes each job at once. The second call fails.
+TEST_F(HttpAdapterTest, WhereJobsAreRemovedOnlyADeclinedCallIsRepeated) {
+  struct Hub : integration::LaneTest {
+    void TestBody() override {}
+  };
+  struct FailedPost {
+    int status;
+    const char* body;
+    bool is_seen_at_first, is_repeated;
+  };
+  for (const FailedPost& failure :
+       {FailedPost{503, R"({"detail":"Restarting"})", false, true},
+        FailedPost{503, R"({"detail":"Restarting"})", true, false},
+        FailedPost{503, "upstream connect error", false, false},
+        FailedPost{500, "{}", false, false}, FailedPost{504, "", false, false}}) {
+    SCOPED_TRACE(std::to_string(failure.status) + failure.body);
+    std::atomic<int> posts = 0, lookups = 0;
+    const Counterpart wms{[&](const http::Request& request) {
+      if (request.method == http::Method::post)
+        return ++posts == 2 ? http::json_response(failure.status, failure.body)
+                            : http::json_response(201, "{}");
+      if (posts == 2 && ++lookups == 1 && failure.is_seen_at_first)
+        return http::json_response(200, R"({"id":1})");
+      return http::json_response(404, R"({"detail":"No such job"})");
+    }};
+    Hub hub;
+    hub.definition.kind = "http";
+    hub.definition.effects.lanes = 1;
+    for (const char* order : {"A", "B"}) {
+      hub.order(order);
+      hub.export_all();
+      const auto adapter = make(wms, R"("out":[{"path":"/a","lookup":"/a/{key}","type":")" +
+                                         hub.effect("ship/A/1", "/type") + "\"}]");
+      integration::Lane lane{hub.definition, hub.tenure, 0, *adapter, hub.cluster, hub.random};
+      for (int i = 0; i < 20; ++i, hub.cluster.advance(Millis{1'000})) ASSERT_TRUE(lane.step());
+    }
+    EXPECT_EQ(posts, failure.is_repeated ? 3 : 2);
+    EXPECT_EQ(hub.effect("ship/B/1", "/state"), failure.is_repeated ? "acknowledged" : "parked");
+  }
 }
 
 }  // namespace
