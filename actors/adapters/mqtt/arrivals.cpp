@@ -38,7 +38,7 @@ bool read_session(const json::Value& value, Session& session) {
   return true;
 }
 
-void forget_idle_series(SeriesStates& series) {
+void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved) {
   std::size_t bytes = 0;
   std::multimap<std::uint64_t, std::pair<std::string, std::size_t>> by_time;
   for (const auto& [name, state] : series) {
@@ -53,6 +53,7 @@ void forget_idle_series(SeriesStates& series) {
              "the read position has no room for the counters '{}'. After a failover, the adapter "
              "may miss a reset of these counters. Split the machines among several adapters",
              oldest->second.first);
+    if (unsaved != nullptr) unsaved->push_back(oldest->second.first);
     series.erase(oldest->second.first);
     bytes -= oldest->second.second;
   }
@@ -159,7 +160,8 @@ bool Arrivals::any_after(const ArrivalPosition& position) const {
 }
 
 integration::Page Arrivals::page_after(const ArrivalPosition& position, const Sessions& sessions,
-                                       std::size_t messages_max) const {
+                                       std::size_t messages_max,
+                                       std::vector<std::string>* unsaved) const {
   integration::Page page;
   ArrivalPosition reached{life_, taken(position), sessions, position.series};
   auto entry = std::find_if(waiting_.begin(), waiting_.end(),
@@ -177,7 +179,7 @@ integration::Page Arrivals::page_after(const ArrivalPosition& position, const Se
     page.messages.push_back(entry->message);
     reached.number = entry->number;
   }
-  forget_idle_series(reached.series);
+  forget_idle_series(reached.series, unsaved);
   page.more = entry != waiting_.end();
   page.position = to_string(reached);
   return page;

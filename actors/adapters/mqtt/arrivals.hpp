@@ -56,8 +56,10 @@ class Arrivals {
   std::size_t size() const { return waiting_.size(); }
 
   // What lies behind the position; if that is of another life, everything.
+  // `unsaved` receives the names of the series for which the page's position has no room.
   integration::Page page_after(const ArrivalPosition& position, const Sessions& sessions,
-                               std::size_t messages_max) const;
+                               std::size_t messages_max,
+                               std::vector<std::string>* unsaved = nullptr) const;
   bool any_after(const ArrivalPosition& position) const;
   // Lets go of everything up to the position; what is to be published for it. A report in
   // `truncated` is not acknowledged, so that its sender keeps it.

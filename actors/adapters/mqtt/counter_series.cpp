@@ -291,10 +291,8 @@ std::optional<CounterJump> CounterSeries::step(const std::string& counter,
     return std::nullopt;
   }
   const bool is_cleared = value < before.inherited && !is_just_above(before.value, value);
-  if (value.is_negative() || (!is_half_or_less(value, before.value) && !is_cleared)) {
-    ++returns_;
-    return CounterJump{Kind::correction, counter, before.value, value};
-  }
+  if (value.is_negative() || (!is_half_or_less(value, before.value) && !is_cleared))
+    return correct(counter, before.value, value);
   count.offset = decimal_sum(count.offset, before.value);
   count.inherited = {};
   if (value.is_zero()) count.before_zero = before.value;
@@ -323,6 +321,41 @@ std::vector<CounterJump> CounterSeries::advance(const std::string& context,
   for (const auto& [counter, reading] : readings)
     if (auto jump = step(counter, reading, is_dropout)) jumps.push_back(*std::move(jump));
   return jumps;
+}
+
+CounterJump CounterSeries::correct(const std::string& counter, const Decimal& from,
+                                   const Decimal& to) {
+  ++returns_;
+  const Decimal fall = decimal_sum(from, to.negated());
+  if (!to.is_negative()) corrected_ = decimal_sum(corrected_, decimal_sum(fall, fall));
+  return {CounterJump::Kind::correction, counter, from, to};
+}
+
+std::vector<CounterJump> CounterSeries::replace(const std::string& context,
+                                                const CounterReadings& readings) {
+  std::vector<CounterJump> jumps;
+  for (const auto& [counter, reading] : readings) {
+    const Count before = std::exchange(counts_[counter], Count{reading.value, {}, {}});
+    if (context == context_ && reading.value < before.value)
+      jumps.push_back(correct(counter, before.value, reading.value));
+  }
+  context_ = context;
+  earlier_.clear();
+  orders_.clear();
+  return jumps;
+}
+
+void CounterSeries::bridge_zeros(const std::string& context, const std::string& order,
+                                 CounterReadings& readings) const {
+  const bool is_same_order = context == context_ || (!order.empty() && order == order_in(context_));
+  for (auto& [counter, reading] : readings) {
+    const auto count = counts_.find(counter);
+    if (count == counts_.end() || !reading.value.is_zero() ||
+        wrapped_range(count->second.value, reading))
+      continue;
+    if (order == no_order || (is_same_order && !count->second.carried))
+      reading.value = count->second.value;
+  }
 }
 
 // Each count is [value, offset, before_zero, carried, inherited], without the zeros at the end.
@@ -365,6 +398,7 @@ json::Value CounterSeries::to_json() const {
   if (connection != session_) value.set("connection", json::Value::string(to_string(connection)));
   if (previous_session_) value.set("previous", json::Value::string(to_string(*previous_session_)));
   if (returns_ != 0) value.set("returns", json::Value::number(returns_));
+  if (!corrected_.is_zero()) value.set("corrected", json::Value::string(corrected_.to_string()));
   json::Value earlier = json::Value::object();
   for (const auto& [context, counts] : earlier_) earlier.set(context, counts_to_json(counts));
   if (!earlier_.empty()) value.set("earlier", std::move(earlier));
@@ -388,6 +422,7 @@ std::optional<CounterSeries> CounterSeries::parse(const json::Value& value) {
   series.context_ = json::text_of(value, "context");
   series.counts_ = *std::move(counts);
   series.returns_ = unsigned_at(value, "returns");
+  series.corrected_ = Decimal::parse(json::text_of(value, "corrected")).value_or(Decimal{});
   std::string orders = json::text_of(value, "orders");
   series.set_order(orders.substr(orders.rfind(',') + 1));
   const json::Value* earlier = value.find("earlier");

@@ -54,6 +54,12 @@ class CounterSeries {
 
   std::vector<CounterJump> advance(const std::string& context, const CounterReadings& readings,
                                    const std::string& order = {});
+  // Takes the readings as the whole counts of their context.
+  std::vector<CounterJump> replace(const std::string& context, const CounterReadings& readings);
+  // Puts the last value in the place of each 0 that a change of order does not explain. The next
+  // value then shows whether the counter was reset.
+  void bridge_zeros(const std::string& context, const std::string& order,
+                    CounterReadings& readings) const;
   void set_order(const std::string& order);  // of the current context
   // Returns the series that follows this one after the machine has restarted.
   CounterSeries next_session(Session session, std::string context,
@@ -65,6 +71,7 @@ class CounterSeries {
   bool falls(const CounterReadings& readings) const;
   bool rises(const CounterReadings& readings) const;
   bool has_counted() const;
+  bool is_in(const std::string& context) const { return context == context_; }
   // Whether a total is higher than its counter, after a reset or an overflow.
   bool exceeds_readings() const;
 
@@ -78,6 +85,8 @@ class CounterSeries {
   Session session_during(const Session& connection) const;
   // Grows whenever the totals may repeat an earlier state, which is then no duplicate.
   std::uint64_t returns() const { return returns_; }
+  // Grows by more than each correction takes away, so that its sum with the totals always rises.
+  const Decimal& corrected() const { return corrected_; }
 
   Session connection;      // of the edge node, at the last reading
   std::uint64_t time = 0;  // of the last reading
@@ -95,6 +104,7 @@ class CounterSeries {
   CounterSeries() = default;
   void enter(const std::string& context, const CounterReadings& readings, const std::string& order);
   void forget_oldest_context();
+  CounterJump correct(const std::string& counter, const Decimal& from, const Decimal& to);
   std::string order_in(const std::string& context) const;
   const Count* earlier_count(const std::string& counter) const;
   bool inherit(const std::string& counter, const CounterReading& reading, bool had_order);
@@ -113,6 +123,7 @@ class CounterSeries {
   std::vector<std::pair<std::string, Counts>> earlier_;  // the last contexts, oldest first
   std::map<std::string, std::string> orders_;            // by context
   std::uint64_t returns_ = 0;
+  Decimal corrected_;
   // An order arrived together with its count, and no counter has moved within an order since.
   bool has_final_counts_ = false;
 };

@@ -7,6 +7,7 @@
 #include "actors/adapters/mqtt/production.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::adapters::mqtt {
 
@@ -16,6 +17,7 @@ namespace {
 constexpr Decimal reading_max{Decimal::Units{1} << 64, 0};
 constexpr std::size_t context_hash_digits = 10;
 constexpr std::size_t order_hash_digits = 8;
+constexpr const char* corrected_field = "corrected";
 
 bool has_metric(const SparkplugEvent& event, const std::string& name) {
   return event.metrics.contains(name) || event.unknown.contains(name);
@@ -183,11 +185,31 @@ void add_offsets(const CounterSeries& series, const CounterRule& rule,
                  const CounterReadings& readings, SparkplugEvent& event) {
   for (const auto& [member, metric] : rule.counters) {
     const auto reading = readings.find(member);
-    if (reading == readings.end() || series.offset(member).is_zero()) continue;
+    if (reading == readings.end() ||
+        (series.offset(member).is_zero() && rule.kind == CounterKind::detect))
+      continue;
     if (const auto total = reading->second.value.plus(series.offset(member)))
       event.metrics.at(metric) = json::Value::number(
           (series.is_uncleared(member) ? std::max(*total, Decimal{}) : *total).to_string());
   }
+}
+
+// Other context fields are left out, because they may name a person.
+std::string label_of(const SparkplugEvent& event, const CounterRule& rule) {
+  for (const auto& [member, metric] : rule.context)
+    if (const auto order = event.metrics.find(metric);
+        member == "order" && order != event.metrics.end())
+      return event.path + " " +
+             (order->second.is(json::Type::string) ? order->second.text()
+                                                   : json::to_text(order->second));
+  return event.path;
+}
+
+void add_corrected(integration::RawMessage& message, const Decimal& corrected) {
+  json::Value document = json::parse(message.body).value_or(json::Value::object());
+  if (document.find(corrected_field) != nullptr) return;
+  document.set(corrected_field, json::Value::number(corrected.to_string()));
+  message.body = json::to_text(document);
 }
 
 // Explains a device that announces itself and that no rule counts. An edge node often has no
@@ -215,6 +237,17 @@ Counters::Counters(std::vector<CounterRule> rules, const SeriesStates& known,
     : rules_{std::move(rules)}, mappings_{std::move(mappings)} {
   for (const auto& [name, state] : known)
     if (auto series = CounterSeries::parse(state)) series_.emplace(name, *std::move(series));
+  const json::Value sample = json::Value::object({{corrected_field, json::Value::number(1)}});
+  for (const auto& [type, mapping] : mappings_)
+    if (integration::values_read_by(*mapping, sample)(*sample.find(corrected_field)))
+      correcting_.insert(type);
+}
+
+void Counters::tell_uncounted(const std::string& machine, std::string why, Counted& counted) {
+  const auto [told, is_first] = uncounted_.try_emplace(machine);
+  if (is_first || told->second != why) counted.notices.push_back({"uncounted", machine, why});
+  told->second = why;
+  if (!why.empty()) counted.warnings.push_back(std::move(why));
 }
 
 Counted Counters::on_event(const SparkplugEvent& event) {
@@ -226,9 +259,8 @@ Counted Counters::on_event(const SparkplugEvent& event) {
     matched = true;
     count(event, number, counted);
   }
-  if (!matched && event.kind == SparkplugEvent::Kind::birth)
-    if (std::string why = mismatch_of(event, rules_); !why.empty())
-      counted.warnings.push_back(std::move(why));
+  if (event.kind == SparkplugEvent::Kind::birth)
+    tell_uncounted(event.path, matched ? "" : mismatch_of(event, rules_), counted);
   return counted;
 }
 
@@ -258,7 +290,10 @@ void Counters::follow_history(const std::string& name, SparkplugEvent& event,
   const CounterSeries fresh{event.session, context, readings};
   CounterSeries& series = history_.try_emplace(name, fresh).first->second;
   if (series.time > event.time) series = fresh;
-  series.advance(context, readings, order);
+  if (rule.kind == CounterKind::final)
+    series.replace(context, readings);
+  else
+    series.advance(context, readings, order);
   series.set_order(order);
   series.time = event.time;
   std::erase_if(readings, [&series](const auto& one) {
@@ -268,7 +303,8 @@ void Counters::follow_history(const std::string& name, SparkplugEvent& event,
 }
 
 bool Counters::follow(const std::string& name, const SparkplugEvent& event, const CounterRule& rule,
-                      CounterReadings readings, Counted& counted) {
+                      CounterStep& step, Counted& counted) {
+  CounterReadings& readings = step.readings;
   const std::string context = context_of(event, rule);
   const auto known = series_.find(name);
   if (known == series_.end()) {
@@ -279,6 +315,14 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
   CounterSeries& series = known->second;
   const bool is_birth = event.kind == SparkplugEvent::Kind::birth;
   if (is_birth) history_.insert_or_assign(name, series);
+  const bool is_reset =
+      (rule.resets == CounterResets::on_connect && series.connection != event.session) ||
+      (event.metrics.contains(rule.session) && !series.is_in(context));
+  if (step.is_declared && !is_reset) series.bridge_zeros(context, step.order, readings);
+  if (rule.kind == CounterKind::final) {
+    step.jumps = series.replace(context, readings);
+    return false;
+  }
   if (series.connection != event.session && !event.metrics.contains(rule.session)) {
     const bool restarted = rule.resets == CounterResets::on_connect || series.falls(readings);
     if (!series.has_counted() || (restarted && !event.resumes)) {
@@ -302,11 +346,29 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
     if (const auto reading = readings.find(member); reading != readings.end())
       reading->second.is_own =
           has_gap || (event.metrics.contains(rule.session) && event.changed.contains(metric));
-  for (const CounterJump& jump : series.advance(context, readings, order_of(name, event, rule)))
+  step.jumps = series.advance(context, readings, step.order);
+  for (const CounterJump& jump : step.jumps)
     counted.warnings.push_back(fmt::format(
         "the counter '{}' of {} went from {} to {} (time_ms {}). {}", jump.counter, event.path,
         jump.from.to_string(), jump.to.to_string(), event.time, consequence_of(jump.kind)));
   return false;
+}
+
+SeriesChange Counters::add_up(const std::string& name, SparkplugEvent& event,
+                              const CounterRule& rule, Counted& counted) {
+  CounterStep step{event.path, label_of(event, rule), order_of(name, event, rule),
+                   readings_of(event, rule)};
+  step.is_declared = rule.kind != CounterKind::detect;
+  step.loses_corrections = !step.order.empty() && !correcting_.contains(rule.type);
+  const bool begins = follow(name, event, rule, step, counted);
+  CounterSeries& series = series_.at(name);
+  series.set_order(step.order);
+  series.connection = std::exchange(event.session, series.session());
+  series.time = event.time;
+  add_offsets(series, rule, step.readings, event);
+  if (auto doubt = doubts_[name].judge(step, series, counted.notices))
+    counted.doubts.push_back(*std::move(doubt));
+  return {name, series.to_json(), begins};
 }
 
 void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Counted& counted) {
@@ -315,31 +377,34 @@ void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Count
   const bool is_birth = event.kind == SparkplugEvent::Kind::birth;
   // A new value of the session metric alone is no news: the counters may not have been reset yet.
   if (!is_birth && !has_changed(event, rule.counters) && !has_changed(event, rule.context)) return;
-  if (std::string why = obstacle_of(event, rule); !why.empty())
-    return counted.warnings.push_back(std::move(why));
+  std::string suffix = rule_suffix(rule_number);
+  const std::string name = rule.type + suffix + " " + event.path;
+  const std::string obstacle = obstacle_of(event, rule);
+  // Later values make up for a gap in the readings, but not for skipped history.
+  if (!event.historical || !obstacle.empty())
+    tell_uncounted(event.historical ? name + " (history)" : name, obstacle, counted);
+  if (!obstacle.empty()) return;
   if (const std::string metric = valueless_context(event, rule); !metric.empty())
     counted.warnings.push_back(fmt::format(
         "{} has no value for the metric '{}', so the mapping of type '{}' may skip its counts",
         event.path, metric, rule.type));
-  std::string suffix = rule_suffix(rule_number);
-  const std::string name = rule.type + suffix + " " + event.path;
+  Decimal corrected;
   SeriesChange change;
   if (rule.resets != CounterResets::ignore && !event.historical) {
-    const CounterReadings readings = readings_of(event, rule);
-    const bool begins = follow(name, event, rule, readings, counted);
-    CounterSeries& series = series_.at(name);
-    series.set_order(order_of(name, event, rule));
-    series.connection = std::exchange(event.session, series.session());
-    series.time = event.time;
-    add_offsets(series, rule, readings, event);
+    change = add_up(name, event, rule, counted);
+    const CounterSeries& series = series_.at(name);
     if (series.returns() != 0) suffix += fmt::format("~{}", series.returns());
-    change = {name, series.to_json(), begins};
+    corrected = series.corrected();
   } else if (const auto known = series_.find(name); known != series_.end() && event.historical) {
-    if (rule.resets != CounterResets::ignore) follow_history(name, event, rule);
+    if (rule.resets != CounterResets::ignore) {
+      follow_history(name, event, rule);
+      corrected = std::min(history_.at(name).corrected(), known->second.corrected());
+    }
     event.session = known->second.session_during(event.session);
   }
   for (integration::RawMessage& message : messages_of(event, {rule}, "")) {
     message.version += suffix;
+    if (!corrected.is_zero() && correcting_.contains(rule.type)) add_corrected(message, corrected);
     counted.messages.push_back({std::move(message), change});
   }
 }

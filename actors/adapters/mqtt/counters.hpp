@@ -4,10 +4,12 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "actors/adapters/mqtt/arrivals.hpp"
+#include "actors/adapters/mqtt/counter_doubts.hpp"
 #include "actors/adapters/mqtt/counter_series.hpp"
 #include "actors/adapters/mqtt/mqtt_settings.hpp"
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
@@ -24,6 +26,8 @@ struct CountedMessage {
 struct Counted {
   std::vector<CountedMessage> messages;
   std::vector<std::string> warnings;  // sentences for an operator
+  std::vector<integration::Notice> notices;
+  std::vector<integration::RawMessage> doubts;  // These become dead letters.
 };
 
 class Counters {
@@ -38,7 +42,12 @@ class Counters {
   void count(const SparkplugEvent& event, std::size_t rule_number, Counted& counted);
   // Brings the series up to the event. Returns whether a counting session began.
   bool follow(const std::string& name, const SparkplugEvent& event, const CounterRule& rule,
-              CounterReadings readings, Counted& counted);
+              CounterStep& step, Counted& counted);
+  // Turns the event's readings into totals.
+  SeriesChange add_up(const std::string& name, SparkplugEvent& event, const CounterRule& rule,
+                      Counted& counted);
+  // Reports why a machine is not counted, or withdraws that with "".
+  void tell_uncounted(const std::string& machine, std::string why, Counted& counted);
   void follow_history(const std::string& name, SparkplugEvent& event, const CounterRule& rule);
   std::string order_of(const std::string& name, const SparkplugEvent& event,
                        const CounterRule& rule);
@@ -48,6 +57,9 @@ class Counters {
   std::map<std::string, CounterSeries> series_;   // by message type and device
   std::map<std::string, CounterSeries> history_;  // The same for historical values. Not saved.
   integration::MappingsByType mappings_;
+  std::set<std::string> correcting_;  // The types whose mappings read the field "corrected".
+  std::map<std::string, CounterDoubts> doubts_;
+  std::map<std::string, std::string> uncounted_;  // What tell_uncounted() has said last.
   // A cache of the last context of each series, with its order.
   std::map<std::string, std::pair<std::string, std::string>> orders_;
 };

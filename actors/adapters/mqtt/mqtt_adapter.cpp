@@ -63,7 +63,10 @@ std::string rebirth_payload() {
   return encode_payload({wall_ms(), std::nullopt, {metric}});
 }
 
-class MqttAdapter final : public Adapter, public KeepsTruncated, public KeepsTotals {
+class MqttAdapter final : public Adapter,
+                          public KeepsTruncated,
+                          public KeepsTotals,
+                          public ReportsNotices {
  public:
   MqttAdapter(std::string name, MqttSettings settings)
       : name_{std::move(name)},
@@ -127,6 +130,7 @@ class MqttAdapter final : public Adapter, public KeepsTruncated, public KeepsTot
   std::unique_ptr<SparkplugHost> host_;
   std::unique_ptr<Counters> counters_;
   std::uint64_t reported_gaps_ = 0;
+  std::vector<Notice> notices_;  // Until the next fetch stores them.
   std::set<std::string> warned_;
   MonotonicTime warned_since_{};
   std::unique_ptr<MqttLink> calls_;  // with a name of its own
@@ -243,6 +247,8 @@ void MqttAdapter::take_sparkplug(const SparkplugTopic& topic, const std::string&
     Counted counted = counters_->on_event(event);
     for (auto& [message, change] : counted.messages)
       arrivals_.add(std::move(message), {}, std::move(change));
+    for (RawMessage& doubt : counted.doubts) arrivals_.add(std::move(doubt));
+    notices_.insert(notices_.end(), counted.notices.begin(), counted.notices.end());
     for (const std::string& warning : counted.warnings) warn(warning);
   }
   for (const std::string& warning : host_->take_warnings()) warn(warning);
@@ -276,10 +282,17 @@ Result<Page> MqttAdapter::fetch(const std::string& position, std::size_t message
   });
   while (arrivals_.size() < most && source_->receive_more()) take_received();
   take_received();
+  if (!notices_.empty()) TRY(report(notices_));
+  notices_.clear();
   if (!arrivals_.any_after(fetched_) && !source_->connected())
     return fail(Errc::unavailable, "the connection to the broker was lost");
   if (!arrivals_.any_after(fetched_)) return Page{{}, position, false};
-  Page page = arrivals_.page_after(fetched_, host_->sessions(), messages_max);
+  std::vector<std::string> unsaved;
+  Page page = arrivals_.page_after(fetched_, host_->sessions(), messages_max, &unsaved);
+  for (std::string& name : unsaved)
+    notices_.push_back({"counter_unsaved", std::move(name),
+                        "the read position has no room for this machine, so its total can be wrong "
+                        "after a failover. Split the machines among several adapters"});
   collect_until_ = sys::monotonic_now() + collect_time_after(page);
   return page;
 }
@@ -298,6 +311,7 @@ Result<bool> MqttAdapter::wait_for_news(Millis longest) {
 }
 
 Result<std::vector<json::Value>> MqttAdapter::decode(const RawMessage& message) {
+  if (message.type == doubt_type) return fail(Errc::invalid_argument, message.body);
   if (message.type == "unreadable")
     return fail(Errc::invalid_argument, "the payload is not a valid Sparkplug B message");
   TRY_ASSIGN(json::Value document, json::parse(message.body));

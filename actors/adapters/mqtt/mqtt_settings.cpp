@@ -42,6 +42,11 @@ CounterRule read_counters(Settings& from) {
   const std::string resets = from.choice("resets", "detect", {"detect", "on_connect", "ignore"});
   if (resets == "on_connect") rule.resets = CounterResets::on_connect;
   if (resets == "ignore") rule.resets = CounterResets::ignore;
+  const std::string kind = from.choice("kind", "detect", {"detect", "running", "final"});
+  if (kind == "running") rule.kind = CounterKind::running;
+  if (kind == "final") rule.kind = CounterKind::final;
+  if (kind != "detect" && (resets == "ignore" || (kind == "final" && resets != "detect")))
+    from.wrong("kind", "cannot be used with resets = \"" + resets + "\"");
   return rule;
 }
 

@@ -22,6 +22,13 @@ enum class CounterResets : std::uint8_t {
   ignore,      // the values are passed on as they are
 };
 
+// What the values of a counter mean.
+enum class CounterKind : std::uint8_t {
+  detect,   // The adapter guesses, and reports its doubts.
+  running,  // The counter rises piece by piece, so a 0 alone is no reset.
+  final,    // Each value is the whole count of its order.
+};
+
 // Devices that have all these counters give messages of this type.
 struct CounterRule {
   std::string type;
@@ -29,6 +36,7 @@ struct CounterRule {
   Names context;        // member, metric: what they count for ("order")
   std::string session;  // a metric that changes when the counters start again; "": none
   CounterResets resets = CounterResets::detect;
+  CounterKind kind = CounterKind::detect;
 };
 
 // JSON messages that their sender repeats until they are acknowledged.

@@ -88,7 +88,9 @@ TEST(Arrivals, AFullPositionForgetsTheSeriesThatChangedFirst) {
   const std::string name(series_bytes_max / 2, 'x');
   arrivals.add(named("a"), {}, change_at(name + "new", 2));
   arrivals.add(named("b"), {}, change_at(name + "old", 1));
-  const SeriesStates series = position_of(arrivals.page_after({}, {}, 10)).series;
+  std::vector<std::string> unsaved;
+  const SeriesStates series = position_of(arrivals.page_after({}, {}, 10, &unsaved)).series;
+  EXPECT_TRUE(unsaved == std::vector{name + "old"});
   EXPECT_EQ(series.size(), 1u);
   EXPECT_TRUE(series.contains(name + "new"));
 }

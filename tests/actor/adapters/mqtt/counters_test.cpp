@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/integration/position_extension.hpp"
+#include "tests/actor/adapters/notice_board.hpp"
 
 namespace mainstay::adapters::mqtt {
 namespace {
@@ -55,6 +56,8 @@ struct CountersTest : testing::Test {
          host.on_message(*topic, decode_payload(encode_payload(sent)).value())) {
       Counted counted = counters.on_event(event);
       for (auto& [message, change] : counted.messages) arrivals.add(message, {}, change);
+      board.take(counted.notices);
+      for (const auto& doubt : counted.doubts) letters.insert(doubt.id + doubt.version);
       warnings.insert(warnings.end(), counted.warnings.begin(), counted.warnings.end());
     }
     for (std::string& warning : host.take_warnings()) warnings.push_back(std::move(warning));
@@ -107,6 +110,8 @@ struct CountersTest : testing::Test {
   std::string position;
   std::vector<integration::RawMessage> messages;
   std::vector<std::string> warnings;
+  NoticeBoard board;
+  std::set<std::string> letters;
   std::uint32_t bd_seq = 0;
   std::uint64_t seq = 0;
   std::uint64_t time = 1000;
@@ -347,6 +352,8 @@ struct OrderChangeTest : CountersTest {
   void play(const std::string& script, bool fails_over = false) {
     position.clear();
     messages.clear();
+    board.all.clear();
+    letters.clear();
     arrivals = Arrivals{"life"};
     std::map<char, std::string> state{{'g', "g0"}, {'s', "s0"}, {'o', "oA"}, {'m', "mrun"}};
     std::istringstream words{script};
@@ -444,6 +451,67 @@ TEST_F(OrderChangeTest, AMappingThatKeepsTheLatestReadingGetsItUnchanged) {
   map_with(R"("/time_ms")");
   play("g500 oB g503");
   EXPECT_THAT(messages.back().body, HasSubstr(R"("good":503)"));
+}
+
+TEST_F(OrderChangeTest, ADeclaredKindDecidesAmbiguousValues) {
+  const std::tuple<CounterKind, const char*, const char*> scripts[] = {
+      {CounterKind::running, "g100 g0 g110", "A110"},
+      {CounterKind::running, "g100,s2 g0,s0,o g110,s2,oA", "A112"},
+      {CounterKind::running, "g100 g0 g1 g110", "A210"},
+      {CounterKind::running, "g20 oB g0 g20", "A20B20"},
+      {CounterKind::running, "g20 g0 oB g20", "A20B20"},
+      {CounterKind::running, "g20 o,g0 oB g20", "A20B20"},
+      {CounterKind::final, "g500 oB,g500 oC,g510", "A500B500C510"},
+      {CounterKind::final, "g100 g0 g110", "A110"}};
+  for (const auto& [kind, script, expected] : scripts)
+    for (const bool fails_over : {false, true}) {
+      rules[0].kind = kind;
+      play(script, fails_over);
+      EXPECT_EQ(credited(), expected) << script;
+      EXPECT_THAT(board.all, IsEmpty()) << script;
+      EXPECT_THAT(letters, IsEmpty()) << script;
+    }
+}
+
+TEST_F(OrderChangeTest, GuessesGiveANoticeForEachOrderAndOneDeadLetter) {
+  for (const char* script : {"g100 g0 g110 oB,g0 g50 g0 g70", "g500 oB,g500 oC,g510"}) {
+    play(script);
+    EXPECT_THAT(board.all, AllOf(testing::SizeIs(2), Contains(HasSubstr("p/e/d B")))) << script;
+    EXPECT_EQ(letters.size(), 1U) << script;
+  }
+  for (const char* script : {"g100 g0 g1 g110", "g500 oB g0 g3", "g1 g500 oB,g501 oC,g502"}) {
+    play(script);
+    EXPECT_THAT(board.all, IsEmpty()) << script;
+    EXPECT_THAT(letters, IsEmpty()) << script;
+  }
+}
+
+TEST_F(OrderChangeTest, ACorrectionIsAppliedOrReported) {
+  play("g100 g97");
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_corrected p/e/d A"));
+  play("g100 g97 g100");
+  EXPECT_THAT(board.all, IsEmpty());
+  map_with(R"({"$sum":["/good","/scrap","/corrected"]})");
+  play("g100 g97 g98 g96", true);
+  std::vector<int> sequences;
+  sequences.reserve(messages.size());
+  for (const auto& message : messages)
+    sequences.push_back(std::stoi(mappings["production"]
+                                      ->apply(json::parse(message.body).value(), {})
+                                      .value()
+                                      .records.at(0)
+                                      .sequence));
+  EXPECT_TRUE(std::is_sorted(sequences.begin(), sequences.end()));
+  EXPECT_THAT(messages.back().body, HasSubstr(R"("good":96)"));
+  EXPECT_THAT(board.all, IsEmpty());
+}
+
+TEST_F(CountersTest, ANullCounterIsReportedUntilItHasAValue) {
+  birth({instance_of("Count/Good", {})});
+  EXPECT_THAT(board.all, testing::ElementsAre("uncounted production p/e/d"));
+  restart();
+  birth(5);
+  EXPECT_THAT(board.all, IsEmpty());
 }
 
 }  // namespace

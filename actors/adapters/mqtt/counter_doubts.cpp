@@ -1,0 +1,112 @@
+#include "actors/adapters/mqtt/counter_doubts.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace mainstay::adapters::mqtt {
+
+namespace {
+
+using integration::Notice;
+
+// A smaller counter often returns to its earlier value in one step.
+constexpr Decimal letter_count_min{20, 0};
+// A counter that falls below this share of its value may also have been reset.
+constexpr Decimal correction_share_min{9, 1};
+
+Decimal sum_of_readings(const CounterReadings& readings) {
+  Decimal sum;
+  for (const auto& [counter, reading] : readings) sum = sum.plus(reading.value).value_or(sum);
+  return sum;
+}
+
+// The hub drops further messages about the machine as duplicates.
+integration::RawMessage doubt_message(const CounterStep& step) {
+  integration::RawMessage message{
+      step.machine + "/kind",
+      "1",
+      std::string{doubt_type},
+      "",
+      "text/plain",
+      fmt::format("the total of {} may be wrong, because the machine's counter values are "
+                  "ambiguous. Check the orders that `mainstay flow notices` lists, set 'kind' in "
+                  "[[settings.counters]], and discard this dead letter",
+                  step.label)};
+  integration::set_version_covers_content(message);
+  return message;
+}
+
+}  // namespace
+
+void CounterDoubts::judge_corrections(const CounterStep& step, std::vector<Notice>& notices) {
+  const Decimal sum = sum_of_readings(step.readings);
+  if (last_ && last_->order != step.order) peak_.reset();
+  if (peak_ && sum >= *peak_) {
+    notices.push_back({"counter_corrected", step.label});
+    peak_.reset();
+  }
+  Decimal fall;
+  for (const CounterJump& jump : step.jumps) {
+    if (jump.kind != CounterJump::Kind::correction) continue;
+    fall = jump.from.plus(jump.to.negated()).value_or(fall);
+    if (!step.is_declared && jump.from >= letter_count_min &&
+        jump.to < jump.from.times(correction_share_min).value_or(jump.from))
+      notices.push_back({"counter_fell", step.label,
+                         fmt::format("the counter '{}' fell from {} to {}, which the adapter took "
+                                     "for a correction. If it was a reset, the total is too low",
+                                     jump.counter, jump.from.to_string(), jump.to.to_string())});
+  }
+  const Decimal before = last_ ? sum_of_readings(last_->readings) : sum.plus(fall).value_or(sum);
+  if (fall.is_zero() || !step.loses_corrections || peak_ || before <= sum) return;
+  peak_ = before;
+  notices.push_back({"counter_corrected", step.label,
+                     "the machine has lowered its count, but the mapping keeps the highest one. "
+                     "Add \"/corrected\" to the sum in the mapping's 'sequence'"});
+}
+
+// A count that a new order inherits may be its final count, unless the counter is seen to run.
+bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& series,
+                                 std::vector<Notice>& notices) {
+  if (!last_ || is_running_) return false;
+  const bool has_moved = sum_of_readings(step.readings) != sum_of_readings(last_->readings);
+  if (step.order == last_->order) {
+    const bool is_cleared = std::ranges::none_of(
+        step.readings, [&series](const auto& one) { return series.is_uncleared(one.first); });
+    // One step after a change of order may be the final count, in a message of its own.
+    is_running_ = has_moved && ((is_withheld_ && is_cleared) || std::exchange(has_stepped_, true));
+    if (is_running_ && is_withheld_) notices.push_back({"counter_inherited", step.label});
+    return false;
+  }
+  const bool inherits = std::ranges::any_of(
+      step.readings, [&series](const auto& one) { return series.is_uncleared(one.first); });
+  const bool was_withheld = std::exchange(is_withheld_, inherits && step.order != no_order);
+  const bool had_stepped = std::exchange(has_stepped_, false);
+  if (is_withheld_)
+    notices.push_back({"counter_inherited", step.label,
+                       "the adapter has subtracted the previous order's count. If the machine "
+                       "sends final counts, the total is too low"});
+  return has_moved && !had_stepped && (was_withheld || is_withheld_) &&
+         sum_of_readings(step.readings) >= letter_count_min;
+}
+
+std::optional<integration::RawMessage> CounterDoubts::judge(const CounterStep& step,
+                                                            const CounterSeries& series,
+                                                            std::vector<Notice>& notices) {
+  bool needs_kind = !step.is_declared && may_be_final(step, series, notices);
+  if (step.order != no_order) judge_corrections(step, notices);
+  for (const CounterJump& jump : step.jumps) {
+    if (jump.kind != CounterJump::Kind::doubtful) continue;
+    needs_kind = needs_kind || (!step.is_declared && jump.from >= letter_count_min);
+    notices.push_back(
+        {"counter_returned", step.label,
+         fmt::format("the counter '{}' went from {} to 0 and then to {}, which the adapter took "
+                     "for a reset. If the gateway only had no value, the total is too high",
+                     jump.counter, jump.from.to_string(), jump.to.to_string())});
+  }
+  last_ = step;
+  return needs_kind ? std::optional{doubt_message(step)} : std::nullopt;
+}
+
+}  // namespace mainstay::adapters::mqtt
