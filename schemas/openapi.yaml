@@ -4872,8 +4872,8 @@ components:
         reason: {type: string}
         body: {type: string, description: "The original or edited body. If `body_hash` is present, this is only the start of the body."}
         body_bytes: {type: integer, description: The size of the complete body. It is present in lists and when the body is truncated.}
-        body_hash: {type: string, description: "The hash of a body that was too large to store. You cannot edit or replay this dead letter.
-            Use a backfill to read the message again."}
+        body_hash: {type: string, description: "The hash of a body that was too large to store. You cannot edit or preview this dead letter.
+            A replay reads an inbound message from its source again."}
         content_type: {type: string}
         mapping: {type: string}
         attempts: {type: integer}
@@ -4884,7 +4884,8 @@ components:
         group: {type: string, description: The ID of its group. It is absent in lists.}
         pointer: {type: string, description: "A JSON pointer to the value in the body that caused the failure, if that is known."}
         edited: {type: boolean}
-        barrier: {type: string, description: "For the class `sequence`, identifies the stored sequence that a replay may override."}
+        barrier: {type: string, description: "For the class `sequence`, identifies the stored sequence that a replay may override. If it
+            starts with `confirm:`, a replay would overwrite a later change, and replays by filter or group skip the dead letter."}
         revision: {type: integer, description: The revision number of the body.}
     LetterPage:
       type: object

@@ -6,6 +6,7 @@
 
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/random.hpp"
 #include "runtime/upgrade/progress.hpp"
@@ -379,6 +380,12 @@ Result<void> Upgrader::conduct(const upgrade::Plan& plan) {
   const upgrade::Facts seen = facts();
   if (const auto version = upgrade::next_version(plan, seen)) return set_version(plan, *version);
   version_asked_ = {};
+  if (plan.state == upgrade::State::lowering && seen.version < integration::beginnings_version) {
+    for (bool has_removed = true; has_removed;) {
+      TRY_ASSIGN(has_removed, integration::remove_rows_of_version_five(port_));
+      if (has_removed && between(now, parts_.clock->monotonic()) > tick) return {};
+    }
+  }
   const std::uint64_t wall = sys::millis_of(parts_.clock->wall());
   const auto further = upgrade::next(plan, seen, wall);
   if (!further) return {};

@@ -139,7 +139,7 @@ GroupSelection select_group(const Context& context, const record::StateReader& v
     const auto stored = view.find_record(hub::letters, asked.adapter + "/" + letter->name);
     if (!stored || stored->revision > asked.revision) continue;
     if (letter->state == integration::LetterState::parked &&
-        (letter->has_whole_body || !asked.is_replay))
+        (letter->replays_with_group || !asked.is_replay))
       selection.names.push_back(letter->name);
     else
       ++selection.skipped;
@@ -173,8 +173,8 @@ Result<http::Response> plan_group_change(const Context& context, const record::S
     plan.warnings.push_back(
         {"letters_skipped",
          {{"count", Value::number(selection.skipped)}},
-         fmt::format("this skips {} of the group's letters, which are being retried or whose "
-                     "message is stored only in part",
+         fmt::format("this skips {} of the group's letters, which are being retried, must be "
+                     "confirmed one by one, or are stored only in part",
                      selection.skipped)});
   selection.names.resize(std::min(count, names_shown_max));
   plan.more = {{"count", Value::number(count)},

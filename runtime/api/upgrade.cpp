@@ -9,12 +9,14 @@
 #include "runtime/api/purge.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/upgrade/older_release.hpp"
 #include "runtime/upgrade/plan.hpp"
 #include "runtime/upgrade/progress.hpp"
+#include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::api {
 
@@ -217,6 +219,23 @@ std::string upgrade_command_of(const upgrade::Wish& wish, bool lowers_version) {
   return command;
 }
 
+void warn_about_new_settings(const Context& context, const std::string& release,
+                             PlannedChange& planned) {
+  if (upgrade::version_known_by(release) >= integration::beginnings_version) return;
+  const auto definitions = adapter_definitions(context);
+  std::string adapters;
+  for (const auto& definition : definitions->usable)
+    if (const auto names = integration::settings_of_version_five(*definition); !names.empty())
+      adapters += fmt::format("{}{} ({})", adapters.empty() ? "" : ", ", definition->name,
+                              fmt::join(names, ", "));
+  if (!adapters.empty())
+    planned.warnings.push_back(
+        {"rejects_definitions",
+         {{"release", Value::string(release)}, {"adapters", Value::string(adapters)}},
+         fmt::format("release {} rejects settings of these adapters: {}. Remove them first",
+                     release, adapters)});
+}
+
 Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateReader& view,
                                          const upgrade::Wish& wish) {
   const ClusterView cluster = call.backend().cluster();
@@ -233,6 +252,7 @@ Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateRe
                         upgrade::older_release_warnings(
                             plan.from, plan.to, pairing.is_paired() ? pairing.peer_version : 0)};
   warn_about_removed_data(view, plan.to, planned.warnings);
+  warn_about_new_settings(*call.context, plan.to, planned);
   return planned;
 }
 

@@ -95,19 +95,10 @@ Outcome rejected_in_dry_run(Errc code, std::string detail) {
   return outcome;
 }
 
-}  // namespace
-
-Outcome dry_run(const StateReader& view, Command command) {
+Outcome try_on_draft(Draft& draft, Command command) {
   command.operation = "dry-run";
   if (const auto valid = validate(command); !valid)
     return rejected_in_dry_run(valid.error().code, valid.error().message);
-  ReadOnlyTables tables{view};
-  Declarations declarations;
-  declarations.begin(tables, view.counters().applied_index + 1);
-  ApplyOptions options{.window_ms = limits::retention_window_ms};
-  if (view.find_record(system_collection::regions, pairing_key)) options.version = regions_version;
-  ApplyContext context{tables, declarations, options};
-  Draft draft{context};
   for (const RecordCheck& check : command.checks)
     if (auto refused = check_record(draft, check)) return *std::move(refused);
   for (const BalanceCheck& check : command.balances)
@@ -121,6 +112,36 @@ Outcome dry_run(const StateReader& view, Command command) {
   if (const auto broken = check_guards(draft))
     return rejected_in_dry_run(Errc::conflict, broken->detail);
   return outcome;
+}
+
+Outcome try_in_turn(const StateReader& view, std::vector<Command> commands) {
+  ReadOnlyTables tables{view};
+  Declarations declarations;
+  declarations.begin(tables, view.counters().applied_index + 1);
+  ApplyOptions options{.window_ms = limits::retention_window_ms};
+  if (view.find_record(system_collection::regions, pairing_key)) options.version = regions_version;
+  ApplyContext context{tables, declarations, options};
+  Draft draft{context};
+  Outcome all;
+  for (Command& command : commands) {
+    Outcome outcome = try_on_draft(draft, std::move(command));
+    if (outcome.refused) return outcome;
+    all.results.insert(all.results.end(), outcome.results.begin(), outcome.results.end());
+  }
+  return all;
+}
+
+}  // namespace
+
+Outcome dry_run(const StateReader& view, Command command) {
+  return try_in_turn(view, {std::move(command)});
+}
+
+Outcome dry_run_in_turn(const StateReader& view, const std::vector<std::vector<Action>>& commits) {
+  std::vector<Command> commands;
+  for (const std::vector<Action>& actions : commits)
+    if (!actions.empty()) commands.emplace_back().actions = actions;
+  return try_in_turn(view, std::move(commands));
 }
 
 }  // namespace mainstay::record

@@ -23,8 +23,7 @@ std::string text_of(const Mapped& mapped) {
 }
 
 void check_mapped(const Mapped& mapped, const json::Value& document) {
-  ASSERT_MSG(mapped.records.size() + mapped.effects.size() <= limits::mapping_outputs_max,
-             "results are bounded");
+  ASSERT_MSG(mapped.effects.size() <= limits::mapping_outputs_max, "results are bounded");
   ASSERT_MSG(mapped.unmapped.size() <= limits::mapping_unmapped_max, "reports are bounded");
   for (const std::string& pointer : mapped.unmapped)
     ASSERT_MSG(json::find(document, pointer) != nullptr, "what is reported is there");

@@ -18,6 +18,25 @@ inline bool only_polls(const AdapterDefinition& definition) {
                       [](const json::Value& poll) { return poll.find("done") != nullptr; });
 }
 
+// The [[settings.poll]] table of a message type, or null.
+inline const json::Value* poll_of(const AdapterDefinition& definition, const std::string& type) {
+  if (definition.kind != "odbc" && definition.kind != "http") return nullptr;
+  for (const json::Value& poll : json::items_at(definition.settings, "poll"))
+    if (text_of(poll, "type") == type) return &poll;
+  return nullptr;
+}
+
+// Whether the adapter fetches only the pending rows of a type, and marks them as done.
+inline bool marks_rows(const AdapterDefinition& definition, const std::string& type) {
+  const json::Value* poll = poll_of(definition, type);
+  return poll != nullptr && poll->find("done") != nullptr;
+}
+
+// Whether a message's ID is only a file name, a row or a control number, which senders reuse.
+inline bool reads_files(const AdapterDefinition& definition) {
+  return definition.kind == "file" || definition.kind == "edi";
+}
+
 // Whether the adapter notices that the external system has other content under an operation's key.
 inline bool compares_content(const AdapterDefinition& definition) {
   const std::string& kind = definition.kind;

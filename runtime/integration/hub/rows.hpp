@@ -16,6 +16,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
@@ -134,15 +135,7 @@ Result<CommandRow> command_row(const json::Value& value);
 std::string inbox_key(std::string_view adapter, std::string_view id, std::string_view version);
 std::string effect_key(std::string_view adapter, std::string_view key);
 
-// Every live record whose member `name` is this text, by the index of that name; while the index is
-// not there yet, found among all whose key begins with `prefix`. In key order, until `visit` says
-// false; those behind `after`.
-void scan_by(const record::StateReader& view, std::string_view collection, std::string_view name,
-             const std::string& wanted, const std::string& prefix,
-             const std::function<bool(std::string_view key, const json::Value& value,
-                                      const record::Record& record)>& visit,
-             std::string_view after = "");
-// Those of an adapter that ask for something to be done.
+// The records of an adapter that ask for something to be done.
 void scan_open(const record::StateReader& view, std::string_view collection,
                std::string_view adapter,
                const std::function<bool(std::string_view key, const json::Value& value,

@@ -85,11 +85,13 @@ TEST_F(LettersTest, OneWithOnlyItsBeginningTellsWhatToDoInstead) {
   EXPECT_EQ(items_of(ask(Method::get, letters), "letters")[0].at("body_bytes"), 9'000'000);
   EXPECT_EQ(text_of(ask(Method::get, in), "body_hash"), "0123");
   for (const auto& response :
-       {ask(Method::post, in + "/replay"), ask(Method::put, in, R"({"body":"new"})")}) {
+       {ask(Method::post, in + "/preview"), ask(Method::put, in, R"({"body":"new"})")}) {
     EXPECT_EQ(problem_of(response), "precondition_failed");
     EXPECT_THAT(text_of(response, "detail"), testing::HasSubstr("flow backfill wms --type order"));
   }
   EXPECT_EQ(ask(Method::post, in + "/discard").status, 200);
+  put_row(backend, hub::letters, "wms/in/order-17", to_value(row));
+  EXPECT_EQ(ask(Method::post, in + "/replay").status, 200) << "the source reads it again";
 }
 
 TEST_F(LettersTest, AnEditHasRoomForWhatFollows) {

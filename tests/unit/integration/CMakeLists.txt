@@ -13,6 +13,10 @@ mainstay_test(hub_skips_test SOURCES hub/inbound/skipped_updates_test.cpp mappin
 
 mainstay_test(hub_status_test SOURCES hub/status/status_test.cpp DEPENDS mainstay_integration)
 
+mainstay_test(hub_inbound_test
+  SOURCES hub/inbound/intake_test.cpp hub/inbound/intake_letters_test.cpp hub/inbound/review_test.cpp
+  DEPENDS mainstay_integration)
+
 mainstay_test(hub_purge_test SOURCES hub/purge/purge_test.cpp hub/purge/shrink_test.cpp DEPENDS mainstay_integration)
 
 # A program of its own: it runs beside the other.

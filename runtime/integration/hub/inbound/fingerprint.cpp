@@ -147,6 +147,7 @@ class FingerprintUpdate {
       const bool had_parent = known_.fields_.count(std::string{parent_of(pointer)}) != 0;
       fields.emplace(pointer,
                      Field{seen.types, (first_ || !had_parent) && everywhere(pointer, seen.times)});
+      compared_.added.push_back(pointer);
       if (!first_) note(Drift::grew, pointer, "is a new field of type " + names_of(seen.types));
       return;
     }
@@ -156,7 +157,9 @@ class FingerprintUpdate {
       return is_never_true(types) && told(types) != 0;
     };
     const std::uint8_t both = field.types | seen.types;
-    if (before != 0 && (now & ~before) != 0)
+    const bool is_retyped = before != 0 && (now & ~before) != 0;
+    if (is_retyped) compared_.retyped.push_back(pointer);
+    if (is_retyped)
       note(Drift::breaking, pointer,
            "is of type " + names_of(now) + ", but was previously of type " + names_of(before));
     else if (mixes_false(both) && !mixes_false(field.types))
@@ -173,8 +176,10 @@ class FingerprintUpdate {
   void look_for(const std::string& pointer, const Field& field) {
     const auto seen = shape_.fields.find(pointer);
     if (everywhere(pointer, seen == shape_.fields.end() ? 0 : seen->second.times)) return;
-    if (field.always && known_.documents_ >= limits::fingerprint_documents)
+    if (field.always && known_.documents_ >= limits::fingerprint_documents) {
+      compared_.missing.push_back(pointer);
       note(Drift::breaking, pointer, "is missing, but was present in all earlier messages");
+    }
     compared_.next.fields_.find(pointer)->second.always = false;
   }
 

@@ -52,6 +52,7 @@ struct Compared {
   std::vector<std::string> changes;  // for people; the first limits::fingerprint_changes_max
   // What is known with this document; if it breaks: what will be, once somebody accepts it.
   Fingerprint next;
+  std::vector<std::string> added = {}, retyped = {}, missing = {};  // fields
 };
 // A field counts as always there once limits::fingerprint_documents documents had it; before, its
 // absence is only learned. The first document of all grew nothing.

@@ -129,6 +129,12 @@ InboxRow identity_of(const LetterRow& letter) {
                      {letter.id, letter.version, letter.type, "", letter.content_type, ""});
 }
 
+MapContext context_of(const std::string& adapter, const RawMessage& message,
+                      const std::string& at) {
+  return {adapter, message.id, source_version(message.version),
+          at,      "",         topic_in(message.content_type)};
+}
+
 std::string identity_hash(const InboxRow& message) {
   return hex_of(xxh3_128(inbox_key(message.adapter, message.id, message.version) + "/" +
                          channel_name(message)));
@@ -168,6 +174,8 @@ Remembered remembered(const record::StateReader& view, const InboxRow& message, 
     if (const auto last = find_value(view, hub::states, state_key(message))) {
       known.is_same = is_last_state(view, *last, message);
       known.has_last_state = true;
+      if (!known.is_same)
+        known.state_revision = view.find_record(hub::states, state_key(message))->revision;
       return known;
     }
     known.is_same = is_state_of_earlier_release(view, message, slot);

@@ -24,6 +24,11 @@ namespace mainstay::integration {
 // Returns an inbox row that has only the identity.
 InboxRow identity_of(const std::string& adapter, const RawMessage& message);
 InboxRow identity_of(const LetterRow& letter);
+// The rows of a file, "<name>#<number>", share their name.
+inline std::string file_in(const std::string& id) {
+  return id.substr(0, id.rfind('#'));
+}
+MapContext context_of(const std::string& adapter, const RawMessage& message, const std::string& at);
 // Returns a text that is equal exactly for equal identities.
 std::string identity_hash(const InboxRow& message);
 // Compares type and topic. A missing topic matches any, because release 0.5 stored none.
@@ -47,6 +52,7 @@ struct Remembered {
   record::RecordCheck unchanged;  // of its inbox row; holds while nobody else takes it
   // The records (collection, key) of a message that differs from this one only in its topic.
   std::set<std::pair<std::string, std::string>> records_of_other_topic;
+  record::Revision state_revision = 0;  // When another state of its item was stored.
 };
 
 // Of a message with an identity and the hash of its body. One whose version is the state of what it

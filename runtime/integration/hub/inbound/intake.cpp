@@ -11,12 +11,14 @@
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/inbound/drift.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
-#include "runtime/integration/hub/inbound/unreadable.hpp"
+#include "runtime/integration/hub/inbound/rejections.hpp"
+#include "runtime/integration/hub/inbound/violation.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/regions.hpp"
@@ -29,9 +31,6 @@ namespace {
 using json::Value;
 using record::Action;
 
-constexpr std::size_t message_records_max = 200;
-// What one message writes is committed at once, with room for what becomes of its letter.
-constexpr std::size_t message_bytes_max = limits::record_value_bytes_max - 16 * limits::kib;
 constexpr std::size_t reason_bytes_max = 4 * limits::kib;
 // A message that is refused for what others wrote at the same moment is planned again so often.
 constexpr std::size_t replans_max = 8;
@@ -60,7 +59,7 @@ Intake::Intake(const AdapterDefinition& definition, const Tenure& tenure, Adapte
       tenure_{tenure},
       adapter_{adapter},
       port_{port},
-      letters_{tenure.adapter} {}
+      letters_{tenure.adapter, [this](const LetterRow& letter) { return records_of(letter); }} {}
 
 void Intake::follow(const record::StateReader& view) {
   if (shapes_.empty())
@@ -98,15 +97,29 @@ bool Intake::waits_behind(const Incoming& incoming) const {
          (!incoming.letter || letters.begin()->first.second != incoming.letter_key);
 }
 
-bool Intake::is_ledger(const record::StateReader& view, const std::string& collection) {
+const record::Declaration& Intake::declaration_of(const record::StateReader& view,
+                                                  const std::string& collection) {
   const auto row = view.find_collection(collection);
-  if (!row) return false;
-  auto& known = ledgers_[collection];
-  if (known.first != row->declared) {
-    const auto value = find_value(view, record::system_collection::collections, collection);
-    known = {row->declared, value && text_of(*value, "kind") == "ledger"};
-  }
+  auto& known = declarations_[collection];
+  if (!row) known = {};
+  if (row && known.first != row->declared)
+    if (const auto stored = view.find_record(record::system_collection::collections, collection))
+      known = {row->declared,
+               record::parse_declaration(stored->value.view()).value_or(record::Declaration{})};
   return known.second;
+}
+
+bool Intake::fits_schema(const Incoming& incoming, const record::Declaration& declaration,
+                         const Value& value, Plan& plan) {
+  if (!declaration.schema) return true;
+  const auto why = explain_violation(*declaration.schema, value, declaration.ledger ? "/data" : "");
+  if (why) reject(incoming, {Errc::invalid_argument, *why}, plan);
+  return !why;
+}
+
+void Intake::reject(const Incoming& incoming, const Error& error, Plan& plan) {
+  park(incoming, error.code == Errc::conflict ? LetterClass::conflict : LetterClass::refused,
+       to_string(error), plan);
 }
 
 void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,
@@ -121,6 +134,14 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
   plan.inbox.records.clear();
   plan.inbox.remark.clear();
   plan.warns = false;
+  plan.parts.clear();
+  Mapped names = kind == LetterClass::unparsable && !reads_files(definition_)
+                     ? Mapped{}
+                     : names_of(message, plan.inbox.at);
+  if (plan.inbox.trace.empty())
+    plan.inbox.trace = beginning_of(names.trace, limits::record_key_bytes_max);
+  for (const MappedRecord& one : names.records)
+    plan.named.try_emplace({one.collection, one.key}, one);
   // The open letter of another message is never overwritten.
   if (const LetterRow* open = letters_.find(plan.letter_key);
       open != nullptr && !incoming.letter && !is_letter_of(*open, plan.inbox))
@@ -167,49 +188,26 @@ void Intake::find_letter(const InboxRow& message, Incoming& incoming) const {
   }
 }
 
-// What a newer message of the subject, or the letter's own success, does to its letters.
-void Intake::resolve_letters(const record::StateReader& view, const Incoming& incoming,
-                             Plan& plan) {
-  const std::string& id = incoming.message.id;
-  const std::string file = id.substr(0, id.rfind('#'));
-  // One that could not even be read has its id as subject.
-  std::set<std::string> subjects = plan.outdated;
-  subjects.insert({subject_of(incoming.message), id, file});
-  for (const std::string& subject : subjects) {
-    for (const auto& [place, letter] : letters_.of(subject)) {
-      const bool own = incoming.letter && place.second == incoming.letter_key;
-      const bool is_of_file =
-          letter.row.id == file && letter.row.content_type == unreadable_content;
-      const bool superseded =
-          letter.row.barrier == skipped_barrier
-              ? !own && plan.outdated.contains(subject)
-              : !incoming.letter && definition_.source->order == SubjectOrder::latest &&
-                    (letter.row.id == id || is_of_file) && (plan.stale == 0 || plan.records > 0) &&
-                    supersedes(plan.inbox, letter.row);
-      if (!own && !superseded) continue;
-      LetterRow resolved = letter.row;
-      resolved.state = LetterState::resolved;
-      resolved.last = time_text(port_.wall());
-      if (superseded) resolved.reason += ". Superseded by version " + incoming.message.version;
-      Value patch = letter_patch(resolved.state, resolved.last);
-      patch.set("reason", Value::string(resolved.reason));
-      if (own || plan.has_room_for(letter.body_bytes)) {
-        // With a patch: the records that its body became may be as large again. It is read, though.
-        plan.bytes += letter.body_bytes;
-        plan.add(patch_action(hub::letters, place.second, patch));
-      } else if (auto row = find_value(view, hub::letters, place.second)) {
-        json::merge(*row, patch);
-        plan.before.push_back({put_action(hub::letters, place.second, *row)});
-      }
-      plan.letters.emplace_back(place.second, std::move(resolved));
-    }
-  }
+// Adds the dead letters and notices of an accepted message.
+void Intake::complete(const record::StateReader& view, const Incoming& incoming, Plan& plan) {
+  resolve_letters(view, incoming, plan);
+  if (!plan.dispute.empty()) report_skipped(incoming, plan);
+  if (plan.was_read && !incoming.repairs && plan.records != 0)
+    plan.notice({"repeated_content", "",
+                 fmt::format("on {}, the hub applied content that it had already received long "
+                             "before. If that was a stray copy, have the current data sent again",
+                             plan.inbox.at.substr(0, plan.inbox.at.find('T')))});
+  for (Notice& notice : plan.notices)
+    if (notice.document.empty())
+      notice.document = plan.inbox.trace.empty() ? plan.inbox.id : plan.inbox.trace;
+  for (Action& action : notice_changes(view, tenure_.adapter, plan.notices))
+    plan.add(std::move(action));
 }
 
 // A source that changes is seen at its first message. What only grew is taken and reported; what
 // breaks parks, and its release accepts the new shape.
-bool Intake::fits_shape(const Incoming& incoming, const Value& document, Plan& plan,
-                        const Shapes& shapes) {
+bool Intake::fits_shape(const Incoming& incoming, const Mapping& mapping, const Value& document,
+                        Plan& plan, const Shapes& shapes) {
   const std::string& type = incoming.message.type;
   static const Fingerprint nothing_known;
   const auto found = shapes.find(type);
@@ -223,7 +221,14 @@ bool Intake::fits_shape(const Incoming& incoming, const Value& document, Plan& p
     for (const std::string& change : compared.changes) text += (text.empty() ? "" : "; ") + change;
     return text;
   };
-  if (compared.drift == Drift::breaking && !incoming.letter) {
+  const DriftEffect effect =
+      incoming.letter ? DriftEffect{} : effect_of_drift(mapping, known, document, compared);
+  if (!effect.missing.empty())
+    plan.notice({"missing_field", "",
+                 fmt::format("this is the first message of type '{}' without {}. If the mapping "
+                             "needs such a field, mark it as required",
+                             type, fmt::join(effect.missing, ", "))});
+  if (effect.parks) {
     park(incoming, LetterClass::drift,
          "the message has a different structure than earlier messages of type '" + type +
              "': " + changes() + ". To accept the new structure, replay this dead letter",
@@ -264,32 +269,40 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
   if (is_mapped) plan.inbox.mapping = type->second->label();
   // Also without a mapping: what cannot be read says why.
   auto documents = adapter_.decode(message);
-  if (!documents)
-    return park(incoming, LetterClass::unparsable, to_string(documents.error()), plan);
+  if (!documents) {
+    std::string reason = to_string(documents.error());
+    if (const auto rejected = rejected_operation(view, tenure_.adapter, message)) {
+      plan.inbox.trace = rejected->trace;
+      reason += ". The interchange contained the operation '" + rejected->key + "'";
+    }
+    return park(incoming, LetterClass::unparsable, std::move(reason), plan);
+  }
   if (!is_mapped)
     return park(incoming, LetterClass::unparsable,
                 "the adapter has no mapping for message type '" + message.type + "'", plan);
   const Mapping& mapping = *type->second;
-  MapContext context{tenure_.adapter, message.id, source_version(message.version), plan.inbox.at};
-  context.topic = plan.inbox.topic;
+  const MapContext context = context_of(tenure_.adapter, message, plan.inbox.at);
   const auto refuse = [&](const auto& why) { park(incoming, LetterClass::refused, why, plan); };
   std::set<std::pair<std::string, std::string>> names;
   for (const Value& document : *documents) {
-    if (!fits_shape(incoming, document, plan, shapes)) return;
+    if (!fits_shape(incoming, mapping, document, plan, shapes)) return;
     auto mapped = mapping.apply(document, context);
     if (!mapped) return refuse(to_string(mapped.error()));
     if (plan.inbox.trace.empty())
       plan.inbox.trace = beginning_of(mapped->trace, limits::record_key_bytes_max);
     plan.unmapped = plan.unmapped || !mapped->unmapped.empty();
+    if (!mapped->guesses.empty() && !incoming.is_of_past())
+      plan.notice({"guessed_time", "", mapped->guesses.front()});
     for (MappedRecord& record : mapped->records) {
       if (!names.emplace(record.collection, record.key).second)
         return refuse(
             fmt::format("the message produces the record '{}' twice in the collection '{}'",
                         record.key, record.collection));
-      if (names.size() > message_records_max)
-        return refuse(fmt::format("the message produces more than {} records. Split the message",
-                                  message_records_max));
+      const MappedRecord name{record.operation, record.collection, record.key,
+                              Value{},          record.sequence,   record.lists};
+      const std::size_t skipped = plan.stale;
       if (!plan_record(view, incoming, mapping, std::move(record), plan)) return;
+      if (plan.stale == skipped) plan.named.try_emplace({name.collection, name.key}, name);
     }
   }
 }
@@ -336,22 +349,16 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   plan.letter_key = incoming.letter ? incoming.letter_key : plain_letter_key(plan.inbox);
   const auto refused = refused_.empty() ? refused_.end() : refused_.find(identity_hash(plan.inbox));
   if (refused != refused_.end())
-    park(incoming, refused->second.first, refused->second.second, plan);
+    reject(incoming, refused->second, plan);
   else if (waits_behind(incoming))
     park(incoming, LetterClass::behind,
          "an earlier message with the same ordering key is a dead letter. Resolve it first", plan);
   else
     plan_records(view, incoming, plan, shapes);
-  const std::size_t bytes =
-      plan.bytes + bytes_of(put_action(hub::inbox, key, to_value(plan.inbox)));
-  if (plan.end == Plan::End::accepted && bytes > message_bytes_max)
-    park(incoming, LetterClass::refused,
-         fmt::format("the message produces {} bytes of records, but the limit for one commit is "
-                     "{}. Split it into smaller messages",
-                     bytes, message_bytes_max),
-         plan);
-  if (plan.end == Plan::End::accepted) resolve_letters(view, incoming, plan);
-  if (plan.end == Plan::End::accepted && !plan.dispute.empty()) report_skipped(incoming, plan);
+  if (plan.end == Plan::End::accepted)
+    fit_into_commits(view, incoming, bytes_of(put_action(hub::inbox, key, to_value(plan.inbox))),
+                     plan);
+  if (plan.end == Plan::End::accepted) complete(view, incoming, plan);
   if (!incoming.letter && !MUTANT(inbox_not_asked)) plan.checks.push_back(known.unchanged);
   if (!incoming.letter && is_state_version(message.version)) plan.add(put_state(view, plan.inbox));
   Value row = to_value(plan.inbox);
@@ -363,6 +370,7 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
 
 void Intake::count(const Group& group) {
   shapes_ = group.shapes;
+  group_max_ = std::max(group_max_, 2 * group.plans.size());
   for (const Plan& plan : group.plans) {
     counts_.fetched += 1;
     counts_.records += plan.records;
@@ -400,10 +408,8 @@ Result<Step> Intake::settle(const Group& group, const record::Outcome& outcome) 
   const Plan& owner = group.plans[group.action_owner[outcome.position]];
   if (refused_.contains(identity_hash(owner.inbox)))
     return fail(Errc::internal, "cannot save a failed message as a dead letter: " + outcome.detail);
-  const LetterClass kind =
-      outcome.refused == Errc::conflict ? LetterClass::conflict : LetterClass::refused;
-  refused_[identity_hash(owner.inbox)] = {
-      kind, std::string{to_string(*outcome.refused)} + ": " + outcome.detail};
+  refused_.insert_or_assign(identity_hash(owner.inbox), Error{*outcome.refused, outcome.detail});
+  group_max_ = group.action_owner[outcome.position] + 1;
   return Step::worked;
 }
 
@@ -414,7 +420,7 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
   group.check_owner.push_back(SIZE_MAX);
   group.shapes = shapes_;
   awaits_peer_ = record::read_pairing(*view).awaits_return();
-  for (; at < messages.size(); ++at) {
+  for (; at < messages.size() && group.plans.size() < group_max_ && group.parts.empty(); ++at) {
     // What this message does depends on letters that are only being written.
     if (group.with_letters.contains(subject_of(messages[at].message))) break;
     Bytes author;
@@ -437,6 +443,10 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
 }
 
 Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> with) {
+  // The subject stands in rows and in indexes: a long one needs no more than to be told apart.
+  for (Incoming& one : messages)
+    if (one.message.subject.size() > limits::record_key_bytes_max)
+      one.message.subject = key_part(one.message.subject);
   std::size_t next = 0;
   std::size_t replans = 0;
   for (;;) {
@@ -461,17 +471,14 @@ Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> wi
     }
     TRY_ASSIGN(const Step made_way, commit_groups(port_, tenure_, std::move(group.before)));
     if (made_way == Step::ended) return made_way;
-    if (!group.command.actions.empty()) {
-      record::Command command = group.command;
-      TRY_ASSIGN(const record::Outcome outcome, port_.commit(std::move(command)));
-      if (outcome.refused) {
-        if (++replans > replans_max + messages.size())
-          return fail(Errc::busy, "cannot save the messages because of repeated write conflicts: " +
-                                      outcome.detail);
-        TRY_ASSIGN(const Step step, settle(group, outcome));
-        if (step == Step::ended) return step;
-        continue;
-      }
+    TRY_ASSIGN(const record::Outcome outcome, commit(group));
+    if (outcome.refused) {
+      if (++replans > replans_max + messages.size())
+        return fail(Errc::busy, "cannot save the messages because of repeated write conflicts: " +
+                                    outcome.detail);
+      TRY_ASSIGN(const Step step, settle(group, outcome));
+      if (step == Step::ended) return step;
+      continue;
     }
     TRY_ASSIGN(const Step followed, commit_groups(port_, tenure_, std::move(after)));
     if (followed == Step::ended) return followed;

@@ -16,8 +16,10 @@
 #include "runtime/integration/hub/inbound/fingerprint.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/letters/open_letters.hpp"
+#include "runtime/integration/hub/move_check.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/tenure.hpp"
+#include "runtime/record/declaration.hpp"
 
 namespace mainstay::integration {
 
@@ -73,12 +75,16 @@ class Intake {
   struct Preview {
     InboxRow inbox;
     std::vector<record::Action> actions;
-    std::optional<LetterRow> letter;  // if the message would fail
+    std::optional<LetterRow> letter;                        // if the message would fail
+    std::vector<std::vector<record::Action>> leading = {};  // The commits before `actions`.
   };
   Preview preview(const record::StateReader& view, Incoming incoming);
 
   const SourceCounts& counts() const { return counts_; }
   TruncatedMessages truncated() const { return letters_.truncated(); }
+  std::map<std::string, LetterRow> truncated_replays() const {
+    return letters_.truncated_replays();
+  }
 
  private:
   struct Plan;
@@ -90,8 +96,8 @@ class Intake {
   Plan plan(const record::StateReader& view, Incoming& incoming, const Shapes& shapes);
   void plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan,
                     const Shapes& shapes);
-  bool fits_shape(const Incoming& incoming, const json::Value& document, Plan& plan,
-                  const Shapes& shapes);
+  bool fits_shape(const Incoming& incoming, const Mapping& mapping, const json::Value& document,
+                  Plan& plan, const Shapes& shapes);
   Result<void> plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group);
   void add_shapes(const Group& group, std::vector<record::Action>& with) const;
   void find_letter(const InboxRow& message, Incoming& incoming) const;
@@ -108,7 +114,24 @@ class Intake {
             std::string barrier = {});
   void resolve_letters(const record::StateReader& view, const Incoming& incoming, Plan& plan);
   void report_skipped(const Incoming& incoming, Plan& plan);
-  bool is_ledger(const record::StateReader& view, const std::string& collection);
+  void complete(const record::StateReader& view, const Incoming& incoming, Plan& plan);
+  // Parks a message that the state machine would reject.
+  void reject(const Incoming& incoming, const Error& error, Plan& plan);
+  Mapped names_of(RawMessage message, const std::string& at);
+  std::vector<MappedRecord> records_of(const LetterRow& letter);
+  bool is_superseded(const record::StateReader& view, const Incoming& incoming, const Plan& plan,
+                     const OpenLetters::Letter& letter) const;
+  const record::Declaration& declaration_of(const record::StateReader& view,
+                                            const std::string& collection);
+  bool fits_schema(const Incoming& incoming, const record::Declaration& declaration,
+                   const json::Value& value, Plan& plan);
+  bool plan_entry(const record::StateReader& view, const Incoming& incoming,
+                  const record::Declaration& declaration, const MappedRecord& mapped, Plan& plan);
+  bool repeats_entry(const Incoming& incoming, const std::string& key, const json::Value& stored,
+                     const json::Value& read, Plan& plan) const;
+  void fit_into_commits(const record::StateReader& view, const Incoming& incoming,
+                        std::size_t inbox_bytes, Plan& plan);
+  Result<record::Outcome> commit(Group& group);
   bool waits_behind(const Incoming& incoming) const;
   Result<Step> settle(const Group& group, const record::Outcome& outcome);
   void count(const Group& group);
@@ -119,9 +142,12 @@ class Intake {
   cluster::Port& port_;
   SourceCounts counts_;
   OpenLetters letters_;
+  MoveCheck moves_{tenure_.adapter};
   // Messages that the state machine refused, by identity, until their letter is committed.
-  std::map<std::string, std::pair<LetterClass, std::string>> refused_;
-  std::map<std::string, std::pair<record::Revision, bool>> ledgers_;
+  std::map<std::string, Error> refused_;
+  std::map<std::string, std::pair<record::Revision, record::Declaration>> declarations_;
+  // Messages in one commit. It shrinks after a rejection, because all of them are planned again.
+  std::size_t group_max_ = SIZE_MAX;
   Shapes shapes_;  // as committed
   bool is_preview_ = false;
   bool awaits_peer_ = false;  // This region has taken over, and the other has not returned.

@@ -6,6 +6,7 @@
 
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/intake.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::integration {
 
@@ -34,7 +35,18 @@ struct Intake::Plan {
   bool unmapped = false;
   bool grown = false;
   std::shared_ptr<const Fingerprint> learned;  // of the message's type; null: nothing
+  // Without their values: the records that it has not skipped, or those that its letter is about.
+  std::map<RecordName, MappedRecord> named;
+  std::vector<record::Command> parts;  // Records that are committed before `actions`.
+  std::vector<Notice> notices;         // Stored if it is accepted.
 
+  void split(std::size_t last_bytes_max);
+  ActionGroups commits() const;
+  // Keeps the first notice of each kind. Without a document, it is about the message.
+  void notice(Notice one) {
+    if (std::ranges::count(notices, one.kind, &Notice::kind) == 0)
+      notices.push_back(std::move(one));
+  }
   void add(record::Action action) {
     bytes += bytes_of(action);
     actions.push_back(std::move(action));
@@ -60,11 +72,13 @@ struct Intake::Group {
   std::set<std::pair<std::string, std::string>> touched;
   std::set<std::string> with_letters;  // subjects of which it writes letters
   ActionGroups before;
+  std::vector<record::Command> parts;  // Of its only plan.
   Shapes shapes;
   std::size_t bytes = 0;
 
   bool has_room_for(const Plan& plan) const {
-    return command.actions.size() + plan.actions.size() <= commit_actions_max &&
+    return plan.parts.empty() &&
+           command.actions.size() + plan.actions.size() <= commit_actions_max &&
            command.checks.size() + plan.checks.size() <= commit_actions_max &&
            bytes + plan.bytes <= commit_bytes_max;
   }
@@ -72,6 +86,8 @@ struct Intake::Group {
   bool touches(const Plan& plan) const {
     const auto is_touched = [this](const auto& name) { return touched.contains(name); };
     return std::any_of(plan.inbox.records.begin(), plan.inbox.records.end(), is_touched) ||
+           std::any_of(plan.named.begin(), plan.named.end(),
+                       [&](const auto& one) { return is_touched(one.first); }) ||
            std::any_of(plan.actions.begin(), plan.actions.end(), [&](const record::Action& action) {
              return is_touched(std::pair{action.collection, action.key});
            });
@@ -87,6 +103,8 @@ struct Intake::Group {
       command.checks.push_back(std::move(check));
     }
     touched.insert(plan.inbox.records.begin(), plan.inbox.records.end());
+    for (const auto& [name, mapped] : plan.named) touched.insert(name);
+    parts = std::move(plan.parts);
     bytes += plan.bytes;
     std::move(plan.before.begin(), plan.before.end(), std::back_inserter(before));
     if (!plan.letters.empty()) with_letters.insert(plan.inbox.subject);

@@ -118,7 +118,8 @@ bool Intake::admits_reread(const record::StateReader& view, const Incoming& inco
       decide_reread(view, {incoming, plan.inbox, mapped, result, plan.was_read});
   if (decision.outcome == LateDecision::Outcome::apply) return true;
   if (decision.outcome == LateDecision::Outcome::park) {
-    park(incoming, LetterClass::conflict, std::move(decision.reason), plan);
+    park(incoming, LetterClass::conflict, std::move(decision.reason), plan,
+         incoming.letter ? fmt::format("{}{}", confirm_barrier, view.counters().revision) : "");
   } else {
     plan.remark(std::move(decision.reason), false);
     ++plan.stale;
@@ -176,13 +177,9 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   Action action;
   action.collection = mapped.collection;
   action.key = mapped.key;
-  if (mapped.operation == Operation::post && is_ledger(view, mapped.collection)) {
-    action.kind = ActionKind::post;
-    action.value = Bytes{json::to_text(mapped.value)};
-    plan.add(std::move(action));
-    ++plan.records;
-    return true;
-  }
+  const record::Declaration& declaration = declaration_of(view, mapped.collection);
+  if (mapped.operation == Operation::post && declaration.ledger)
+    return plan_entry(view, incoming, declaration, mapped, plan);
   const auto before = view.find_record(mapped.collection, mapped.key);
   const bool live = before && !before->tombstone;
   if (!live && meets_purge(view, incoming, mapped, plan)) return true;
@@ -256,6 +253,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   }
   set_origin(value, {tenure_.adapter, incoming.message.id, source_version(incoming.message.version),
                      mapped.sequence, mapping.label()});
+  if (!declaration.ledger && !fits_schema(incoming, declaration, value, plan)) return false;
   action.kind = ActionKind::put;
   action.value = Bytes{json::to_text(value).append(awaits_peer_ ? 1 : 0, unshared_write_mark)};
   plan.checks.push_back(std::move(check));

@@ -116,19 +116,6 @@ LateDecision decide_by_series(const record::StateReader& view, const LateUpdate&
                                     {"count", Value::number(count)}}))};
 }
 
-// Versions that are numbers or times have an order.
-bool is_lower_version(const std::string& version, const std::string& other) {
-  if (json::is_number(version) && json::is_number(other))
-    return json::number_of(version) < json::number_of(other);
-  const auto time = time_of(version), other_time = time_of(other);
-  return time && other_time && *time < *other_time;
-}
-
-Value origin_in(const Value& record) {
-  const Value* origin = record.find(origin_member);
-  return origin == nullptr ? Value{} : *origin;
-}
-
 bool is_older_version(const LateUpdate& update, const Value& stored) {
   const Value origin = origin_in(stored);
   const RawMessage& message = update.incoming.message;
@@ -174,6 +161,18 @@ bool changes_content(const MappedRecord& mapped, const Value& stored) {
 }
 
 }  // namespace
+
+bool is_lower_version(const std::string& version, const std::string& other) {
+  if (json::is_number(version) && json::is_number(other))
+    return json::number_of(version) < json::number_of(other);
+  const auto time = time_of(version), other_time = time_of(other);
+  return time && other_time && *time < *other_time;
+}
+
+Value origin_in(const Value& record) {
+  const Value* origin = record.find(origin_member);
+  return origin == nullptr ? Value{} : *origin;
+}
 
 std::string barrier_code(const LateUpdate& update) {
   return update.stored ? hex_of(xxh3_128(sequence_of(*update.stored))) : "deleted";

@@ -43,6 +43,11 @@ struct LateDecision {
   bool is_disputed = false;  // Nothing proves that the skipped update is old.
 };
 
+// Versions that are numbers or times have an order.
+bool is_lower_version(const std::string& version, const std::string& other);
+// Returns null if the record has no origin.
+json::Value origin_in(const json::Value& record);
+
 // A dead letter stores this. Its replay is approved only while the code is still the same.
 std::string barrier_code(const LateUpdate& update);
 

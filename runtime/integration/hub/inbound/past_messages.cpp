@@ -22,14 +22,9 @@ std::string digest_part(std::string_view text, std::size_t digits = 12) {
   return hex_of(xxh3_128(text)).substr(0, digits);
 }
 
-// The rows of a file, "<name>#<number>", belong to one object.
-std::string object_of(const InboxRow& message) {
-  return message.id.substr(0, message.id.rfind('#'));
-}
-
 // A digest's key names the object, the version, the ID, the body and the channel, in this order.
 std::string object_prefix(const InboxRow& message) {
-  return "%read/" + message.adapter + "/" + digest_part(object_of(message), 16);
+  return "%read/" + message.adapter + "/" + digest_part(file_in(message.id), 16);
 }
 std::string version_prefix(const InboxRow& message) {
   return object_prefix(message) +
@@ -141,6 +136,17 @@ Recall recall(const record::StateReader& view, const InboxRow& message, const In
                : Recall::unknown;
   if (read.empty()) return Recall::unknown;
   return is_named_by_content(message) ? Recall::recurring : Recall::duplicate;
+}
+
+Remembered remembered_ever(const record::StateReader& view, const AdapterDefinition& definition,
+                           const RawMessage& message) {
+  InboxRow row = identity_of(definition.name, message);
+  row.hash = hex_of(xxh3_128(message.body));
+  Remembered known = remembered(view, row, false, *definition.source);
+  known.is_same = known.is_same || (known.is_other && version_covers_content(message)) ||
+                  recall(view, row, {.message = message, .asked_for = true}, *definition.source) ==
+                      Recall::duplicate;
+  return known;
 }
 
 Action put_read_file(const std::string& adapter, const std::string& name) {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/rows.hpp"
 
 namespace mainstay::integration {
@@ -32,6 +33,10 @@ enum class Recall : std::uint8_t {
 // REQUIRES: the message has its hash.
 Recall recall(const record::StateReader& view, const InboxRow& message, const Incoming& incoming,
               const SourceDefinition& source);
+
+// As remembered(), but a digest or a dead letter also counts as having received the message.
+Remembered remembered_ever(const record::StateReader& view, const AdapterDefinition& definition,
+                           const RawMessage& message);
 
 record::Action put_read_file(const std::string& adapter, const std::string& name);
 bool is_read_file(const record::StateReader& view, const std::string& adapter,

@@ -8,6 +8,8 @@
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
+#include "runtime/integration/hub/inbound/later_changes.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/record/regions/pairing.hpp"
@@ -40,27 +42,18 @@ LateDecision park_reread(const RereadUpdate& update) {
                       update.mapped.key, update.mapped.collection)};
 }
 
+LateDecision decide_replayed(const record::StateReader& view, const RereadUpdate& update) {
+  if (!overwrites_later_change(view, update)) return apply_reread();
+  return {RereadOutcome::park,
+          fmt::format("the replay would overwrite a later change to the record '{}' in '{}'. To "
+                      "confirm that, replay this dead letter by its name. To keep the record as it "
+                      "is, discard the dead letter",
+                      update.mapped.key, update.mapped.collection)};
+}
+
 Value member_or_null(const Value& object, std::string_view name) {
   const Value* member = object.find(name);
   return member == nullptr ? Value{} : *member;
-}
-
-bool has_higher_sequence(const RereadUpdate& update, const Value& stored) {
-  return !sequence_of(stored).empty() && moves_on(update.mapped, stored);
-}
-
-// Whether `result` lacks something that the change from `before` to `after` has brought.
-bool undoes(const Value& result, const Value& before, const Value& after) {
-  if (before == after || result == after) return false;
-  if (!result.is(json::Type::object) || !after.is(json::Type::object)) return true;
-  const auto is_undone = [&](const json::Member& member) {
-    const std::string& name = member.first;
-    return name != origin_member &&
-           undoes(member_or_null(result, name), member_or_null(before, name),
-                  member_or_null(after, name));
-  };
-  return std::any_of(after.members().begin(), after.members().end(), is_undone) ||
-         std::any_of(result.members().begin(), result.members().end(), is_undone);
 }
 
 // A write in this region after the returned revision may be later than a lost message.
@@ -160,9 +153,8 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
 // file, "<name>#<number>", share their name.
 bool follows_other_content(const record::StateReader& view, const InboxRow& message,
                            const RecordVersion& current) {
-  const auto name_in = [](const std::string& id) { return id.substr(0, id.rfind('#')); };
   const Value origin = member_or_null(current.value(), origin_member);
-  return name_in(text_of(origin, "id")) == name_in(message.id) &&
+  return file_in(text_of(origin, "id")) == file_in(message.id) &&
          (text_of(origin, "version") != message.version ||
           author_of(view, current) == Author::message);
 }
@@ -183,14 +175,32 @@ bool has_only_messages_since(const record::StateReader& view, std::optional<Reco
 
 }  // namespace
 
+bool has_higher_sequence(const RereadUpdate& update, const Value& stored) {
+  return !sequence_of(stored).empty() && moves_on(update.mapped, stored);
+}
+
+bool undoes(const Value& result, const Value& before, const Value& after) {
+  if (before == after || result == after) return false;
+  if (!result.is(json::Type::object) || !after.is(json::Type::object)) return true;
+  const auto is_undone = [&](const json::Member& member) {
+    const std::string& name = member.first;
+    return name != origin_member &&
+           undoes(member_or_null(result, name), member_or_null(before, name),
+                  member_or_null(after, name));
+  };
+  return std::any_of(after.members().begin(), after.members().end(), is_undone) ||
+         std::any_of(result.members().begin(), result.members().end(), is_undone);
+}
+
 LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& update) {
   const Incoming& incoming = update.incoming;
+  if (incoming.letter) return decide_replayed(view, update);
   const bool may_be_known =
       update.was_read || incoming.may_be_forgotten || incoming.is_of_read_file;
   // The restored position also brings lost messages, but mixed with new ones.
   const bool may_be_lost =
       incoming.recovers || (!incoming.is_new && is_recovering(view, update.message.adapter));
-  if (incoming.letter || (!may_be_known && !may_be_lost)) return apply_reread();
+  if (!may_be_known && !may_be_lost) return apply_reread();
   const auto current = version_at(view, update.mapped.collection, update.mapped.key);
   // A repair creates the records that are missing, which may take several messages.
   if (incoming.repairs) {

@@ -17,6 +17,10 @@ struct RereadUpdate {
   bool was_read = false;       // The hub knows the message, and processes it all the same.
 };
 
+bool has_higher_sequence(const RereadUpdate& update, const json::Value& stored);
+// Whether `result` lacks something that the change from `before` to `after` has brought.
+bool undoes(const json::Value& result, const json::Value& before, const json::Value& after);
+
 // The outcome is apply, skip or park. REQUIRES: the update changes the record.
 LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& update);
 

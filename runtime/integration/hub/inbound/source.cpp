@@ -8,19 +8,21 @@
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/inbound/beginning.hpp"
+#include "runtime/integration/hub/inbound/letter_search.hpp"
+#include "runtime/integration/hub/inbound/look_back.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
 #include "runtime/integration/hub/inbound/position.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
-#include "runtime/integration/mapping/names.hpp"
+#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/time_state.hpp"
 
 namespace mainstay::integration {
 
 namespace {
 
-using json::Type;
 using json::Value;
 using record::Action;
 
@@ -36,8 +38,15 @@ constexpr Millis failure_pause_max{10'000};
 
 }  // namespace
 
+struct Source::Reviews {
+  ReviewParts parts;
+  LetterSearch letters{parts};
+  std::optional<Beginning> beginning{};  // Exists while the cluster has version 5.
+  LookBack look_back{parts};
+};
+
 Source::Source(const AdapterDefinition& definition, Tenure tenure, Adapter& adapter,
-               cluster::Port& port, Random& random)
+               cluster::Port& port, Random& random, std::function<bool()> has_version_five)
     : definition_{definition},
       tenure_{std::move(tenure)},
       adapter_{adapter},
@@ -47,14 +56,18 @@ Source::Source(const AdapterDefinition& definition, Tenure tenure, Adapter& adap
       trims_{{{hub::inbox, tenure_.adapter + "/", ""},
               {hub::states, tenure_.adapter + "/", ""},
               {hub::removals, "", ""}}},
-      backoff_{failure_pause_min, failure_pause_max, random} {
+      backoff_{failure_pause_min, failure_pause_max, random},
+      has_version_five_{std::move(has_version_five)},
+      reviews_{new Reviews{{definition_, tenure_, adapter_, port_, intake_}}} {
   if (auto* reader = dynamic_cast<ReadsMappings*>(&adapter_);
       reader != nullptr && definition_.source)
     reader->take_mappings(definition_.source->types);
 }
 
-Result<void> Source::load() {
-  TRY_ASSIGN(const auto view, port_.view());
+Source::~Source() = default;
+
+Result<Step> Source::load() {
+  TRY_ASSIGN(auto view, port_.view());
   const SavedPosition saved = saved_position(*view, tenure_.adapter);
   if (!MUTANT(takeover_from_the_beginning)) position_ = saved.position;
   path_ = path_of(*view, definition_, source_path, port_.wall());
@@ -65,7 +78,12 @@ Result<void> Source::load() {
   // Files are archived when they are read, so no position brings them back.
   memory_.is_reset = memory_.is_reset || (saved.set_by && files_ == nullptr);
   loaded_ = true;
-  return {};
+  std::vector<Action> actions = reviews_->look_back.schedule(*view);
+  view.reset();
+  if (saved.set_by && !saved.position.empty() && has_version_five_ && has_version_five_())
+    std::ranges::move(Beginning{reviews_->parts}.moved(), std::back_inserter(actions));
+  if (actions.empty()) return Step::idle;
+  return commit_actions(port_, tenure_, std::move(actions));
 }
 
 Result<Step> Source::remember(const Memory& memory) {
@@ -119,10 +137,7 @@ Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messag
   }
   std::vector<Incoming> incoming(messages.size(), common);
   for (std::size_t i = 0; i < messages.size(); ++i) {
-    RawMessage& message = incoming[i].message = std::move(messages[i]);
-    // The subject stands in rows and in indexes: a long one needs no more than to be told apart.
-    if (message.subject.size() > limits::record_key_bytes_max)
-      message.subject = key_part(message.subject);
+    incoming[i].message = std::move(messages[i]);
     // The messages of quarantined files follow those of the adapter's page.
     if (files_ != nullptr && memory_.knows_archive && i < files_->files_of_page().size())
       incoming[i].is_of_read_file =
@@ -142,7 +157,10 @@ void Source::counterpart_failed(const Error& error) {
 }
 
 Result<Step> Source::step() {
-  if (!loaded_) TRY(load());
+  if (!loaded_) {
+    TRY_ASSIGN(const Step loaded, load());
+    if (loaded == Step::ended) return loaded;
+  }
   if (port_.monotonic() >= next_look_) {
     TRY_ASSIGN(const Step looked, look_for_requests());
     if (looked != Step::idle) return looked;
@@ -155,14 +173,48 @@ Result<Step> Source::step() {
     if (trimmed != Step::idle) return trimmed;
     next_trim_ = port_.monotonic() + trim_every;
   }
-  // Turn by turn, so that neither the past nor the present waits for the other.
-  backfill_next_ = backfill_ && !backfill_next_;
-  if (backfill_next_) return backfill();
+  return read_on();
+}
+
+void Source::look_for_reviews(const record::StateReader& view) {
+  std::optional<Beginning>& beginning = reviews_->beginning;
+  if (!has_version_five_ || !has_version_five_())
+    beginning.reset();
+  else if (!beginning)
+    beginning.emplace(reviews_->parts);
+  for (Review* review : std::initializer_list<Review*>{
+           &reviews_->letters, beginning ? &*beginning : nullptr, &reviews_->look_back})
+    if (review != nullptr && !review->is_active()) review->look(view);
+}
+
+// An adapter reads only one part of the past at a time. A resync needs to know the beginning.
+Review* Source::current_review() {
+  if (reviews_->letters.is_active()) return &reviews_->letters;
+  if (!trouble_.empty()) return nullptr;
+  if (reviews_->beginning && reviews_->beginning->is_active()) return &*reviews_->beginning;
+  return !backfill_ && reviews_->look_back.is_active() ? &reviews_->look_back : nullptr;
+}
+
+// Turn by turn, so that neither the past nor the present waits for the other.
+Result<Step> Source::read_on() {
+  Review* const review = current_review();
+  const bool is_search = review == &reviews_->letters;
+  const bool has_past = review != nullptr ? is_search || has_caught_up_ : backfill_.has_value();
+  backfill_next_ = has_past && !backfill_next_;
+  if (backfill_next_ && review == nullptr) return backfill();
+  const bool has_reviewed = backfill_next_;
+  if (has_reviewed) {
+    TRY_ASSIGN(const Step step, is_search ? reviews_->letters.proceed() : review->step(catch_ups_));
+    if (step != Step::idle) return step;
+    if (review->needs_fetch()) next_fetch_ = {};
+    backfill_next_ = false;
+  }
   if (port_.monotonic() >= next_fetch_) {
     TRY_ASSIGN(const Step fetched, fetch());
     if (fetched != Step::idle) return fetched;
+    if (review != nullptr && has_caught_up_ && trouble_.empty()) return Step::worked;
   }
-  return backfill_ ? Step::worked : wait_for_news();
+  return has_past && !has_reviewed ? Step::worked : wait_for_news();
 }
 
 // There is nothing to do before the next fetch, unless the counterpart itself says so: also while
@@ -243,6 +295,9 @@ Result<Step> Source::fetch() {
     path.trouble.clear();
   }
   if (files_ != nullptr && !more) path.files = files_->unread().value_or(path.files);
+  if (!more) path.waiting.reset();
+  if (more && !empty) path.waiting = files_ != nullptr ? files_->waiting() : 0;
+  if (more && moved && unreadable.empty()) note_progress(path, port_.wall());
   if (beats || path != path_) with.push_back(put_path(path));
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), nullptr));
   if (memory_.is_reset || !empty) {
@@ -257,6 +312,7 @@ Result<Step> Source::fetch() {
   position_ = std::move(page->position);
   path_ = std::move(path);
   has_caught_up_ = !more && unreadable.empty();
+  if (has_caught_up_) ++catch_ups_;
   if (beats) next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
   if (moved) acknowledge();
   // What comes again with every page, as with polls that overlap, is no news.
@@ -275,6 +331,7 @@ Result<Step> Source::look_for_requests() {
     TRY_ASSIGN(const auto view, port_.view());
     intake_.follow(*view);
     letters = intake_.due(*view);
+    look_for_reviews(*view);
     has_returned = return_watch_.is_due(*view, port_.monotonic());
     asked = backfill_ ? find_command(*view, tenure_, {"replay"})
                       : find_command(*view, tenure_, {"replay", "backfill", "sweep"});
@@ -283,6 +340,16 @@ Result<Step> Source::look_for_requests() {
     TRY_ASSIGN(const Step step, restore_lost_changes(port_, tenure_));
     if (step == Step::ended) return step;
   }
+  for (const Incoming& one : letters) {
+    // The error's code begins the reason only if decode() has failed.
+    if (files_ == nullptr || one.letter->kind != to_string(LetterClass::unparsable) ||
+        !one.letter->reason.starts_with(to_string(Errc::invalid_argument)))
+      continue;
+    if (const auto told = files_->before_replay(one.message); !told) {
+      counterpart_failed(told.error());
+      return Step::idle;
+    }
+  }
   if (!letters.empty()) return intake_.take(std::move(letters), {});
   if (!asked) return Step::idle;
   if (asked->command == "replay") return replay_letters(port_, tenure_, *std::move(asked));
@@ -290,108 +357,12 @@ Result<Step> Source::look_for_requests() {
   return Step::worked;
 }
 
-Result<Step> Source::finish_backfill(std::string state, std::string detail) {
-  CommandRow command = *std::move(backfill_);
-  backfill_.reset();
-  command.state = std::move(state);
-  command.detail = std::move(detail);
-  log_info("adapter", "{}: {} {} {}{}", tenure_.adapter, command.command, command.id, command.state,
-           command.detail.empty() ? "" : ": " + command.detail);
-  return commit_actions(port_, tenure_,
-                        {put_action(hub::commands, command_key(command), to_value(command))});
-}
-
-// A sweep is the backfill of everything, one type after the other: where the last page stands in
-// its progress. This type is done, or the counterpart cannot read it again (`failed`).
-Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed) {
-  CommandRow& command = *backfill_;
-  const auto& types = definition_.source->types;
-  const bool only_one = !text_of(command.arguments, "type").empty();
-  const auto next = only_one ? types.end() : types.upper_bound(type);
-  if (failed != nullptr) {
-    const std::string before = text_of(command.progress, "left");
-    command.progress.set("left", Value::string((before.empty() ? "" : before + "; ") + type + ": " +
-                                               failed->message));
-  }
-  if (next == types.end()) {
-    const std::string left = text_of(command.progress, "left");
-    const bool nothing = !left.empty() && command.progress.find("read") == nullptr;
-    // Every message that the source still has is known again.
-    if (memory_.has_gaps && left.empty() && !only_one &&
-        text_of(command.arguments, "from").empty() && text_of(command.arguments, "to").empty()) {
-      TRY_ASSIGN(const Step step, remember({false, memory_.knows_archive, memory_.is_reset}));
-      if (step == Step::ended) return step;
-    }
-    return finish_backfill(nothing ? "failed" : "done",
-                           left.empty() ? "" : "could not read these message types: " + left);
-  }
-  command.state = "running";
-  command.progress.set("type", Value::string(next->first));
-  command.progress.set("position", Value::string(""));
-  return commit_actions(port_, tenure_,
-                        {put_action(hub::commands, command_key(command), to_value(command))});
-}
-
-// A recovery ends with the quarantined files, because their dead letters may have been lost too.
-Result<Page> Source::read_past(const CommandRow& command, const Range& range) {
-  const SourceDefinition& source = *definition_.source;
-  TRY_ASSIGN(Page page,
-             adapter_.backfill(range, text_of(command.progress, "position"), source.messages_max));
-  const bool is_last = !page.more && source.types.upper_bound(range.type) == source.types.end();
-  if (files_ == nullptr || !is_recovery(command) || !is_last) return page;
-  auto unreadable = files_->quarantined();
-  // Any other error would end the recovery without this page.
-  if (!unreadable) return fail(Errc::unavailable, unreadable.error().message);
-  for (RawMessage& message : *unreadable) page.messages.push_back(std::move(message));
-  return page;
-}
-
-Result<Step> Source::backfill() {
-  CommandRow& command = *backfill_;
-  // The saved position recovers the lost changes, without the messages that were forgotten.
-  if (is_recovery(command) && memory_.has_gaps && only_polls(definition_))
-    return has_caught_up_ ? finish_backfill("done", "") : Result<Step>{Step::idle};
-  const bool sweeps = command.command == "sweep";
-  Range range{text_of(command.arguments, "type"), text_of(command.arguments, "from"),
-              text_of(command.arguments, "to")};
-  if (command.progress.is(Type::null)) command.progress = Value::object();
-  if (sweeps && range.type.empty()) {
-    range.type = text_of(command.progress, "type");
-    if (range.type.empty()) range.type = definition_.source->types.begin()->first;
-  }
-  auto page = read_past(command, range);
-  if (!page) {
-    const bool later = page.error().code == Errc::unavailable ||
-                       page.error().code == Errc::deadline_exceeded ||
-                       page.error().code == Errc::busy;
-    if (!later && sweeps) return go_on_sweeping(range.type, &page.error());
-    if (!later) return finish_backfill("failed", to_string(page.error()));
-    counterpart_failed(page.error());
-    return Step::idle;
-  }
-  std::uint64_t messages = page->messages.size();
-  if (const Value* count = command.progress.find("messages"); count != nullptr)
-    messages += std::stoull(count->text());
-  command.state = "running";
-  if (sweeps) {
-    command.progress.set("type", Value::string(range.type));
-    command.progress.set("read", Value::boolean(true));
-  }
-  command.progress.set("position", Value::string(page->position));
-  command.progress.set("messages", Value::number(messages));
-  const bool more = page->more;
-  TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), &command));
-  TRY_ASSIGN(const Step step,
-             intake_.take(std::move(incoming),
-                          {put_action(hub::commands, command_key(command), to_value(command))}));
-  if (step == Step::ended) return step;
-  if (!more && sweeps) return go_on_sweeping(range.type, nullptr);
-  if (!more) return finish_backfill("done", "");
-  return Step::worked;
-}
-
 // Expires the rows that are older than `inbox_kept`: some rows at a time, round and round.
 Result<Step> Source::trim() {
+  if (has_version_five_ && !has_version_five_()) {
+    TRY_ASSIGN(const bool has_removed, remove_rows_of_version_five(port_));
+    if (has_removed) return Step::worked;
+  }
   std::vector<Action> actions;
   {
     TRY_ASSIGN(const auto view, port_.view());

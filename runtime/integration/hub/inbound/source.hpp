@@ -8,7 +8,9 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,11 +29,15 @@
 
 namespace mainstay::integration {
 
+class Review;
+
 class Source {
  public:
-  // All must outlive it. REQUIRES: the definition has a source.
+  // All must outlive it. REQUIRES: the definition has a source. `has_version_five` says whether the
+  // cluster may store the rows of that version now (way_down.hpp).
   Source(const AdapterDefinition& definition, Tenure tenure, Adapter& adapter, cluster::Port& port,
-         Random& random);
+         Random& random, std::function<bool()> has_version_five = {});
+  ~Source();
 
   // Errors: the cluster could not be asked, or an outcome is unknown: make a new Source, which goes
   // on from what is committed. Failures of the counterpart are no errors here: they end in pause().
@@ -43,7 +49,13 @@ class Source {
   const std::string& trouble() const { return trouble_; }
 
  private:
-  Result<void> load();
+  struct Reviews;
+
+  Result<Step> load();
+  void look_for_reviews(const record::StateReader& view);
+  Review* current_review();
+  Result<Step> read_on();
+  Result<Step> leave_out_old_rows(CommandRow& sweep, std::vector<RawMessage>& messages);
   Result<void> tell_truncated();
   void acknowledge();
   Result<Step> fetch();
@@ -91,6 +103,9 @@ class Source {
   bool has_caught_up_ = false;  // The last fetch left nothing to read.
   Memory memory_;
   ReturnWatch return_watch_;
+  const std::function<bool()> has_version_five_;
+  const std::unique_ptr<Reviews> reviews_;
+  std::uint64_t catch_ups_ = 0;
 };
 
 }  // namespace mainstay::integration

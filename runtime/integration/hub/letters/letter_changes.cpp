@@ -17,10 +17,11 @@ void change_parked(record::Command& command, const LetterName& name, const Value
   record::add_patch(command, hub::letters, name.key(), patch, to_string(LetterState::parked));
 }
 
-Result<LetterRow> whole_letter(const record::StateReader& view, const LetterName& name) {
+Result<LetterRow> whole_letter(const record::StateReader& view, const LetterName& name,
+                               bool may_read_again = false) {
   TRY_ASSIGN(const Value value, letter_named(view, name));
   TRY_ASSIGN(LetterRow row, letter_row(value));
-  if (row.has_whole_body()) return row;
+  if (may_read_again ? row.is_replayable() : row.has_whole_body()) return row;
   return fail(
       Errc::precondition_failed,
       "the dead letter stores only the beginning of the original message, which has " +
@@ -56,7 +57,7 @@ Result<Value> letter_named(const record::StateReader& view, const LetterName& na
 }
 
 Result<record::Command> replay_letter(const record::StateReader& view, const LetterName& name) {
-  TRY_ASSIGN(const LetterRow row, whole_letter(view, name));
+  TRY_ASSIGN(const LetterRow row, whole_letter(view, name, true));
   record::Command command;
   change_parked(command, name, letter_patch(LetterState::replay, row.last));
   return command;

@@ -23,7 +23,7 @@ struct LetterName {
 Result<json::Value> letter_named(const record::StateReader& view, const LetterName& name);
 
 // Errors of all: not_found; precondition_failed (only the beginning of its body is kept, so that it
-// cannot be tried, however it is edited).
+// cannot be edited, and only an inbound one can be replayed).
 Result<record::Command> replay_letter(const record::StateReader& view, const LetterName& name);
 
 // Of an effect, the effect is refused with its letter.

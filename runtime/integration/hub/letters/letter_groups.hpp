@@ -30,6 +30,7 @@ struct IndexedLetter {
   bool is_inbound = false;
   bool is_behind = false;  // it only waits for an earlier letter
   bool has_whole_body = true;
+  bool replays_with_group = true;
 };
 using IndexedLetters = std::vector<std::shared_ptr<const IndexedLetter>>;
 

@@ -18,7 +18,8 @@ constexpr std::size_t letters_replayed_max = 100;  // by one commit
 
 // What fails again parks again, later than the command: it is not chosen twice.
 bool is_due(const CommandRow& command, std::string_view key, const LetterRow& letter) {
-  return letter.state == LetterState::parked && letter.has_whole_body() &&
+  return letter.state == LetterState::parked && letter.is_replayable() &&
+         (!letter.needs_confirmation() || text_of(command.arguments, "letter") == key) &&
          letter.last <= command.at && is_meant(command.arguments, key, letter);
 }
 

@@ -43,6 +43,10 @@ inline bool is_open(LetterState state) {
   return state <= LetterState::released;
 }
 
+// The barrier of a letter whose replay would overwrite a later change. A revision follows. Only a
+// replay of this one letter may overwrite the changes up to that revision.
+inline constexpr std::string_view confirm_barrier = "confirm:";
+
 struct LetterRow {
   std::string adapter;
   std::string direction;  // in, out, export
@@ -68,6 +72,9 @@ struct LetterRow {
   std::string barrier = {};    // Of the class `sequence`: what the message lost against.
 
   bool has_whole_body() const { return body_hash.empty(); }
+  bool needs_confirmation() const { return barrier.starts_with(confirm_barrier); }
+  // The source reads a truncated message again.
+  bool is_replayable() const { return has_whole_body() || direction == "in"; }
   // Not of a message or an effect: names facts of a record that cannot be counted (derived.hpp).
   bool is_about_facts() const { return direction == "export" && mapping.empty(); }
 };

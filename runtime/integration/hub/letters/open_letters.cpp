@@ -4,11 +4,15 @@
 
 namespace mainstay::integration {
 
-OpenLetters::OpenLetters(const std::string& adapter) : feed_{adapter, {hub::letters}} {}
+OpenLetters::OpenLetters(const std::string& adapter, Identify identify)
+    : feed_{adapter, {hub::letters}}, identify_{std::move(identify)} {}
 
 void OpenLetters::follow(const record::StateReader& view) {
   feed_.keep_up(
-      view, [this] { subjects_.clear(), places_.clear(), due_.clear(), truncated_.clear(); },
+      view,
+      [this] {
+        subjects_.clear(), places_.clear(), due_.clear(), truncated_.clear(), by_record_.clear();
+      },
       [this](std::string_view key, const json::Value& value) {
         if (auto row = letter_row(value); row && row->direction == "in")
           take(std::string{key}, *std::move(row));
@@ -20,6 +24,8 @@ void OpenLetters::drop(const std::string& key) {
   if (known == places_.end()) return;
   const auto& [subject, parked, name] = known->second;
   const auto of_subject = subjects_.find(subject);
+  for (const MappedRecord& one : of_subject->second.at({parked, name}).records)
+    by_record_.erase({{one.collection, one.key}, key});
   of_subject->second.erase({parked, name});
   due_.erase(known->second);
   truncated_.erase(key);
@@ -42,6 +48,9 @@ void OpenLetters::take(const std::string& key, LetterRow row) {
   if (!is_open(row.state)) return;
   Letter letter;
   letter.body_bytes = row.body.size();
+  if (identify_) letter.records = identify_(row);
+  for (const MappedRecord& one : letter.records)
+    by_record_.insert({{one.collection, one.key}, key});
   row.body = {};
   const Place place{row.subject, row.first, key};
   if (row.state == LetterState::replay && row.has_whole_body()) due_.insert(place);
@@ -81,6 +90,21 @@ TruncatedMessages OpenLetters::truncated() const {
     messages.body_hashes.insert(letter.body_hash);
   }
   return messages;
+}
+
+void OpenLetters::add_subjects_about(const RecordName& name,
+                                     std::set<std::string>& subjects) const {
+  for (auto at = by_record_.lower_bound({name, ""}); at != by_record_.end() && at->first == name;
+       ++at)
+    subjects.insert(std::get<0>(places_.at(at->second)));
+}
+
+std::map<std::string, LetterRow> OpenLetters::truncated_replays() const {
+  std::map<std::string, LetterRow> letters;
+  for (const std::string& key : truncated_)
+    if (const LetterRow& letter = *find(key); letter.state == LetterState::replay)
+      letters.emplace(key, letter);
+  return letters;
 }
 
 }  // namespace mainstay::integration

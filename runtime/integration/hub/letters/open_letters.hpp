@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -15,20 +16,26 @@
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/row_feed.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/mapping/mapping.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::integration {
+
+using RecordName = std::pair<std::string, std::string>;  // collection, key
 
 class OpenLetters {
  public:
   struct Letter {
     LetterRow row;  // without its body
     std::size_t body_bytes = 0;
+    std::vector<MappedRecord> records = {};  // Those that identify it, without values.
   };
   // Of one subject, oldest first: by when it parked, and its key.
   using OfSubject = std::map<std::pair<std::string, std::string>, Letter>;
 
-  explicit OpenLetters(const std::string& adapter);
+  using Identify = std::function<std::vector<MappedRecord>(const LetterRow&)>;
+
+  explicit OpenLetters(const std::string& adapter, Identify identify = {});
 
   // Reads them the first time, then what has changed.
   void follow(const record::StateReader& view);
@@ -36,6 +43,7 @@ class OpenLetters {
   void take(const std::string& key, LetterRow row);
 
   const OfSubject& of(const std::string& subject) const;
+  void add_subjects_about(const RecordName& name, std::set<std::string>& subjects) const;
   // Returns the open letter with this key, or null.
   const LetterRow* find(const std::string& key) const;
 
@@ -44,6 +52,8 @@ class OpenLetters {
   std::vector<std::string> due(std::size_t most) const;
 
   TruncatedMessages truncated() const;
+  // The truncated letters that people have released, by key.
+  std::map<std::string, LetterRow> truncated_replays() const;
 
  private:
   using Place = std::tuple<std::string, std::string, std::string>;  // subject, parked, key
@@ -55,6 +65,8 @@ class OpenLetters {
   std::map<std::string, Place> places_;  // by key
   std::set<Place> due_;
   std::set<std::string> truncated_;  // keys
+  Identify identify_;
+  std::set<std::pair<RecordName, std::string>> by_record_;  // with the key of the letter
 };
 
 }  // namespace mainstay::integration

@@ -22,6 +22,7 @@ Intake::Preview Intake::preview(const record::StateReader& view, Incoming incomi
   if (definition_.source->order == SubjectOrder::strict) letters_.follow(view);
   Plan planned = plan(view, incoming, {});
   Preview result{std::move(planned.inbox), std::move(planned.actions), std::nullopt};
+  for (record::Command& part : planned.parts) result.leading.push_back(std::move(part.actions));
   if (planned.end == Plan::End::parked) result.letter = std::move(planned.letters.front().second);
   return result;
 }
@@ -142,24 +143,24 @@ class Previewer {
   }
 
   void try_actions(const Intake::Preview& planned) {
-    record::Command command;
-    command.actions = planned.actions;
-    const record::Outcome outcome =
-        planned.actions.empty() ? record::Outcome{} : record::dry_run(view_, std::move(command));
+    ActionGroups commits = planned.leading;
+    commits.push_back(planned.actions);
+    const record::Outcome outcome = record::dry_run_in_turn(view_, commits);
     if (outcome.refused)
       return fails(to_string(outcome.refused == Errc::conflict ? LetterClass::conflict
                                                                : LetterClass::refused),
                    std::string{to_string(*outcome.refused)} + ": " + outcome.detail);
+    std::map<RecordName, std::pair<const record::Action*, record::ActionResult>> changes;
+    auto result = outcome.results.begin();
+    for (const auto& actions : commits)
+      for (const record::Action& action : actions)
+        changes[{action.collection, action.key}] = {&action, *result++};
     for (const auto& place : planned.inbox.records) {
       const auto stored = view_.find_record(place.first, place.second);
       const std::string before{stored ? stored->value.view() : ""};
       preview_.writes.push_back({place.first, place.second, "unchanged", before, before});
-      for (std::size_t i = 0; i < planned.actions.size(); ++i) {
-        const record::Action& action = planned.actions[i];
-        if (action.collection == place.first && action.key == place.second &&
-            outcome.results[i].changed)
-          add_change(action, outcome.results[i]);
-      }
+      if (const auto& [action, done] = changes[place]; action != nullptr && done.changed)
+        add_change(*action, done);
     }
   }
 
@@ -306,6 +307,8 @@ Result<ReplayPreview> preview_replay(const record::StateReader& view,
   TRY(edit ? edit_letter(view, name, *edit) : replay_letter(view, name));
   TRY_ASSIGN(const json::Value stored, letter_named(view, name));
   TRY_ASSIGN(LetterRow letter, letter_row(stored));
+  // Like an edit, a preview needs the complete body.
+  if (!letter.has_whole_body()) TRY(edit_letter(view, name, {}));
   const bool is_edited = letter.edited || (edit && edit->body != letter.body);
   if (edit) {
     letter.body = edit->body;

@@ -120,9 +120,12 @@ TEST_F(SourceTest, ABackfillTriesALetterThatHasOnlyTheBeginning) {
     cluster.put(hub::commands, "erp/" + name, json::to_text(to_value(command)));
     EXPECT_EQ(run(), Step::idle);
   };
+  counterpart.without_past = {"later"};
   ask("replay");
-  EXPECT_EQ(cluster.text(hub::commands, "erp/replay", "/progress/released"), "0");
-  EXPECT_EQ(cluster.text(hub::letters, "erp/in/A@1", "/attempts"), "1");
+  EXPECT_EQ(cluster.text(hub::commands, "erp/replay", "/progress/released"), "2");
+  EXPECT_EQ(cluster.text(hub::letters, "erp/in/A@1", "/state"), "parked");
+  EXPECT_THAT(cluster.text(hub::letters, "erp/in/A@1", "/reason"), HasSubstr("no past of type"));
+  counterpart.without_past = {};
   ask("backfill");
   EXPECT_EQ(state_of("A"), "confirmed");
   for (const char* letter : {"erp/in/A@1", "erp/in/A@2"})

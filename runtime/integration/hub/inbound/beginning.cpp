@@ -1,0 +1,129 @@
+#include "runtime/integration/hub/inbound/beginning.hpp"
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
+#include "runtime/integration/hub/inbound/past_messages.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/integration/mapping/names.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+constexpr Millis list_again_after{600'000};
+
+std::string old_rows_key(const std::string& adapter, const std::string& type) {
+  return std::string{beginning_prefix} + adapter + "/" + key_part(type);
+}
+
+std::string old_id_prefix(const std::string& adapter, const RawMessage& message) {
+  return old_rows_key(adapter, message.type) + "/" + hex_of(xxh3_128(message.id)).substr(0, 16);
+}
+
+// The content counts, because an old row can be changed and become pending again.
+std::string old_row_key(const std::string& adapter, const RawMessage& message) {
+  return old_id_prefix(adapter, message) +
+         hex_of(xxh3_128(message.version.empty() ? message.body : message.version)).substr(0, 16);
+}
+
+record::Action put_old_rows(const std::string& adapter, const std::string& type, bool is_complete) {
+  return put_action(hub::states, old_rows_key(adapter, type),
+                    Value::object({{"complete", Value::boolean(is_complete)}}));
+}
+
+bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& definition,
+                    const std::string& type) {
+  const auto row = find_value(view, hub::states, old_rows_key(definition.name, type));
+  return row ? !json::flag_at(*row, "complete") : marks_rows(definition, type);
+}
+
+bool was_never_read(const record::StateReader& view, const AdapterDefinition& definition,
+                    const RawMessage& message) {
+  const Remembered known = remembered_ever(view, definition, message);
+  return !known.is_same && !known.is_other && !known.has_last_state;
+}
+
+}  // namespace
+
+bool precedes_beginning(const record::StateReader& view, const std::string& adapter,
+                        const RawMessage& message) {
+  return find_value(view, hub::states, old_row_key(adapter, message)).has_value();
+}
+
+std::vector<record::Action> Beginning::moved() const {
+  const AdapterDefinition& definition = parts_.definition;
+  std::vector<record::Action> actions;
+  for (const auto& [type, mapping] : definition.source->types)
+    if (definition.kind == "postgres" || poll_of(definition, type) != nullptr)
+      actions.push_back(put_old_rows(definition.name, type, false));
+  return actions;
+}
+
+std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const CommandRow& sweep,
+                                         std::vector<RawMessage>& messages) const {
+  const AdapterDefinition& definition = parts_.definition;
+  std::vector<Notice> notices;
+  std::erase_if(messages, [&](const RawMessage& message) {
+    // An operator's own resync also goes back behind a position that was set.
+    if (!is_recovery(sweep) && !marks_rows(definition, message.type)) return false;
+    if (precedes_beginning(view, definition.name, message))
+      return was_never_read(view, definition, message);
+    bool may_be_old = lacks_old_rows(view, definition, message.type);
+    scan_rows(view, hub::states, old_id_prefix(definition.name, message),
+              [&may_be_old](std::string_view, const Value&) { return may_be_old = true; });
+    if (may_be_old && was_never_read(view, definition, message))
+      notices.push_back({"recovered_row", message.id,
+                         "a full resync imported this row, which may be from before the adapter's "
+                         "first start. Check that it does not count twice"});
+    return false;
+  });
+  return notices;
+}
+
+std::deque<Range> Beginning::begin(const record::StateReader& view) {
+  types_.clear();
+  std::deque<Range> ranges;
+  if (parts_.port.monotonic() < next_attempt_) return ranges;
+  for (const auto& [type, mapping] : parts_.definition.source->types) {
+    if (!lacks_old_rows(view, parts_.definition, type) ||
+        is_recovering(view, parts_.tenure.adapter))
+      continue;
+    types_.push_back(type);
+    ranges.push_back({type, "", ""});
+  }
+  return ranges;
+}
+
+bool Beginning::holds(const record::StateReader& view, const RawMessage& message) {
+  return !precedes_beginning(view, parts_.tenure.adapter, message) &&
+         was_never_read(view, parts_.definition, message);
+}
+
+Result<Step> Beginning::settle(std::vector<RawMessage> held) {
+  ActionGroups rows;
+  {
+    TRY_ASSIGN(const auto view, parts_.port.view());
+    std::set<std::string> keys;
+    for (const RawMessage& message : held)
+      if (holds(*view, message)) keys.insert(old_row_key(parts_.tenure.adapter, message));
+    for (const std::string& key : keys)
+      rows.push_back({put_action(hub::states, key, Value::object())});
+  }
+  return commit_groups(parts_.port, parts_.tenure, std::move(rows));
+}
+
+Result<Step> Beginning::finish(const std::map<std::string, Error>& failures) {
+  if (!failures.empty()) next_attempt_ = parts_.port.monotonic() + list_again_after;
+  ActionGroups rows;
+  for (const std::string& type : std::exchange(types_, {}))
+    if (!failures.contains(type)) rows.push_back({put_old_rows(parts_.tenure.adapter, type, true)});
+  if (rows.empty()) return Step::idle;
+  return commit_groups(parts_.port, parts_.tenure, std::move(rows));
+}
+
+}  // namespace mainstay::integration

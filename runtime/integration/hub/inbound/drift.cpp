@@ -1,0 +1,70 @@
+#include "runtime/integration/hub/inbound/drift.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "runtime/base/json_pointer.hpp"
+#include "runtime/integration/mapping/reads.hpp"
+#include "runtime/integration/mapping/rule.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+namespace {
+
+// A document with all known fields. It shows what the mapping read before the structure changed.
+Value skeleton_of(const Fingerprint& known) {
+  Value root;
+  for (const auto& [pointer, field] : known.fields()) {
+    if (!json::check_pointer(pointer)) continue;
+    Value* at = &root;
+    for (const std::string& step : rules::steps_of(pointer)) {
+      if (at->is(Type::null)) *at = step == "*" ? Value::array({Value{}}) : Value::object();
+      if (at->is(Type::object) && at->find(step) == nullptr) at->set(step, {});
+      at = at->is(Type::array) ? &at->items().front() : at->find(step);
+    }
+  }
+  return root;
+}
+
+// Each pointer gets a final slash, so that only parents are prefixes.
+void add_read_fields(const std::function<bool(const Value&)>& is_read, const Value& value,
+                     const std::string& pointer, std::set<std::string>& fields) {
+  if (is_read(value)) fields.insert(pointer + "/");
+  if (value.is(Type::array))
+    for (const Value& item : value.items()) add_read_fields(is_read, item, pointer + "/*", fields);
+  if (value.is(Type::object))
+    for (const auto& [name, member] : value.members())
+      add_read_fields(is_read, member, pointer + json::step_to(name), fields);
+}
+
+}  // namespace
+
+DriftEffect effect_of_drift(const Mapping& mapping, const Fingerprint& known, const Value& document,
+                            const Compared& compared) {
+  DriftEffect effect;
+  if (compared.drift != Drift::breaking) return effect;
+  std::set<std::string> read;
+  const Value skeleton = skeleton_of(known);
+  for (const Value* one : {&document, &skeleton})
+    add_read_fields(values_read_by(mapping, *one), *one, "", read);
+  const auto is_read = [&read](const std::string& field) {
+    return std::ranges::any_of(read, [own = field + "/"](const std::string& other) {
+      return own.starts_with(other) || other.starts_with(own);
+    });
+  };
+  const auto matters = [&](const std::string& field) {
+    return !is_dropped(mapping, field) || is_read(field);
+  };
+  const auto is_unmapped = [&](const std::string& field) {
+    return !is_dropped(mapping, field) && !is_read(field);
+  };
+  std::ranges::copy_if(compared.missing, std::back_inserter(effect.missing), matters);
+  effect.parks = std::ranges::any_of(compared.retyped, matters) ||
+                 (!effect.missing.empty() && std::ranges::any_of(compared.added, is_unmapped));
+  return effect;
+}
+
+}  // namespace mainstay::integration

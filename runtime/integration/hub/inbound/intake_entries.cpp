@@ -1,0 +1,83 @@
+// The part of Intake that posts ledger entries.
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
+#include "runtime/integration/hub/inbound/intake_plan.hpp"
+#include "runtime/integration/hub/inbound/late_messages.hpp"
+#include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/record/ledger.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+// Whether both have a field, with different values.
+bool contradicts_data(const Value& stored, const Value& read) {
+  if (stored.is(json::Type::null)) return false;
+  if (!stored.is(json::Type::object)) return stored != read;
+  return std::ranges::any_of(stored.members(), [&read](const json::Member& member) {
+    const Value* other = read.find(member.first);
+    return other != nullptr && member.first != origin_member &&
+           contradicts_data(member.second, *other);
+  });
+}
+
+}  // namespace
+
+// A changed mapping or definition gives the same message other data. The stored entry stays.
+bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, const Value& stored,
+                           const Value& read, Plan& plan) const {
+  if (!plan.inbox.first_hash.empty()) return false;  // An operator has supplied another body.
+  if (plan.was_read) return true;
+  const Value origin = origin_in(stored);
+  const std::string id = text_of(origin, "id");
+  const RawMessage& message = incoming.message;
+  if (id == message.id && text_of(origin, "version") == source_version(message.version))
+    return true;
+  // The version of a polled item also changes when the definition selects other fields.
+  const bool is_same_item = id.empty() ? incoming.is_of_past()
+                                       : id == message.id && !reads_files(definition_) &&
+                                             (incoming.is_of_past() || only_polls(definition_));
+  if (is_same_item && contradicts_data(stored, read))
+    plan.notice({"changed_entry", key,
+                 "the ledger entry was read again with the same quantity but other data. The "
+                 "ledger keeps the first data"});
+  return is_same_item;
+}
+
+bool Intake::plan_entry(const record::StateReader& view, const Incoming& incoming,
+                        const record::Declaration& declaration, const MappedRecord& mapped,
+                        Plan& plan) {
+  record::Action action = record::post_action(mapped.collection, mapped.key, mapped.value);
+  auto entry = record::parse_entry(*declaration.ledger, mapped.key, action.value.view());
+  if (!entry) {
+    reject(incoming, entry.error(), plan);
+    return false;
+  }
+  // The replay of a conflict is an operator's decision to post the move.
+  if (mapped.collection == "stock_moves" && !incoming.is_of_past() &&
+      !(incoming.letter && incoming.letter->kind == to_string(LetterClass::conflict)))
+    if (auto why = moves_.objection(view, mapped.key, mapped.value, port_.wall()); !why.empty()) {
+      park(incoming, LetterClass::conflict, std::move(why), plan);
+      return false;
+    }
+  if (const auto before = view.find_record(mapped.collection, mapped.key);
+      before && !before->tombstone) {
+    const auto stored = record::parse_entry(*declaration.ledger, mapped.key, before->value.view());
+    const Value data = std::exchange(entry->data, stored ? stored->data : Value{});
+    if (stored && *stored == *entry &&
+        (data == stored->data || repeats_entry(incoming, mapped.key, stored->data, data, plan)))
+      return true;
+    reject(incoming, {Errc::conflict, "entry '" + mapped.key + "' exists with other content"},
+           plan);
+    return false;
+  }
+  if (!fits_schema(incoming, declaration, entry->data, plan)) return false;
+  plan.add(std::move(action));
+  ++plan.records;
+  return true;
+}
+
+}  // namespace mainstay::integration

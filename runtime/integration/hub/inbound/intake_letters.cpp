@@ -1,0 +1,118 @@
+// The part of Intake that decides which dead letters a message resolves.
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/lattice.hpp"
+#include "runtime/integration/hub/authors.hpp"
+#include "runtime/integration/hub/exchange_files.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
+#include "runtime/integration/hub/inbound/intake_plan.hpp"
+#include "runtime/integration/hub/inbound/late_messages.hpp"
+#include "runtime/integration/hub/inbound/unreadable.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/integration/mapping/reads.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+// A recovery reads files in their original order, but new files arrive meanwhile.
+bool arrived_after(const record::StateReader& view, const Incoming& incoming,
+                   const LetterRow& letter) {
+  const RawMessage& message = incoming.message;
+  if (file_in(message.id) == file_in(letter.id) && message.version == letter.version) return false;
+  if (!incoming.recovers) return !incoming.is_of_past();
+  const auto row = find_value(view, hub::inbox, inbox_key_of(view, identity_of(letter)));
+  return !row || json::flag_at(*row, read_again_member, true);
+}
+
+bool replaces_record(const MappedRecord& later, const MappedRecord& parked, bool has_same_id) {
+  using Operation = MappedRecord::Operation;
+  if (compare_sequences(later.sequence, parked.sequence) < 0) return false;
+  if (later.operation != Operation::merge && parked.operation != Operation::merge) return true;
+  // Two changes to one record may be about different lines.
+  return has_same_id && later.operation == parked.operation && later.lists.empty() &&
+         parked.lists.empty();
+}
+
+}  // namespace
+
+Mapped Intake::names_of(RawMessage message, const std::string& at) {
+  const auto type = definition_.source->types.find(message.type);
+  if (type == definition_.source->types.end()) return {};
+  if (definition_.kind == "file" && message.content_type.starts_with("text/csv"))
+    message.content_type = keys_only_content;
+  Mapped all;
+  bool is_readable = true;
+  for (const Value& document : adapter_.decode(message).value_or(std::vector<Value>{})) {
+    Mapped one = names_in(*type->second, document, context_of(tenure_.adapter, message, at));
+    if (all.trace.empty()) all.trace = std::move(one.trace);
+    is_readable = is_readable && !one.records.empty();
+    std::ranges::move(one.records, std::back_inserter(all.records));
+  }
+  if (!is_readable) all.records.clear();
+  return all;
+}
+
+std::vector<MappedRecord> Intake::records_of(const LetterRow& letter) {
+  if (!reads_files(definition_) || definition_.source->order != SubjectOrder::latest ||
+      !letter.has_whole_body() || letter.barrier == skipped_barrier)
+    return {};
+  return names_of({letter.id, letter.version, letter.type, letter.subject, letter.content_type,
+                   letter.body},
+                  letter.first)
+      .records;
+}
+
+bool Intake::is_superseded(const record::StateReader& view, const Incoming& incoming,
+                           const Plan& plan, const OpenLetters::Letter& letter) const {
+  const LetterRow& row = letter.row;
+  if (row.barrier == skipped_barrier) return plan.outdated.contains(row.subject);
+  if (incoming.letter || definition_.source->order != SubjectOrder::latest ||
+      (plan.stale != 0 && plan.records == 0))
+    return false;
+  const std::string& id = incoming.message.id;
+  if (row.content_type == unreadable_content)
+    return (row.id == id || row.id == file_in(id)) && supersedes(plan.inbox, row);
+  if (!reads_files(definition_) || MUTANT(rule_letter_closed_by_position))
+    return row.id == id && supersedes(plan.inbox, row);
+  const auto is_replaced = [&](const MappedRecord& parked) {
+    const auto later = plan.named.find({parked.collection, parked.key});
+    return later != plan.named.end() && replaces_record(later->second, parked, row.id == id);
+  };
+  return row.type == plan.inbox.type && !plan.was_read && !letter.records.empty() &&
+         std::ranges::all_of(letter.records, is_replaced) && arrived_after(view, incoming, row);
+}
+
+// Resolves the message's own letter, and those that the message supersedes.
+void Intake::resolve_letters(const record::StateReader& view, const Incoming& incoming,
+                             Plan& plan) {
+  // One that could not even be read has its id as subject.
+  std::set<std::string> subjects = plan.outdated;
+  subjects.insert({plan.inbox.subject, plan.inbox.id, file_in(plan.inbox.id)});
+  for (const auto& [name, mapped] : plan.named) letters_.add_subjects_about(name, subjects);
+  for (const std::string& subject : subjects) {
+    for (const auto& [place, letter] : letters_.of(subject)) {
+      const bool own = incoming.letter && place.second == incoming.letter_key;
+      if (!own && !is_superseded(view, incoming, plan, letter)) continue;
+      LetterRow resolved = letter.row;
+      resolved.state = LetterState::resolved;
+      resolved.last = time_text(port_.wall());
+      if (!own) resolved.reason += ". Superseded by version " + incoming.message.version;
+      Value patch = letter_patch(resolved.state, resolved.last);
+      patch.set("reason", Value::string(resolved.reason));
+      if (own || plan.has_room_for(letter.body_bytes)) {
+        // With a patch: the records that its body became may be as large again. It is read, though.
+        plan.bytes += letter.body_bytes;
+        plan.add(patch_action(hub::letters, place.second, patch));
+      } else if (auto row = find_value(view, hub::letters, place.second)) {
+        json::merge(*row, patch);
+        plan.before.push_back({put_action(hub::letters, place.second, *row)});
+      }
+      plan.letters.emplace_back(place.second, std::move(resolved));
+    }
+  }
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,101 @@
+// The part of Intake that stores a message with more records than one commit can hold. The inbox
+// row comes last. After a crash, the message is therefore read again, and its stored records
+// change nothing.
+#include <fmt/format.h>
+
+#include "runtime/integration/hub/inbound/intake_plan.hpp"
+#include "runtime/record/dry_run.hpp"
+
+namespace mainstay::integration {
+
+using record::Action;
+
+namespace {
+
+// A message with up to so many records is stored at once or not at all.
+constexpr std::size_t atomic_records_max = 200;
+// Both leave room for the message's inbox row, dead letter and notices.
+constexpr std::size_t message_bytes_max = limits::record_value_bytes_max - 16 * limits::kib;
+constexpr std::size_t last_part_actions_max = 100;
+
+}  // namespace
+
+void Intake::Plan::split(std::size_t last_bytes_max) {
+  // Documents stay with the inbox row if possible, because that row shows who wrote them.
+  std::stable_partition(actions.begin(), actions.end(), [](const Action& action) {
+    return action.kind == record::ActionKind::post;
+  });
+  ActionGroups leading;
+  auto rest = actions.begin();
+  for (; rest != actions.end() &&
+         (actions.size() - leading.size() > last_part_actions_max || bytes > last_bytes_max);
+       ++rest) {
+    bytes -= bytes_of(*rest);
+    leading.push_back({std::move(*rest)});
+  }
+  actions.erase(actions.begin(), rest);
+  std::map<RecordName, std::size_t> part_of;
+  for (std::vector<Action>& part : packed(std::move(leading))) {
+    for (const Action& action : part) part_of[{action.collection, action.key}] = parts.size();
+    parts.emplace_back().actions = std::move(part);
+  }
+  for (record::RecordCheck& check : std::exchange(checks, {})) {
+    const auto part = part_of.find({check.collection, check.key});
+    (part == part_of.end() ? checks : parts[part->second].checks).push_back(std::move(check));
+  }
+}
+
+ActionGroups Intake::Plan::commits() const {
+  ActionGroups all;
+  for (const record::Command& part : parts) all.push_back(part.actions);
+  all.push_back(actions);
+  return all;
+}
+
+void Intake::fit_into_commits(const record::StateReader& view, const Incoming& incoming,
+                              std::size_t inbox_bytes, Plan& plan) {
+  const bool is_long = plan.inbox.records.size() > atomic_records_max;
+  std::size_t bytes = plan.bytes + inbox_bytes;
+  if (is_long) {
+    bytes = inbox_bytes;
+    for (const Action& action : plan.actions) bytes = std::max(bytes, bytes_of(action));
+  }
+  if (bytes > message_bytes_max)
+    return park(incoming, LetterClass::refused,
+                fmt::format("the message produces {} bytes of records, but the limit for one "
+                            "commit is {}. Split it into smaller messages",
+                            bytes, message_bytes_max),
+                plan);
+  if (!is_long) return;
+  // The checks of the documents need room too.
+  plan.split(commit_bytes_max - std::min(inbox_bytes, commit_bytes_max));
+  // No part is written if a later one would be rejected.
+  if (const record::Outcome outcome = record::dry_run_in_turn(view, plan.commits());
+      outcome.refused)
+    reject(incoming, {*outcome.refused, outcome.detail}, plan);
+}
+
+// If a part is rejected, it becomes the group's command, so that the outcome refers to it.
+Result<record::Outcome> Intake::commit(Group& group) {
+  if (group.command.actions.empty()) return record::Outcome{};
+  bool is_begun = false;
+  const auto run = [&](const record::Command& command) {
+    auto outcome = port_.commit(command);
+    if (outcome && outcome->refused && is_begun)
+      outcome->detail += ". Some records of the message are stored. A replay stores the rest";
+    is_begun = true;
+    return outcome;
+  };
+  for (record::Command& part : group.parts) {
+    part.author = group.command.author;
+    part.checks.push_back(check_of(tenure_));
+    TRY_ASSIGN(record::Outcome outcome, run(part));
+    if (!outcome.refused) continue;
+    group.action_owner.assign(part.actions.size(), 0);
+    group.command = std::move(part);
+    return outcome;
+  }
+  return run(group.command);
+}
+
+}  // namespace mainstay::integration

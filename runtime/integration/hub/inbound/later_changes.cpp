@@ -1,0 +1,138 @@
+#include "runtime/integration/hub/inbound/later_changes.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/authors.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/inbound/inbox.hpp"
+#include "runtime/integration/hub/inbound/tagged_version.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+// A commit has the leader's time, and a dead letter that of the adapter's node.
+constexpr Millis arrival_skew_max{60'000};
+
+// The time decides first, because revisions lose their order when a region is copied.
+using Arrival = std::pair<std::string, record::Revision>;
+
+// A replayed message keeps the arrival of its dead letter.
+std::optional<Arrival> arrival_of(const record::StateReader& view, const std::string& adapter,
+                                  const Value& message) {
+  InboxRow name;
+  name.adapter = adapter;
+  name.id = text_of(message, "id");
+  name.version = text_of(message, "version");
+  std::optional<Arrival> arrival;
+  const auto look = [&](std::string_view, const record::Record& stored) {
+    const Value row = json::parse(stored.value.view()).value_or(Value{});
+    if (!stored.tombstone &&
+        source_version(text_of(row, "version")) == source_version(name.version))
+      arrival = {text_of(row, row.find("first") != nullptr ? "first" : "at"),
+                 stored.created_revision};
+    return !arrival;
+  };
+  if (const auto letter = view.find_record(hub::letters, plain_letter_key(name))) look("", *letter);
+  if (!arrival)
+    view.scan_records(hub::letters, letter_key(adapter, "in", name.id + "@="), "", look);
+  if (const auto row = view.find_record(hub::inbox, inbox_key(adapter, name.id, name.version));
+      row && !arrival)
+    look("", *row);
+  return arrival;
+}
+
+class LaterChanges {
+ public:
+  LaterChanges(const record::StateReader& view, const RereadUpdate& update, record::Revision parked)
+      : view_{view}, update_{update}, own_{update.incoming.letter->first, parked}, seen_{parked} {
+    const LetterRow& letter = *update.incoming.letter;
+    // A backfill also tries a truncated letter, but confirms nothing.
+    if (letter.needs_confirmation() && !update.incoming.asked_for)
+      std::from_chars(letter.barrier.data() + confirm_barrier.size(),
+                      letter.barrier.data() + letter.barrier.size(), seen_);
+  }
+
+  bool are_in_history(std::optional<RecordVersion> version) const {
+    const WallTime since = time_of(own_.first).value_or(WallTime{}) - arrival_skew_max;
+    while (version && version->record.revision > seen_ &&
+           WallTime{Millis{version->record.stamp.millis}} >= since) {
+      auto before = version_before(view_, *version);
+      if (is_undone(*version, before ? before->value() : Value{})) return true;
+      version = std::move(before);
+    }
+    return false;
+  }
+
+  // A correction that restates the stored record leaves no version in its history.
+  bool are_in_inbox() const {
+    const InboxRow& message = update_.message;
+    const Value name = Value::object({{"collection", Value::string(update_.mapped.collection)},
+                                      {"key", Value::string(update_.mapped.key)}});
+    const bool has_trace = !message.trace.empty();
+    bool found = false;
+    scan_by(view_, hub::inbox, has_trace ? "trace" : "subject",
+            has_trace ? message.trace : message.subject, message.adapter + "/",
+            [&](std::string_view, const Value& row, const record::Record& stored) {
+              found = stored.revision > seen_ && text_of(row, "adapter") == message.adapter &&
+                      text_of(row, "type") == message.type && row.find("remark") == nullptr &&
+                      std::ranges::count(json::items_at(row, "records"), name) != 0 &&
+                      is_later(row);
+              return !found;
+            });
+    return found;
+  }
+
+ private:
+  bool is_later(const Value& message) const {
+    const auto arrival = arrival_of(view_, update_.message.adapter, message);
+    return !arrival || *arrival > own_;
+  }
+
+  bool is_undone(const RecordVersion& version, const Value& before) const {
+    const MappedRecord& mapped = update_.mapped;
+    // A change of lines has been waiting for the record to be created.
+    if (!mapped.lists.empty() && version.record.revision == version.record.created_revision)
+      return false;
+    const Value after = version.value();
+    if (const Value origin = origin_in(after);
+        !origin.is(json::Type::null) && origin != origin_in(before)) {
+      if (has_higher_sequence(update_, after) || !is_later(origin)) return false;
+      if (mapped.operation == MappedRecord::Operation::put) return true;
+    }
+    return undoes(without_derived(mapped.collection, update_.result),
+                  without_derived(mapped.collection, before),
+                  without_derived(mapped.collection, after));
+  }
+
+  const record::StateReader& view_;
+  const RereadUpdate& update_;
+  const Arrival own_;
+  record::Revision seen_;  // Changes up to here are earlier than the letter, or confirmed.
+};
+
+}  // namespace
+
+bool overwrites_later_change(const record::StateReader& view, const RereadUpdate& update) {
+  using Operation = MappedRecord::Operation;
+  // A blocked message is in order, and the class `sequence` has already asked the operator.
+  const std::string& kind = update.incoming.letter->kind;
+  if (kind == to_string(LetterClass::behind) || kind == to_string(LetterClass::sequence) ||
+      update.mapped.operation == Operation::post)
+    return false;
+  const auto letter = view.find_record(hub::letters, update.incoming.letter_key);
+  const auto current = version_at(view, update.mapped.collection, update.mapped.key);
+  if (!letter || !current) return false;
+  const LaterChanges later{view, update, letter->created_revision};
+  return later.are_in_history(current) ||
+         (update.mapped.operation == Operation::put &&
+          !has_higher_sequence(update, current->value()) && later.are_in_inbox());
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,289 @@
+#include "runtime/integration/hub/inbound/look_back.hpp"
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/integration/canonical/lattice.hpp"
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/authors.hpp"
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/inbound/beginning.hpp"
+#include "runtime/integration/hub/inbound/late_messages.hpp"
+#include "runtime/integration/hub/inbound/past_messages.hpp"
+#include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/integration/hub/purge/marks.hpp"
+#include "runtime/integration/mapping/list_merge.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+constexpr Millis look_back_default{24 * 3'600'000};
+constexpr std::size_t look_back_notices_max = 10'000;  // of each kind
+constexpr std::size_t vanished_searched_max = 2'000;   // records in one step
+
+constexpr const char* missed_text =
+    "the external system has data that polling has missed. To apply it, run `mainstay flow sweep` "
+    "or set look_back";
+constexpr const char* unversioned_text =
+    "the item has changed in the external system, but its version has not. Run `mainstay flow "
+    "sweep`, and replay the resulting dead letter";
+constexpr const char* older_text =
+    "the external system has an older version than the record, as after a restore. Enter the lost "
+    "change there again, or correct the record";
+constexpr const char* vanished_text =
+    "the external system no longer lists this item. If it was deleted or has a new key, cancel or "
+    "correct the record";
+
+std::string look_back_key(const std::string& adapter) {
+  return "%look-back/" + adapter;
+}
+
+std::uint64_t seen_hash(const std::string& collection, std::string_view key) {
+  return xxh3_128(collection + "/" + std::string{key})[0];
+}
+
+Value origin_or_that_of_data(const Value& value) {
+  const Value* data = value.find("data");
+  return origin_in(data != nullptr && value.find(origin_member) == nullptr ? *data : value);
+}
+
+// `stored` is null if there is no record.
+bool would_change(const record::StateReader& view, MappedRecord mapped, const Value& stored) {
+  using Operation = MappedRecord::Operation;
+  if (stored.is(json::Type::null))
+    return mapped.operation != Operation::remove &&
+           !purge_mark(view, mapped.collection, mapped.key);
+  if (mapped.operation == Operation::remove) return true;
+  Value result = mapped.value;
+  if (mapped.operation == Operation::merge) {
+    result = stored;
+    merge_lists(result, mapped);
+    json::merge(result, mapped.value);
+  }
+  fill_if_kept(view, mapped.collection, mapped.key, result);
+  return without_origin(without_derived(mapped.collection, std::move(result))) !=
+         without_origin(without_derived(mapped.collection, stored));
+}
+
+// Whether the record was made from a later version of the same item.
+bool has_later_version(const record::StateReader& view, const InboxRow& message,
+                       const MappedRecord& mapped, const Value& stored, bool is_known) {
+  const Value origin = origin_in(stored);
+  const std::string version = text_of(origin, "version");
+  if (text_of(origin, "id") != message.id) return false;
+  if (const auto order = compare_sequences(mapped.sequence, sequence_of(stored)); order != 0)
+    return order < 0;
+  if (is_lower_version(source_version(message.version), version)) return true;
+  const auto own = view.find_record(hub::inbox, inbox_key_of(view, message));
+  const bool has_row = own && !own->tombstone;
+  if (is_state_version(message.version)) return has_row && !is_known;
+  const auto other = view.find_record(hub::inbox, inbox_key(message.adapter, message.id, version));
+  if (other && !other->tombstone) return is_known && (!has_row || own->revision < other->revision);
+  return is_known && !has_row && message.version < version;
+}
+
+// Whether a message has written the record since `revision`, so that the page may be out of date.
+bool has_news_since(const record::StateReader& view, const MappedRecord& mapped,
+                    record::Revision revision) {
+  const auto now = version_at(view, mapped.collection, mapped.key);
+  if (!now || now->record.revision <= revision) return false;
+  const auto then = version_at(view, mapped.collection, mapped.key, revision);
+  return !then || origin_in(then->value()) != origin_in(now->value());
+}
+
+}  // namespace
+
+Millis LookBack::interval() const {
+  return parts_.definition.source->look_back.value_or(look_back_default);
+}
+
+// The source has at least four fifths of the time for itself.
+Millis LookBack::pause_after(Millis page_took) const {
+  return std::max(4 * page_took, std::min(interval() / 100, Millis{1'000}));
+}
+
+std::deque<Range> LookBack::ranges() const {
+  const AdapterDefinition& definition = parts_.definition;
+  std::deque<Range> all;
+  // The Tryton adapter has a periodic scan of its own.
+  for (const auto& [type, mapping] : definition.source->types)
+    if (definition.kind == "tryton"
+            ? definition.source->look_back.has_value()
+            : poll_of(definition, type) != nullptr && !marks_rows(definition, type))
+      all.push_back({type, "", ""});
+  return all;
+}
+
+record::Action LookBack::put_time() const {
+  return put_action(hub::states, look_back_key(parts_.tenure.adapter),
+                    Value::object({{"ended", Value::string(time_text(parts_.port.wall()))}}));
+}
+
+std::vector<record::Action> LookBack::schedule(const record::StateReader& view) const {
+  if (ranges().empty() || find_value(view, hub::states, look_back_key(parts_.tenure.adapter)))
+    return {};
+  return {put_time()};
+}
+
+std::deque<Range> LookBack::begin(const record::StateReader& view) {
+  const std::string& adapter = parts_.tenure.adapter;
+  const auto row = find_value(view, hub::states, look_back_key(adapter));
+  const auto ended = row ? time_of(text_of(*row, "ended")) : std::nullopt;
+  // A clock that was wrong must not postpone the look-back for ever.
+  if (!ended || std::chrono::abs(parts_.port.wall() - *ended) < interval() ||
+      is_recovering(view, adapter))
+    return {};
+  run_.began = view.counters().revision;
+  run_.systems = {adapter};
+  std::deque<Range> all = ranges();
+  for (const Range& range : all) {
+    // Rows are expected to leave a selection by status.
+    const Value* poll = poll_of(parts_.definition, range.type);
+    if (poll == nullptr || poll->find("status_column") != nullptr) continue;
+    const Mapping& mapping = *parts_.definition.source->types.at(range.type);
+    run_.mappings.insert(mapping.name());
+    for (const std::string& collection : mapping.collections()) run_.collections.insert(collection);
+  }
+  return all;
+}
+
+Result<std::vector<MappedRecord>> LookBack::map(const RawMessage& message) {
+  const auto type = parts_.definition.source->types.find(message.type);
+  std::vector<MappedRecord> records;
+  if (type == parts_.definition.source->types.end()) return records;
+  const MapContext context =
+      context_of(parts_.tenure.adapter, message, time_text(parts_.port.wall()));
+  TRY_ASSIGN(const auto documents, parts_.adapter.decode(message));
+  for (const Value& document : documents) {
+    TRY_ASSIGN(Mapped mapped, type->second->apply(document, context));
+    std::ranges::move(mapped.records, std::back_inserter(records));
+  }
+  for (const MappedRecord& one : records) {
+    run_.seen.insert(seen_hash(one.collection, one.key));
+    if (std::string system = text_of(origin_or_that_of_data(one.value), "system"); !system.empty())
+      run_.systems.insert(std::move(system));
+  }
+  return records;
+}
+
+// A record may also differ because a client or the mapping has changed it. That is no difference
+// here, as long as the hub has read the item's current version last.
+std::optional<LookBack::Difference> LookBack::compare(const record::StateReader& view,
+                                                      const RawMessage& message) {
+  const auto records = map(message);
+  if (!records || records->empty()) run_.seen.insert(seen_hash("", message.id));
+  const InboxRow identity = identity_of(parts_.tenure.adapter, message);
+  const Remembered known = remembered_ever(view, parts_.definition, message);
+  if (known.state_revision > run_.began ||
+      (!known.is_same && precedes_beginning(view, identity.adapter, message)))
+    return std::nullopt;
+  const auto missed = [&known](const std::string& name) -> std::optional<Difference> {
+    if (known.is_same) return std::nullopt;
+    return Difference{{"missed_change", name, known.is_other ? unversioned_text : missed_text},
+                      !known.is_other};
+  };
+  if (!records) return missed(message.id);
+  std::optional<Difference> found;
+  for (const MappedRecord& mapped : *records) {
+    const Value stored = find_value(view, mapped.collection, mapped.key).value_or(Value{});
+    const bool is_older = has_later_version(view, identity, mapped, stored, known.is_same);
+    const bool is_late = compare_sequences(mapped.sequence, sequence_of(stored)) < 0;
+    if ((!is_older && (known.is_same || is_late)) || !would_change(view, mapped, stored)) continue;
+    if (has_news_since(view, mapped, run_.began)) return std::nullopt;
+    const std::string name = mapped.collection + "/" + mapped.key;
+    if (is_older) return Difference{{"older_version", name, older_text}};
+    if (!found) found = missed(name);
+  }
+  return found;
+}
+
+bool LookBack::holds(const record::StateReader& view, const RawMessage& message) {
+  return compare(view, message).has_value();
+}
+
+void LookBack::note(Notice notice) {
+  std::vector<Notice>& notices = run_.notices[notice.kind];
+  if (notices.size() == look_back_notices_max)
+    notice = {notice.kind, "*", "the look-back found more such items than it can list"};
+  if (notices.size() <= look_back_notices_max) notices.push_back(std::move(notice));
+}
+
+Result<Step> LookBack::settle(std::vector<RawMessage> held) {
+  std::vector<Incoming> newer;
+  {
+    TRY_ASSIGN(const auto view, parts_.port.view());
+    const bool has_gaps = memory_of(*view, parts_.tenure.adapter).has_gaps;
+    for (RawMessage& message : held) {
+      auto difference = compare(*view, message);
+      if (!difference) continue;
+      if (difference->is_newer && parts_.definition.source->look_back)
+        newer.push_back(
+            {.message = std::move(message), .asked_for = true, .may_be_forgotten = has_gaps});
+      else
+        note(std::move(difference->notice));
+    }
+  }
+  return parts_.intake.take(std::move(newer), {});
+}
+
+bool LookBack::has_vanished(const std::string& collection, std::string_view key,
+                            const record::Record& stored) const {
+  if (stored.tombstone || stored.created_revision > run_.began ||
+      run_.seen.contains(seen_hash(collection, key)))
+    return false;
+  const Value value = json::parse(stored.value.view()).value_or(Value{});
+  const Value origin = origin_or_that_of_data(value);
+  // The origin of a ledger entry names no mapping.
+  const std::string mapping = text_of(origin, "mapping"), status = text_of(value, "status");
+  const bool is_own =
+      run_.systems.contains(text_of(origin, "system")) &&
+      (mapping.empty() || run_.mappings.contains(mapping.substr(0, mapping.rfind('@'))));
+  // External systems archive finished orders.
+  const bool is_finished =
+      status == "cancelled" || status == "closed" || status == "completed" || status == "aborted";
+  return is_own && !is_finished && !run_.seen.contains(seen_hash("", text_of(origin, "id")));
+}
+
+void LookBack::find_vanished(const record::StateReader& view) {
+  const std::string collection = *run_.collections.begin();
+  std::size_t searched = 0;
+  view.scan_records(collection, "", std::exchange(run_.searched_to, {}),
+                    [&](std::string_view key, const record::Record& stored) {
+                      if (has_vanished(collection, key, stored))
+                        note({"vanished", collection + "/" + std::string{key}, vanished_text});
+                      if (++searched == vanished_searched_max) run_.searched_to = key;
+                      return run_.searched_to.empty();
+                    });
+  if (run_.searched_to.empty()) run_.collections.erase(collection);
+}
+
+Result<Step> LookBack::finish(const std::map<std::string, Error>& failures) {
+  ActionGroups rows;
+  {
+    TRY_ASSIGN(const auto view, parts_.port.view());
+    if (failures.empty() && !run_.collections.empty()) {
+      find_vanished(*view);
+      return Step::worked;
+    }
+    for (const auto& [type, error] : failures)
+      note({"look_back_failed", type, "the look-back could not read all items: " + error.message});
+    for (const std::string kind :
+         {"missed_change", "older_version", "vanished", "look_back_failed"}) {
+      // An incomplete look-back does not show that an earlier difference is gone.
+      const bool is_whole = failures.empty() || kind == "look_back_failed";
+      for (record::Action& action :
+           notice_changes(*view, parts_.tenure.adapter, run_.notices[kind], is_whole ? kind : ""))
+        rows.push_back({std::move(action)});
+    }
+  }
+  run_ = {};
+  rows.push_back({put_time()});
+  TRY_ASSIGN(const Step saved, commit_groups(parts_.port, parts_.tenure, std::move(rows)));
+  return saved == Step::ended ? saved : Step::idle;
+}
+
+}  // namespace mainstay::integration

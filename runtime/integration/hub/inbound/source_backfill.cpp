@@ -1,0 +1,131 @@
+// The part of Source that carries out backfills and full resyncs.
+#include "runtime/base/log.hpp"
+#include "runtime/integration/hub/commands.hpp"
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/inbound/beginning.hpp"
+#include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+Result<Step> Source::finish_backfill(std::string state, std::string detail) {
+  CommandRow command = *std::move(backfill_);
+  backfill_.reset();
+  command.state = std::move(state);
+  command.detail = std::move(detail);
+  if (const auto skipped = json::number_at(command.progress, "skipped");
+      skipped != 0 && command.detail.empty())
+    command.detail = "rows from before the first start were skipped (" + std::to_string(skipped) +
+                     "). To import them, run `mainstay flow backfill`";
+  log_info("adapter", "{}: {} {} {}{}", tenure_.adapter, command.command, command.id, command.state,
+           command.detail.empty() ? "" : ": " + command.detail);
+  return commit_actions(port_, tenure_,
+                        {put_action(hub::commands, command_key(command), to_value(command))});
+}
+
+// A sweep is the backfill of everything, one type after the other: where the last page stands in
+// its progress. This type is done, or the counterpart cannot read it again (`failed`).
+Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed) {
+  CommandRow& command = *backfill_;
+  const auto& types = definition_.source->types;
+  const bool only_one = !text_of(command.arguments, "type").empty();
+  const auto next = only_one ? types.end() : types.upper_bound(type);
+  if (failed != nullptr) {
+    const std::string before = text_of(command.progress, "left");
+    command.progress.set("left", Value::string((before.empty() ? "" : before + "; ") + type + ": " +
+                                               failed->message));
+  }
+  if (next == types.end()) {
+    const std::string left = text_of(command.progress, "left");
+    const bool nothing = !left.empty() && command.progress.find("read") == nullptr;
+    // Every message that the source still has is known again.
+    if (memory_.has_gaps && left.empty() && !only_one &&
+        text_of(command.arguments, "from").empty() && text_of(command.arguments, "to").empty()) {
+      TRY_ASSIGN(const Step step, remember({false, memory_.knows_archive, memory_.is_reset}));
+      if (step == Step::ended) return step;
+    }
+    return finish_backfill(nothing ? "failed" : "done",
+                           left.empty() ? "" : "could not read these message types: " + left);
+  }
+  command.state = "running";
+  command.progress.set("type", Value::string(next->first));
+  command.progress.set("position", Value::string(""));
+  return commit_actions(port_, tenure_,
+                        {put_action(hub::commands, command_key(command), to_value(command))});
+}
+
+// A recovery ends with the quarantined files, because their dead letters may have been lost too.
+Result<Page> Source::read_past(const CommandRow& command, const Range& range) {
+  const SourceDefinition& source = *definition_.source;
+  TRY_ASSIGN(Page page,
+             adapter_.backfill(range, text_of(command.progress, "position"), source.messages_max));
+  const bool is_last = !page.more && source.types.upper_bound(range.type) == source.types.end();
+  if (files_ == nullptr || !is_recovery(command) || !is_last) return page;
+  auto unreadable = files_->quarantined();
+  // Any other error would end the recovery without this page.
+  if (!unreadable) return fail(Errc::unavailable, unreadable.error().message);
+  for (RawMessage& message : *unreadable) page.messages.push_back(std::move(message));
+  return page;
+}
+
+Result<Step> Source::leave_out_old_rows(CommandRow& sweep, std::vector<RawMessage>& messages) {
+  const std::size_t read = messages.size();
+  TRY_ASSIGN(auto view, port_.view());
+  const std::vector<Notice> notices =
+      Beginning{{definition_, tenure_, adapter_, port_, intake_}}.leave_out(*view, sweep, messages);
+  view.reset();
+  if (messages.size() != read)
+    sweep.progress.set("skipped", Value::number(json::number_at(sweep.progress, "skipped") + read -
+                                                messages.size()));
+  return report_notices(port_, tenure_, notices);
+}
+
+Result<Step> Source::backfill() {
+  CommandRow& command = *backfill_;
+  // The saved position recovers the lost changes, without the messages that were forgotten.
+  if (is_recovery(command) && memory_.has_gaps && only_polls(definition_))
+    return has_caught_up_ ? finish_backfill("done", "") : Result<Step>{Step::idle};
+  const bool sweeps = command.command == "sweep";
+  Range range{text_of(command.arguments, "type"), text_of(command.arguments, "from"),
+              text_of(command.arguments, "to")};
+  if (command.progress.is(Type::null)) command.progress = Value::object();
+  if (sweeps && range.type.empty()) {
+    range.type = text_of(command.progress, "type");
+    if (range.type.empty()) range.type = definition_.source->types.begin()->first;
+  }
+  auto page = read_past(command, range);
+  if (!page) {
+    const bool later = is_passing(page.error());
+    if (!later && sweeps) return go_on_sweeping(range.type, &page.error());
+    if (!later) return finish_backfill("failed", to_string(page.error()));
+    counterpart_failed(page.error());
+    return Step::idle;
+  }
+  std::uint64_t messages = page->messages.size();
+  if (const Value* count = command.progress.find("messages"); count != nullptr)
+    messages += std::stoull(count->text());
+  command.state = "running";
+  if (sweeps) {
+    command.progress.set("type", Value::string(range.type));
+    command.progress.set("read", Value::boolean(true));
+    TRY_ASSIGN(const Step noted, leave_out_old_rows(command, page->messages));
+    if (noted == Step::ended) return noted;
+  }
+  command.progress.set("position", Value::string(page->position));
+  command.progress.set("messages", Value::number(messages));
+  const bool more = page->more;
+  TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), &command));
+  TRY_ASSIGN(const Step step,
+             intake_.take(std::move(incoming),
+                          {put_action(hub::commands, command_key(command), to_value(command))}));
+  if (step == Step::ended) return step;
+  if (!more && sweeps) return go_on_sweeping(range.type, nullptr);
+  if (!more) return finish_backfill("done", "");
+  return Step::worked;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,17 @@
+// Explains why a schema rejects a value. The state machine's own text cannot name the value,
+// because all releases must produce the same text. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "runtime/record/schema/schema.hpp"
+
+namespace mainstay::integration {
+
+// Returns nothing if the value is valid. `under` is the pointer to the value within its record.
+std::optional<std::string> explain_violation(const record::Schema& schema, const json::Value& value,
+                                             std::string_view under = {});
+
+}  // namespace mainstay::integration

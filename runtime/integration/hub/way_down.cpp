@@ -1,0 +1,67 @@
+#include "runtime/integration/hub/way_down.hpp"
+
+#include <algorithm>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/canonical/item_factors.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/inbound/beginning.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+struct AddedSetting {
+  std::string_view kind;
+  std::string_view table;  // An array of tables in [settings], or "" for [settings] itself.
+  std::string_view name;
+};
+constexpr AddedSetting added_settings[] = {{"tryton", "", "related"},
+                                           {"mqtt", "counters", "kind"},
+                                           {"odbc", "write", "replace"},
+                                           {"odbc", "write", "replace_where"}};
+
+bool has_setting(const AdapterDefinition& definition, const AddedSetting& setting) {
+  const auto has = [&](const json::Value& table) { return table.find(setting.name) != nullptr; };
+  if (definition.kind != setting.kind) return false;
+  return setting.table.empty()
+             ? has(definition.settings)
+             : std::ranges::any_of(json::items_at(definition.settings, setting.table), has);
+}
+
+}  // namespace
+
+Result<bool> remove_rows_of_version_five(cluster::Port& port) {
+  record::Command command;
+  {
+    TRY_ASSIGN(const auto view, port.view());
+    for (const std::string_view prefix : {beginning_prefix, std::string_view{item_factors_prefix}})
+      view->scan_records(
+          hub::states, prefix, "", [&](std::string_view key, const record::Record& row) {
+            if (!row.tombstone)
+              command.actions.push_back(record::remove_action(hub::states, std::string{key}));
+            return command.actions.size() < commit_actions_max;
+          });
+  }
+  if (command.actions.empty()) return false;
+  TRY_ASSIGN(const record::Outcome outcome, port.commit(std::move(command)));
+  // Another worker may have removed the same rows.
+  return !outcome.refused || outcome.refused == Errc::not_found;
+}
+
+std::vector<std::string> settings_of_version_five(const AdapterDefinition& definition) {
+  std::set<std::string> names;
+  if (!definition.units.is(json::Type::null)) names.emplace("units");
+  if (definition.source && definition.source->look_back) names.emplace("look_back");
+  for (const ExportDefinition& exported : definition.exports) {
+    if (exported.takes_instruction) names.emplace("input");
+    if (!exported.where.empty()) names.emplace("where");
+    if (!exported.except.empty()) names.emplace("except");
+  }
+  for (const AddedSetting& setting : added_settings)
+    if (has_setting(definition, setting)) names.emplace(setting.name);
+  return {names.begin(), names.end()};
+}
+
+}  // namespace mainstay::integration

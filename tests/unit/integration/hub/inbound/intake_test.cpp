@@ -1,0 +1,154 @@
+#include "runtime/integration/hub/inbound/intake.hpp"
+
+#include <gmock/gmock.h>
+
+#include "runtime/integration/hub/status/notices.hpp"
+#include "tests/unit/integration/hub/reread_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+struct IntakeTest : RereadTest {
+  void send(const std::string& id, const std::string& body, const std::string& version = "1") {
+    give({id, version, "order", "", "application/json", body});
+  }
+  std::string letter(const std::string& id, const char* field) {
+    return cluster.text(hub::letters, "erp/in/" + id + "@1", field);
+  }
+  std::string noticed() {
+    std::string all;
+    for (const Notice& one : notices_of(cluster.state, "erp"))
+      all += one.kind + " " + one.document + ";";
+    return all;
+  }
+  // An order, and one move for each of its lines.
+  void map_moves(const std::string& data = "", const std::string& bound = "") {
+    cluster.declare("moves",
+                    R"({"kind":"ledger","ledger":{"dimensions":["location"])" + bound + "}}");
+    definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"records":[
+        {"collection":"orders","key":"/id","value":{"lines":"/lines"}},
+        {"collection":"moves","operation":"post","each":"/lines",
+         "key":{"$key":["/id",{"$text":{"$index":1}}]},
+         "value":{"quantity":".","from":{"$const":{"location":"A"}},"to":{"$const":{"location":"B"}},
+                  "data":{"origin":{"id":{"$context":"id"},"version":{"$context":"version"}})" +
+                                                    data + "}}}]}");
+  }
+  static std::string invoice(const std::string& id, int lines) {
+    std::string body = R"({"id":")" + id + R"(","lines":[1)";
+    for (int i = 1; i < lines; ++i) body += ",1";
+    return body + "]}";
+  }
+};
+
+TEST_F(IntakeTest, SchemaViolationsNameTheValueAndCostNoCommit) {
+  cluster.declare("orders", R"({"schema":{"properties":{"state":{"pattern":"^[0-9]+$"}}}})");
+  for (const char* state : {"1", "-3", "2", "many", "4"}) give(order_message(state, "1", state));
+  int commits = 0;
+  cluster.on_commit = [&commits](const record::Command&) { ++commits; };
+  run(1);
+  EXPECT_EQ(commits, 1);
+  EXPECT_EQ(cluster.count("orders"), 3u);
+  EXPECT_EQ(letter("-3", "/reason"),
+            "invalid_argument: at '/state': must not be negative. The value is '-3'");
+  EXPECT_THAT(letter("many", "/reason"), testing::EndsWith("^[0-9]+$. The value is 'many'"));
+}
+
+TEST_F(IntakeTest, OtherRejectionsDoNotRepeatTheWholePage) {
+  map_moves("", R"(,"never_below":"0")");
+  definition.source->messages_max = 100;
+  for (int i = 0; i < 70; ++i) send(std::to_string(i), invoice(std::to_string(i), 1));
+  std::size_t actions = 0;
+  cluster.on_commit = [&actions](const record::Command& one) { actions += one.actions.size(); };
+  run();
+  EXPECT_EQ(cluster.count(hub::letters), 70u);
+  EXPECT_LT(actions, 70u * 20);
+}
+
+TEST_F(IntakeTest, ALongInvoiceIsPostedOnceWhereverTheWorkerDies) {
+  map_moves();
+  std::size_t invoices = 0;
+  for (bool was_killed = true; was_killed;) {
+    const std::string id = std::to_string(invoices);
+    send(id, invoice(id, 400));
+    executioner.kill_after(invoices++);
+    try {
+      run(1);
+      was_killed = false;
+    } catch (const Killed&) {
+      run();
+    }
+    ASSERT_EQ(cluster.count("moves"), 400 * invoices);
+  }
+  EXPECT_EQ(cluster.count("orders"), invoices);
+  EXPECT_EQ(cluster.count(hub::letters), 0u);
+}
+
+TEST_F(IntakeTest, AnInvoiceMayHaveAsManyMovesAsAnOrderHasLines) {
+  map_moves();
+  send("A", invoice("A", 5'000));
+  run();
+  EXPECT_EQ(cluster.count("moves"), 5'000u) << letter("A", "/reason");
+}
+
+TEST_F(IntakeTest, ALongInvoiceWhoseLastLineBreaksABoundPostsNothing) {
+  map_moves("", R"(,"never_below":"-599")");
+  send("A", invoice("A", 600));
+  run();
+  EXPECT_EQ(cluster.count("moves") + cluster.count("orders"), 0u);
+  EXPECT_EQ(letter("A", "/class"), "conflict");
+}
+
+TEST_F(IntakeTest, OnlyTheSameMessageMayRepeatAnEntryWithOtherData) {
+  definition.kind = "tryton";
+  map_moves(R"(,"day":1)");
+  send("A", invoice("A", 1));
+  run();
+  map_moves(R"(,"day":1,"order":"/id")");
+  command("backfill", R"({"type":"order","again":true})");
+  send("A", invoice("A", 1), "2");
+  run();
+  EXPECT_EQ(noticed(), "");
+  map_moves(R"(,"day":2)");
+  send("A", invoice("A", 1), "3");
+  run();
+  EXPECT_EQ(noticed(), "changed_entry A/1;");
+  EXPECT_EQ(conflicts(), 0u);
+  send("other", invoice("A", 1));
+  send("A", R"({"id":"A","lines":[2]})", "4");
+  run();
+  EXPECT_EQ(conflicts(), 2u);
+  EXPECT_EQ(cluster.text("moves", "A/1", "/data/day"), "1");
+}
+
+TEST_F(IntakeTest, OnlyDriftThatCanChangeTheRecordParks) {
+  definition.source->types["order"] =
+      lab_mapping(R"({"mapping":"in","version":1,"drop":["/meta","/to"],
+      "records":[{"collection":"orders","key":{"$context":"id"},"value":{"lot":"/lot","to":"/to/id"}}]})");
+  for (std::size_t i = 0; i < limits::fingerprint_documents; ++i)
+    send(std::to_string(i), R"({"meta":[],"lot":"L","to":{"id":1}})");
+  send("dropped", R"({"meta":{"1":"gift"},"lot":"L","to":{"id":1}})");
+  send("bare", R"({"lot":"L","to":{"id":1}})");
+  send("read", R"({"lot":"L","to":"1"})");
+  send("renamed", R"({"batch":"L","to":{"id":1}})");
+  send("optional", R"({"to":{"id":1}})");
+  send("again", R"({"to":{"id":1}})");
+  run();
+  EXPECT_EQ(letter("read", "/class") + letter("renamed", "/class"), "driftdrift");
+  EXPECT_EQ(cluster.count(hub::letters), 2u);
+  EXPECT_EQ(noticed(), "missing_field optional;");
+}
+
+TEST_F(IntakeTest, OldContentThatChangesARecordAgainIsReported) {
+  const RawMessage held = order_message("A", std::string(32, 'a'), "held");
+  for (const RawMessage& one :
+       {held, held, order_message("A", std::string(32, 'b'), "free"), held}) {
+    EXPECT_EQ(noticed(), "");
+    give(one);
+    run();
+    expire();
+  }
+  EXPECT_EQ(noticed(), "repeated_content A;");
+}
+
+}  // namespace
+}  // namespace mainstay::integration

@@ -1,0 +1,212 @@
+// A source's beginning, the look-back, and the way down from cluster version 5.
+#include <gmock/gmock.h>
+
+#include "runtime/integration/hub/inbound/beginning.hpp"
+#include "runtime/integration/hub/way_down.hpp"
+#include "tests/unit/integration/hub/reread_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+// A table. A fetch brings only the announced changes, and a backfill one row at a time.
+struct ReviewTest : RereadTest, Adapter {
+  ReviewTest() { poll(""); }
+  void poll(const std::string& more) {
+    definition.kind = "odbc";
+    definition.settings = json::parse(R"({"poll":[{"type":"order")" + more + "}]}").value();
+  }
+  AdapterTraits traits() const override { return inner.traits(); }
+  Result<std::vector<json::Value>> decode(const RawMessage& one) override {
+    return inner.decode(one);
+  }
+  Result<Page> fetch(const std::string& at, std::size_t most) override {
+    return inner.fetch(at, most);
+  }
+  Result<Page> backfill(const Range&, const std::string& after, std::size_t) override {
+    ++pages;
+    const auto row = table.upper_bound(after);
+    if (row == table.end()) return Page{};
+    if (row->first == broken) return fail(Errc::unavailable, "timeout");
+    Page page{{row->second}, row->first, true};
+    if (after_page) std::exchange(after_page, {})();
+    return page;
+  }
+
+  void set(const std::string& id, const std::string& state, const std::string& version = "") {
+    table[id] = order_message(id, version.empty() ? state_version(state) : version, state);
+  }
+  void announce(const std::string& id, const std::string& state, const std::string& version = "") {
+    set(id, state, version);
+    give(table[id]);
+  }
+  void work(int seconds = 20) {
+    Source source{definition, tenure, *this, cluster, random, [this] { return has_five; }};
+    for (int i = 0; i < 2 * seconds; ++i, cluster.advance(Millis{500}))
+      for (int steps = 0; source.step().value() == Step::worked; ++steps) ASSERT_LT(steps, 100);
+  }
+  void next_day(int seconds = 20) {
+    cluster.advance(day);
+    work(seconds);
+  }
+  void ask(const char* name) {
+    CommandRow row;
+    row.adapter = "erp", row.id = row.command = name;
+    write({put_action(hub::commands, "erp/" + row.id, to_value(row))});
+    work();
+  }
+  std::string noticed() {
+    std::string all;
+    for (const Notice& one : notices_of(cluster.state, "erp"))
+      all += one.kind + " " + one.document + ";";
+    return all;
+  }
+
+  static constexpr Millis day{86'400'000};
+  LabAdapter inner{counterpart, executioner};
+  std::map<std::string, RawMessage> table;
+  std::function<void()> after_page;
+  std::string broken;
+  int pages = 0;
+  bool has_five = true;
+};
+
+TEST_F(ReviewTest, OnlyABackfillImportsRowsFromBeforeTheFirstStart) {
+  poll(R"(,"done":"Y")");
+  for (const char* id : {"A", "Y", "Z"}) set(id, "old");
+  after_page = [this] { announce("M", "pending"); };
+  work();
+  EXPECT_FALSE(precedes_beginning(cluster.state, "erp", table["M"]));
+  announce("B", "lost");
+  announce("Y", "reopened");
+  restore();
+  work();
+  ask("sweep");
+  EXPECT_EQ(state_of("A") + state_of("B") + state_of("Y") + state_of("Z"), "lostreopened");
+  EXPECT_EQ(noticed(), "recovered_row Y;");
+  EXPECT_THAT(cluster.text(hub::commands, "erp/sweep", "/detail"),
+              testing::HasSubstr("skipped (2)"));
+  ask("backfill");
+  EXPECT_EQ(state_of("A") + state_of("Z"), "oldold");
+}
+
+TEST_F(ReviewTest, ARecoveryWithoutACompleteListReportsWhatItImports) {
+  poll(R"(,"done":"Y")");
+  announce("A", "read");
+  set(broken = "B", "old");
+  work(90);
+  broken.clear();
+  announce("C", "lost");
+  restore();
+  work();
+  EXPECT_EQ(state_of("C"), "lost");
+  EXPECT_EQ(noticed(), "recovered_row B;recovered_row C;");
+}
+
+TEST_F(ReviewTest, RowsBeforeASetPositionStayOut) {
+  definition.source->look_back = day;
+  announce("A", "old");
+  announce("B", "new");
+  write({put_position("erp", {"1", time_text(cluster.wall()), "kim"})});
+  work();
+  next_day();
+  restore();
+  work();
+  EXPECT_EQ(state_of("A") + state_of("B") + noticed(), "new");
+}
+
+TEST_F(ReviewTest, TheWayDownRemovesOnlyTheRowsOfVersionFive) {
+  poll(R"(,"done":"Y")");
+  set("A", "old");
+  announce("B", "read");
+  has_five = false;
+  work();
+  const std::size_t rows = cluster.count(hub::states);
+  for (int round = 0; round < 2; ++round) {
+    has_five = true;
+    work();
+    EXPECT_TRUE(precedes_beginning(cluster.state, "erp", table["A"]));
+    for (int i = 0; i < 300; ++i) cluster.put(hub::states, "%factors/" + std::to_string(i), "{}");
+    has_five = false;
+    work();
+    EXPECT_EQ(cluster.count(hub::states), rows);
+  }
+  EXPECT_THAT(settings_of_version_five(definition), testing::IsEmpty());
+  definition.source->look_back = day;
+  definition.exports[0].where = {{"/supplier", "S"}};
+  EXPECT_THAT(settings_of_version_five(definition), testing::ElementsAre("look_back", "where"));
+}
+
+TEST_F(ReviewTest, AMissedChangeIsReportedDailyAndAppliedOnlyWithTheSetting) {
+  announce("A", "two lines");
+  announce("C", "two lines", "7");
+  work();
+  set("A", "one line");
+  set("B", "late", "1");
+  set("C", "one line", "7");
+  EXPECT_EQ(pages, 0);
+  next_day(2);
+  EXPECT_EQ(pages, 2) << "one page in a second";
+  work();
+  EXPECT_EQ(noticed(), "missed_change orders/A;missed_change orders/B;missed_change orders/C;");
+  EXPECT_EQ(state_of("A") + state_of("B"), "two lines");
+  definition.source->look_back = day;
+  next_day();
+  EXPECT_EQ(state_of("A") + state_of("B"), "one linelate");
+  EXPECT_EQ(noticed(), "missed_change orders/C;");
+  EXPECT_EQ(cluster.count(hub::letters), 0u);
+}
+
+TEST_F(ReviewTest, ARestoredSourceIsReportedAndUndoesNothing) {
+  definition.source->look_back = day;
+  announce("A", "5");
+  announce("B", "5", "9");
+  announce("C", "5", "zz");
+  const auto backup = table;
+  announce("A", "9");
+  announce("B", "9", "10");
+  announce("C", "9", "aa");
+  announce("D", "9");
+  work();
+  table = backup;
+  next_day();
+  const std::string all =
+      "older_version orders/A;older_version orders/B;older_version orders/C;vanished orders/D;";
+  EXPECT_EQ(noticed(), all);
+  EXPECT_EQ(state_of("A") + state_of("B") + state_of("C") + state_of("D"), "9999");
+  broken = "B";
+  next_day(90);
+  EXPECT_EQ(noticed(), "look_back_failed order;" + all);
+}
+
+TEST_F(ReviewTest, ChangesByClientsAndMappingsAreNoDifference) {
+  definition.source->look_back = day;
+  announce("A", "read");
+  announce("B", "read", "1");
+  announce("C", "read", "1");
+  work();
+  correct("A");
+  correct("B");
+  write({record::remove_action("orders", "C")});
+  for (int round = 0; round < 2; ++round, pass_inbox_kept()) {
+    next_day();
+    EXPECT_EQ(state_of("A") + state_of("B") + state_of("C") + noticed(), "correctedcorrected");
+    definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":2,
+        "records":[{"collection":"orders","key":"/id","value":{"state":"/id"}}]})");
+  }
+  EXPECT_EQ(pages, 8);
+}
+
+TEST_F(ReviewTest, AChangeDuringTheLookBackIsLeftToThePoll) {
+  definition.source->look_back = day;
+  announce("B", "first");
+  work();
+  set("B", "missed");
+  after_page = [this] {
+    for (const char* id : {"A", "B", "C"}) announce(id, "newest");
+  };
+  next_day();
+  EXPECT_EQ(state_of("B") + noticed(), "newest");
+}
+
+}  // namespace
+}  // namespace mainstay::integration
