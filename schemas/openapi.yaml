@@ -545,7 +545,8 @@ paths:
         - {name: location, in: query, schema: {type: string}, description: "Count only this location."}
         - {name: unit, in: query, schema: {type: string}, description: "Count only this unit."}
         - {name: by, in: query, schema: {type: string},
-           description: "The dimensions to group by. The default is item,location. Units are always kept apart."}
+           description: "The dimensions to group by. The default is item,location. An item's units are merged only if one is negative."}
+        - {name: units, in: query, schema: {type: string, enum: [base]}, description: "Convert all quantities to the item's own unit."}
         - {name: at, in: query, schema: {type: string}, description: "A month (2026-11), a day or a time. The stock is that at its end."}
         - {name: zone, in: query, schema: {type: string},
            description: "A time zone, such as Asia/Shanghai. It is required if `at` has no offset."}
@@ -587,6 +588,9 @@ paths:
         - {name: item, in: query, schema: {type: string}, description: "List only orders with a line for this item."}
         - {name: from, in: query, schema: {type: string}, description: "The first order date."}
         - {name: to, in: query, schema: {type: string}, description: "The last order date."}
+        - {name: key, in: query, schema: {type: string}, description: "List only the order with this key, and add its shipments."}
+        - {name: overdue, in: query, schema: {type: boolean}, description: "Whether the order is open and was due before `today`."}
+        - {name: today, in: query, schema: {type: string}, description: "The plant's date. The default is the date in UTC."}
         - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - {name: count, in: query, schema: {type: boolean}, description: "Return only the counts."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
@@ -2604,6 +2608,53 @@ paths:
                         erased: {type: boolean}
                         in_author: {type: boolean, description: The author's name or note contains the text.}
                   next: {type: [string, "null"], description: Null after the last page.}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/items/{item}/factors:
+    parameters:
+      - {name: item, in: path, required: true, schema: {type: string}, example: BOLT, description: "The percent-encoded key in `items`."}
+    get:
+      operationId: listItemFactors
+      summary: List the conversion factors that an item had earlier
+      tags: [flows]
+      x-role: reader
+      parameters:
+        - $ref: "#/components/parameters/level"
+        - $ref: "#/components/parameters/Mainstay-Session"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200":
+          description: The factors, oldest first. Before `until`, one `unit` was `quantity` of the unit `of`.
+          headers:
+            Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
+            Mainstay-Revision: {$ref: "#/components/headers/Mainstay-Revision"}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [replaced]
+                properties:
+                  replaced: {type: array, items: {type: object, additionalProperties: {type: string}}}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/items/{item}/factors/{factor}:
+    parameters:
+      - {name: item, in: path, required: true, schema: {type: string}, example: BOLT, description: "The percent-encoded key in `items`."}
+      - {name: factor, in: path, required: true, schema: {type: string}, example: BX=120, description: "The unit and its quantity."}
+    delete:
+      operationId: dropItemFactor
+      summary: Forget a mistyped conversion factor
+      description: Drops the last replaced factor that matches, so that its successor applies instead. Requires cluster version 5.
+      tags: [flows]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/Written"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
 
@@ -5609,7 +5660,7 @@ components:
         names: {$ref: "#/components/schemas/AnswerNames"}
         until: {type: string, description: "The first moment that does not count."}
         late: {type: integer, description: "The counted entries that were posted after that moment."}
-        undated: {type: integer, description: "The counted entries that were dated by their commit."}
+        undated: {type: integer, description: "The entries that were dated by their commit, whether they count or not."}
 
     StockRow:
       type: object
@@ -5633,6 +5684,7 @@ components:
         rows: {type: array, items: {$ref: "#/components/schemas/OrderRow"}}
         names: {$ref: "#/components/schemas/AnswerNames"}
         counts: {type: object, additionalProperties: {type: integer}, description: The number of orders for each progress.}
+        overdue: {type: integer, description: The number of overdue orders.}
         next: {$ref: "#/components/schemas/Next"}
 
     OrderRow:
@@ -5649,6 +5701,14 @@ components:
         progress: {type: string, enum: [unshipped, partial, unknown, shipped, closed, cancelled, draft]}
         is_open: {type: boolean}
         percent: {type: integer}
+        due: {type: string, description: "The earliest requested date of an open line, or else that of the order."}
+        overdue: {type: boolean}
+        copy_of: {type: string, description: "The key of the order from which the hub created this one."}
+        counted_as: {type: string, description: "With `key`: the ERP's copy, whose progress this row shows."}
+        shipments:
+          type: array
+          description: "Only with `key`. Each has `key`, `shipment`, `status` and `shipped_at`."
+          items: {type: object, additionalProperties: {type: string}}
         lines: {type: array, items: {$ref: "#/components/schemas/OrderLine"}}
 
     OrderLine:

@@ -35,11 +35,6 @@ Decimal Move::quantity() const {
   return {units, scale};
 }
 
-bool is_outside(std::string_view type) {
-  return type == "supplier" || type == "customer" || type == "production" || type == "loss" ||
-         type == "transit";
-}
-
 void Locations::add(Raw location) {
   const std::string code = location["location"].text(), type = location["type"].text();
   if (code.empty()) return;

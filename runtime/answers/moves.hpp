@@ -9,6 +9,7 @@
 
 #include "runtime/answers/raw.hpp"
 #include "runtime/base/decimal.hpp"
+#include "runtime/integration/canonical/lattice.hpp"
 
 namespace mainstay::answers {
 
@@ -26,8 +27,7 @@ class Move {
   std::vector<std::pair<std::string, Raw>> fields_;
 };
 
-// Whether goods at a location of this type are not on hand.
-bool is_outside(std::string_view type);
+using integration::is_outside;
 
 class Locations {
  public:

@@ -8,8 +8,8 @@
 #include "runtime/answers/raw.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/time_parts.hpp"
-#include "runtime/integration/canonical/from_facts.hpp"
-#include "runtime/record/memory_state.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/integration/canonical/copies.hpp"
 
 namespace mainstay::answers {
 
@@ -59,6 +59,11 @@ struct Progress {
   bool is_known = true, has_shipped = false, has_open = false, is_closed_short = false;
   // Lines have different units, so the percentage is the mean of their shipped shares.
   double shares = 0, due_lines = 0;
+  std::string requested;  // The order's date, for lines without their own.
+  std::string first_due;  // Among the open lines.
+  std::string doubt;      // Why the progress is not known.
+  integration::Facts shipments;
+  std::vector<std::string> differing;  // The keys of documents that differ from their copies.
 
   // If `status` is "closed" or "cancelled", nothing of the line is open.
   void add(const Value& line, std::string_view status) {
@@ -71,7 +76,10 @@ struct Progress {
 
   Result<void> fill(Value& row, const Value& line, std::string_view status) {
     TRY_ASSIGN(const Decimal quantity, amount_in(line, "quantity"));
-    TRY_ASSIGN(const Decimal shipped, amount_in(line, "shipped"));
+    TRY_ASSIGN(Decimal shipped, amount_in(line, "shipped"));
+    // The ERP also knows of deliveries that the hub has never seen.
+    if (const Value* extension = line.find("extension"))
+      shipped = std::max(shipped, amount_in(*extension, "shipped").value_or(shipped));
     TRY_ASSIGN(const Decimal withdrawn, amount_in(line, "cancelled"));
     TRY_ASSIGN(const Decimal rest, quantity.minus(std::min(shipped, quantity)));
     const Decimal cancelled = status == "cancelled" ? rest : std::min(withdrawn, rest);
@@ -85,8 +93,12 @@ struct Progress {
     is_known = is_known && line.find("quantity") != nullptr;
     has_shipped = has_shipped || !shipped.is_zero();
     has_open = has_open || !open.is_zero();
-    if (const double due = approximately(shipped) + approximately(unshipped); due > 0) {
-      shares += std::clamp(approximately(shipped) / due, 0.0, 1.0);
+    const std::string own = text_of(line, "requested");
+    if (const std::string& date = own.empty() ? requested : own;
+        !open.is_zero() && !date.empty() && (first_due.empty() || date < first_due))
+      first_due = date;
+    if (const double owed = approximately(shipped) + approximately(unshipped); owed > 0) {
+      shares += std::clamp(approximately(shipped) / owed, 0.0, 1.0);
       due_lines += 1;
     }
     return {};
@@ -94,16 +106,28 @@ struct Progress {
 
   std::string name(const std::string& status) const {
     if (status == "draft" || status == "closed" || status == "cancelled") return status;
-    if (!is_known) return "unknown";
+    if (!is_known || (status == "partial" && has_open && !has_shipped)) return "unknown";
     if (has_open || lines.empty()) return has_shipped ? "partial" : "unshipped";
     if (is_closed_short) return "closed";
     return has_shipped ? "shipped" : "cancelled";
   }
 
+  const std::string& due() const { return first_due.empty() ? requested : first_due; }
+
   long percent() const {
     return std::min(std::lround(100 * shares / std::max(due_lines, 1.0)), has_open ? 99L : 100L);
   }
 };
+
+Value shipment_rows(const integration::Facts& shipments) {
+  json::Array rows;
+  for (const integration::Fact& one : shipments) {
+    rows.push_back(Value::object({{"key", string_value(one.key)}}));
+    for (const char* field : {"shipment", "status", "shipped_at"})
+      rows.back().set(field, string_value(text_of(one.value, field)));
+  }
+  return Value::array(std::move(rows));
+}
 
 class Orders final : public Question {
  public:
@@ -119,29 +143,67 @@ class Orders final : public Question {
 
  private:
   void plan() {
-    if (!query_.open.value_or(false)) check_purged("orders");
+    if (!query_.open.value_or(false) && !query_.overdue.value_or(false))
+      check_purged("orders", query_.key);
     for (const char* collection : {"orders", "order_responses", "shipments"})
       plan_links(collection);
-    if (const auto index = index_of("orders", "customer"); index && !query_.customer.empty())
+    for (const std::string* subject : {&query_.customer, &query_.item, &query_.key})
+      if (!subject->empty()) subjects_.insert(*subject);
+    finds_copies_ = index_of("orders", "customer_reference").has_value();
+    if (const auto index = index_of("orders", "customer"); index && !query_.customer.empty()) {
       keys_ = keys_in("orders", *index, string_value(query_.customer));
-    else
+      then_each(keys_, [this](const std::string& key) {
+        if (const auto order = view().find_record("orders", key)) note_copy(key, *order);
+      });
+    } else {
       then_scan("orders", [this](std::string_view key, const record::Record& order) {
         if (!query_.customer.empty() &&
             Raw{order.value.view()}["customer"].text() != query_.customer)
           return;
+        note_copy(key, order);
         keep(key.size());
         keys_.emplace_back(key);
       });
+    }
     then_each(keys_, [this](const std::string& key) {
-      if (key > query_.after && !has_more_) take(key);
+      if (key > query_.after && !has_more_ && (query_.key.empty() || key == query_.key)) take(key);
     });
     then([this] {
       set("count", Value::number(taken_));
       set("counts", counts_);
+      set("overdue", Value::number(overdue_));
       set("next", has_more_ ? string_value(last_) : Value{});
       if (has_more_) add_gap({"limit", "These collections have more matches"}, "orders");
+      then_check_sources({"orders", "shipments", "order_responses"}, subjects_);
       return true;
     });
+  }
+
+  // Remembers a copy that the index of `customer_reference` does not lead to.
+  void note_copy(std::string_view key, const record::Record& record) {
+    const std::string_view stored = record.value.view();
+    if (stored.find("y_of\"") == stored.npos &&
+        (finds_copies_ || stored.find("_reference\"") == stored.npos))
+      return;
+    const Raw order{stored};
+    if (finds_copies_ &&
+        order["extension"]["copy_of"].text().ends_with("/" + order["customer_reference"].text()))
+      return;
+    if (const auto original =
+            integration::original_of(view(), "orders", key, read("orders", key))) {
+      keep(key.size() + original->key.size());
+      copies_.emplace(original->key, key);
+    }
+  }
+
+  // The key of the ERP's copy, which counts instead of this order, or "".
+  std::string counted_as(const std::string& key, const Value& order) {
+    if (const auto known = copies_.find(key); known != copies_.end()) return known->second;
+    const auto index = index_of("orders", "customer_reference");
+    if (!index || keys_in("orders", *index, string_value(text_of(order, "order")), 1).empty())
+      return "";
+    spend(parse_cost_factor * row_cost);
+    return integration::copy_of_order(view(), key, order).value_or(integration::Fact{}).key;
   }
 
   // Collects the references to orders that no index holds. A shipment's line can name its own
@@ -201,24 +263,65 @@ class Orders final : public Question {
            (query_.item.empty() || std::ranges::any_of(items_at(order, "lines"), has_item));
   }
 
-  Progress progress_of(const std::string& key, const Value& stored) {
+  // Leaves out the ERP's copies.
+  void add_shipments(const std::string& number, Progress& progress) {
+    for (integration::Fact& one : linked("shipments", number)) {
+      if (const auto original = integration::original_of(view(), "shipments", one.key, one.value)) {
+        if (!copy_agrees("shipments", *original, one, *units_))
+          progress.differing.push_back(original->key);
+        continue;
+      }
+      if (const auto stored = view().find_record("shipments", one.key))
+        one.at = integration::fact_time(one.value, *stored);
+      progress.shipments.push_back(std::move(one));
+    }
+  }
+
+  // A warehouse may name the shop's number instead of the ERP's.
+  void add_original(const integration::Fact& original, const integration::Fact& copy,
+                    Progress& progress) {
+    if (!copy_agrees("orders", original, copy, *units_)) progress.differing.push_back(original.key);
+    const std::string number = text_of(original.value, "order");
+    if (!progress.shipments.empty() || !linked("orders", number, original.key).empty()) return;
+    add_shipments(number, progress);
+    const auto rename = [&](Value& part) {
+      if (text_of(part, "order") == number)
+        part.set("order", string_value(text_of(copy.value, "order")));
+    };
+    for (integration::Fact& shipment : progress.shipments) {
+      rename(shipment.value);
+      if (!items_at(shipment.value, "lines").empty())
+        std::ranges::for_each(shipment.value.find("lines")->items(), rename);
+    }
+  }
+
+  Progress progress_of(const std::string& key, const Value& stored,
+                       const std::optional<integration::Fact>& original) {
     const std::string number = text_of(stored, "order"), status = text_of(stored, "status");
-    const auto shipments = linked("shipments", number),
-               responses = linked("order_responses", number);
-    const bool is_derived = flag_at(stored, "derived");
+    if (!units_) units_.emplace(view(), key, asker().may_see("items"));
+    units_->look_at(view(), key);
     Progress progress;
+    progress.requested = text_of(stored, "requested");
+    add_shipments(number, progress);
+    auto responses = linked("order_responses", number);
+    if (!progress.shipments.empty() || !responses.empty()) {
+      auto rivals = linked("orders", number, key);
+      std::erase_if(rivals,
+                    [this](const auto& one) { return !counted_as(one.key, one.value).empty(); });
+      progress.is_known = keep_own_facts(stored, rivals, progress.shipments) &&
+                          keep_own_facts(stored, rivals, responses);
+    }
+    if (original) add_original(*original, {key, stored}, progress);
+    const bool is_derived = flag_at(stored, "derived");
     Value order = stored;
-    // If two systems use the number, nothing tells which order the other documents mean.
-    progress.is_known =
-        (shipments.empty() && responses.empty()) || linked("orders", number, key).empty();
     if (progress.is_known) {
       apply_responses(order, responses);
       // If the shipments are hidden, the derived fields are the best evidence.
       if (is_derived && links_.contains("shipments")) integration::forget_lines(order);
-      integration::ItemUnits units{asker().may_see("items") ? view() : no_items_, key};
       integration::Uncounted uncounted;
-      if (!shipments.empty()) integration::fill_lines(order, shipments, units, uncounted);
+      if (!progress.shipments.empty()) fill_lines(order, progress.shipments, *units_, uncounted);
       progress.is_known = uncounted.empty();
+      if (!uncounted.empty()) progress.doubt = uncounted.front();
     }
     const json::Array& lines = items_at(order, "lines");
     for (std::size_t i = 0; i < lines.size(); ++i) {
@@ -232,32 +335,76 @@ class Orders final : public Question {
   void take(const std::string& key) {
     const Value order = read("orders", key);
     if (!fits(order)) return;
-    Progress progress = progress_of(key, order);
-    const std::string name = progress.name(text_of(order, "status"));
+    if (!subjects_.empty()) subjects_.insert(text_of(order, "order"));
+    const std::string copy = counted_as(key, order);
+    if (!copy.empty() && query_.key.empty()) return;
+    // An original that is asked for by its key shows the progress of its copy.
+    const Value copied = copy.empty() ? Value{} : read("orders", copy);
+    const Value& counted = copy.empty() ? order : copied;
+    const std::string& counted_key = copy.empty() ? key : copy;
+    const auto original = integration::original_of(view(), "orders", counted_key, counted);
+    Progress progress = progress_of(counted_key, counted, original);
+    const std::string name = progress.name(text_of(counted, "status"));
+    if (!select(key, order, name, progress) || query_.only_count) return;
+    Value row = Value::object({{"key", string_value(key)}});
+    if (!copy.empty() && !asker().wants_csv) row.set("counted_as", string_value(copy));
+    if (copy.empty() && original && !asker().wants_csv)
+      row.set("copy_of", string_value(original->key));
+    if (!progress.doubt.empty() && name != "unknown")
+      add_gap({"uncounted_shipments", "These orders have shipments that do not fit their lines"},
+              key, progress.doubt);
+    list(std::move(row), order, name, progress);
+  }
+
+  static bool is_open(const std::string& name) {
+    return name == "unshipped" || name == "partial" || name == "unknown";
+  }
+  bool is_overdue(const std::string& name, const Progress& progress) const {
+    return is_open(name) && !progress.due().empty() && progress.due() < query_.today;
+  }
+
+  // Counts the order if it belongs to the answer.
+  bool select(const std::string& key, const Value& order, const std::string& name,
+              const Progress& progress) {
     if (name == "unknown")
       add_gap({"unknown_progress",
                "These orders count as open, because their number is not unique or their "
                "quantities cannot be matched with their shipments"},
+              key, progress.doubt);
+    if (query_.open.value_or(is_open(name)) != is_open(name)) return false;
+    if (!query_.progress.empty() && query_.progress != name) return false;
+    if (query_.overdue && *query_.overdue != is_overdue(name, progress)) return false;
+    if (text_of(order, "ordered").empty() && !(query_.from.empty() && query_.to.empty())) {
+      add_gap({"undated_orders", "These orders are left out, because they have no order date"},
               key);
-    const bool is_open = name == "unshipped" || name == "partial" || name == "unknown";
-    if (query_.open.value_or(is_open) != is_open) return;
-    if (!query_.progress.empty() && query_.progress != name) return;
-    if (text_of(order, "ordered").empty() && !(query_.from.empty() && query_.to.empty()))
-      return add_gap(
-          {"undated_orders", "These orders are left out, because they have no order date"}, key);
+      return false;
+    }
     has_more_ = taken_ == query_.limit;
-    if (has_more_) return;
+    if (has_more_) return false;
+    for (const std::string& document : progress.differing)
+      add_gap({"differing_copies", "These documents differ from their copies in the ERP"},
+              document);
     ++taken_;
+    overdue_ += is_overdue(name, progress) ? 1 : 0;
     last_ = key;
     counts_.set(name, Value::number(number_at(counts_, name) + 1));
-    if (query_.only_count) return;
-    Value row = Value::object({{"key", string_value(key)}});
+    return true;
+  }
+
+  void list(Value row, const Value& order, const std::string& name, Progress& progress) {
     for (const char* field :
          {"order", "customer", "customer_reference", "ordered", "requested", "status"})
       row.set(field, string_value(text_of(order, field)));
     row.set("progress", string_value(name));
-    row.set("is_open", Value::boolean(is_open));
+    row.set("is_open", Value::boolean(is_open(name)));
     row.set("percent", Value::number(progress.percent()));
+    // A CSV file keeps its released columns unless names are asked for.
+    if (!asker().wants_csv || asker().wants_name_columns) {
+      row.set("due", string_value(progress.due()));
+      row.set("overdue", Value::boolean(is_overdue(name, progress)));
+    }
+    if (!query_.key.empty() && !asker().wants_csv)
+      row.set("shipments", shipment_rows(progress.shipments));
     if (!asker().wants_csv) row.set("lines", Value::array(std::exchange(progress.lines, {})));
     if (progress.lines.empty()) add_row(row);
     for (const Value& line : progress.lines) {
@@ -272,11 +419,14 @@ class Orders final : public Question {
   };
 
   const OrderQuery query_;
-  record::MemoryState no_items_;        // For a token that may not read the items' conversions.
+  std::optional<integration::ItemUnits> units_;
+  bool finds_copies_ = false;  // Whether `customer_reference` has an index.
+  std::unordered_map<std::string, std::string> copies_;  // By the original's key. See note_copy().
+  std::set<std::string> subjects_;      // What a relevant dead letter would name. Empty: anything.
   std::map<std::string, Links> links_;  // By readable collection.
   std::vector<std::string> keys_;
   Value counts_ = Value::object();
-  std::size_t taken_ = 0;
+  std::size_t taken_ = 0, overdue_ = 0;
   std::string last_;
   bool has_more_ = false;
 };
@@ -284,7 +434,8 @@ class Orders final : public Question {
 }  // namespace
 
 Result<QuestionPtr> ask_orders(Asker asker, OrderQuery query) {
-  for (const std::string* date : {&query.from, &query.to})
+  if (query.today.empty()) query.today = time_text(asker.now).substr(0, sizeof "2026-11-30" - 1);
+  for (const std::string* date : {&query.from, &query.to, &query.today})
     if (const auto time = time_parts_of(*date);
         !date->empty() && (!time || time->separators != "--"))
       return fail(Errc::invalid_argument, "'" + *date + "' is not a date such as 2026-11-30");

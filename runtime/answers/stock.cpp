@@ -1,12 +1,15 @@
 // Stock on hand. The current stock comes from the balances, and past stock from the entries.
+// Quantities are added per item and unit first, then converted, and then added up to the rows.
 #include <algorithm>
 #include <chrono>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "runtime/answers/moves.hpp"
 #include "runtime/answers/questions.hpp"
 #include "runtime/base/time_parts.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/canonical/item_units.hpp"
 #include "runtime/integration/mapping/zones.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -69,10 +72,38 @@ class Stock final : public Question {
       keep(key.size());
       locations_.add(Raw{record.value.view()});
     });
-    if (query_.at.empty())
-      then([this] { return sum_balances(); });
-    else
-      plan_past();
+    if (query_.at.empty()) then([this] { return sum_balances(); });
+    then([this] {
+      if (!query_.at.empty() || !recounted_.empty()) plan_entries();
+      plan_rows();
+      return true;
+    });
+  }
+
+ private:
+  using Sum = std::pair<const std::string, Decimal>;
+  struct Dimension {
+    std::string name, wanted;
+    bool is_kept = false, is_location = false, is_item = false, is_unit = false;
+  };
+  // One item's share of a row, in all units.
+  struct Holding {
+    std::string item;
+    integration::DatedAmounts amounts;
+    bool has_periods = false;
+    std::string undated;  // An entry without a time that was committed after the cut-off.
+    bool lacks_opening = false;
+  };
+  using Holdings = std::unordered_map<std::string, Holding>;
+
+  integration::ItemUnits& units() {
+    if (!units_) units_.emplace(view(), "", asker().may_see("items"));
+    units_->look_at(view());
+    return *units_;
+  }
+
+  void plan_rows() {
+    then_each(order_, [this](Holdings::value_type* one) { add_to_rows(one->first, one->second); });
     then([this] {
       for (const Sum& sum : sums_)
         if (!sum.second.is_zero()) sorted_.push_back(&sum);
@@ -80,21 +111,22 @@ class Stock final : public Question {
       return true;
     });
     then_each(sorted_, [this](const Sum* sum) { add_row(row_of(*sum)); });
+    std::set<std::string> subjects;
+    for (const auto& [name, value] : query_.filters)
+      if (name == "item" || name == "lot") subjects.insert(value);
+    then_check_sources({query_.ledger}, subjects);
   }
-
- private:
-  using Sum = std::pair<const std::string, Decimal>;
-  struct Dimension {
-    std::string name, wanted;
-    bool is_kept = false, is_location = false;
-  };
 
   void plan_dimensions() {
     std::vector<std::string> columns;
+    converts_ = query_.in_base_units || query_.ledger == "stock_moves";
     for (const std::string& name : query_.declaration.dimensions) {
-      // Quantities in different units are never added.
-      Dimension one{name, "", name == "unit" || std::ranges::count(query_.by, name) != 0,
-                    name == "location"};
+      Dimension one{name,
+                    "",
+                    name == "unit" || std::ranges::count(query_.by, name) != 0,
+                    name == "location",
+                    converts_ && name == "item",
+                    converts_ && name == "unit"};
       for (const auto& [filtered, value] : query_.filters)
         if (filtered == name) (one.is_location ? area_ : one.wanted) = value;
       if (one.is_kept) columns.push_back(name);
@@ -119,22 +151,40 @@ class Stock final : public Question {
                              if (!after_.empty()) return false;
                              item = position.substr(0, position.find('\0') + 1);
                            }
-                           add(position, balance.quantity);
+                           add_balance(position, balance.quantity);
                            return true;
                          });
     return after_.empty();
   }
 
+  // A balance does not tell when its boxes moved, so an item with several factors needs its
+  // entries.
+  void add_balance(std::string_view position, const Decimal& quantity) {
+    Holding* holding = holding_at(position);
+    if (holding != nullptr) add(*holding, quantity, WallTime::max());
+    if ((query_.in_base_units || (holding != nullptr && is_mixed(holding->amounts))) &&
+        units().has_several_factors(std::string{item_}))
+      recounted_.emplace(item_);
+  }
+
   // Entries never change, so those up to one revision are the same in each view.
-  void plan_past() {
-    then([this] {
-      revision_ = view().counters().revision;
-      times_ = record::read_time_state(view());
-      return true;
-    });
+  void plan_entries() {
+    revision_ = view().counters().revision;
+    times_ = record::read_time_state(view());
+    for (auto& [group, holding] : holdings_) {
+      holding.has_periods = recounted_.contains(holding.item);
+      if (holding.has_periods) holding.amounts.clear();
+    }
+    reads_entries_ = true;
     then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
-      if (entry.revision <= revision_) sum_entry(id, entry);
+      if (entry.revision > revision_) return;
+      move_.read(entry.value.view());
+      if (query_.at.empty())
+        recount_entry(entry);
+      else
+        sum_entry(id, entry);
     });
+    if (query_.at.empty()) return;
     then([this] {
       set("until", string_value(time_text(WallTime{cut_off_.until})));
       set("late", Value::number(late_));
@@ -143,52 +193,167 @@ class Stock final : public Question {
     });
   }
 
-  void sum_entry(std::string_view id, const record::Record& entry) {
-    move_.read(entry.value.view());
-    const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
-    const Raw given = query_.by_commit_time ? Raw{} : move_.field("data")["time"];
-    const auto time = time_parts_of(given.text());
+  void recount_entry(const record::Record& entry) {
+    for (const char* end : {"from", "to"})
+      if (recounted_.contains(move_.dimension(end, "item"))) add_end(end, entry);
+  }
+
+  // Returns whether this end of the entry belongs to the answer.
+  bool add_end(std::string_view end, const record::Record& entry) {
+    Holding* holding = holding_at(position_at(end));
+    if (holding == nullptr) return false;
+    WallTime period = WallTime::max();
+    if (holding->has_periods)
+      period = units().period_of(holding->item,
+                                 integration::fact_time(move_.field("data")["time"].text(), entry));
+    add(*holding, end == "to" ? move_.quantity() : move_.quantity().negated(), period);
+    return true;
+  }
+
+  // A day has no zone, so it begins in the plant's.
+  std::optional<TimeParts> time_of_entry(std::string_view id) {
+    const Raw data = query_.by_commit_time ? Raw{} : move_.field("data");
+    Raw given, day;
+    data.fields([&](std::string_view name, Raw value) {
+      if (name == "time") given = value;
+      if (name == "extension") day = value["day"];
+    });
+    if (auto date = day.is_string() ? time_parts_of(day.text()) : std::nullopt) return date;
+    auto time = time_parts_of(given.text());
     if (!time && !given.source().empty() && given.source() != "null")
       add_gap(
           {"unreadable_times", "These entries have an invalid time and count from their commit"},
           id);
-    if ((time ? cut_off_.moment_of(*time) : committed) >= cut_off_.until) return;
-    const Decimal quantity = move_.quantity();
-    const bool takes = add(position_at("from"), quantity.negated());
-    if (!add(position_at("to"), quantity) && !takes) return;
+    // Earlier example mappings wrote a day as midnight UTC, together with `original`.
+    if (!time || !given.source().ends_with("T00:00:00Z\"") || !data["original"].is_object())
+      return time;
+    TimeParts local = *time;
+    local.zone.clear();
+    if (data["origin"]["id"].text().starts_with("stock.move,")) return local;
+    if ((cut_off_.moment_of(local) < cut_off_.until) != (time->unix_time() < cut_off_.until) &&
+        (holding_at(position_at("from")) != nullptr || holding_at(position_at("to")) != nullptr))
+      add_gap({"ambiguous_days",
+               "These entries are dated midnight UTC, which may stand for a day in the time zone "
+               "of the plant"},
+              id);
+    return time;
+  }
+
+  void sum_entry(std::string_view id, const record::Record& entry) {
+    const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
+    const auto time = time_of_entry(id);
+    if ((time ? cut_off_.moment_of(*time) : committed) >= cut_off_.until) {
+      if (!time && !query_.by_commit_time) note_undated(id);
+      return;
+    }
+    has_begun_ = true;
+    const bool takes = add_end("from", entry);
+    if (!add_end("to", entry) && !takes) return;
     late_ += committed >= cut_off_.until ? 1 : 0;
     undated_ += time ? 0 : 1;
+  }
+
+  void note_undated(std::string_view id) {
+    Holding* target = holding_at(position_at("to"));
+    if (target != nullptr || holding_at(position_at("from")) != nullptr) ++undated_;
+    if (target == nullptr || target->lacks_opening) return;
+    target->undated = id;
+    target->lacks_opening = move_.field("data")["reason"].text() == "opening";
   }
 
   std::string_view position_at(std::string_view end) {
     position_.clear();
     for (const Dimension& one : dimensions_) {
-      if (one.is_kept || one.is_location || !one.wanted.empty())
+      if (one.is_kept || one.is_location || one.is_item || !one.wanted.empty())
         position_ += move_.dimension(end, one.name);
       position_ += '\0';
     }
     return position_;
   }
 
-  // Returns whether the position belongs to the answer.
-  bool add(std::string_view position, const Decimal& quantity) {
+  // Returns null if the position does not belong to the answer. Sets `item_` and `unit_`.
+  Holding* holding_at(std::string_view position) {
     std::string location;
     group_.clear();
+    item_ = {};
     for (const Dimension& one : dimensions_) {
       const std::string_view value = take_value(position);
-      if (!one.wanted.empty() && one.wanted != value) return false;
+      if (!one.wanted.empty() && one.wanted != value) return nullptr;
       if (one.is_location) location = value;
-      if (one.is_kept) group_.append(value).push_back('\0');
+      if (one.is_item) item_ = value;
+      if (one.is_unit)
+        unit_ = value;
+      else if (one.is_kept || one.is_item)
+        group_.append(value).push_back('\0');
     }
-    if ((!location.empty() || !area_.empty()) && !counts(location)) return false;
-    const auto [at, is_new] = sums_.try_emplace(group_, quantity);
-    if (is_new)
-      keep(group_.size());
-    else if (const auto sum = at->second.plus(quantity))
-      at->second = *sum;
-    else
-      give_up(sum.error());
-    return true;
+    if ((!location.empty() || !area_.empty()) && !counts(location)) return nullptr;
+    const auto [at, is_new] = holdings_.try_emplace(group_);
+    Holding& holding = at->second;
+    if (!is_new) return &holding;
+    keep(group_.size() + sizeof holding);
+    order_.push_back(&*at);
+    holding.item = item_;
+    holding.has_periods = reads_entries_ && units().has_several_factors(holding.item);
+    return &holding;
+  }
+
+  void add(Holding& holding, const Decimal& quantity, WallTime period) {
+    if (const auto added = add_amount(holding.amounts, {quantity, std::string{unit_}, period});
+        !added)
+      give_up(added.error());
+  }
+
+  // Whether goods have left in another unit than they came in.
+  static bool is_mixed(const integration::DatedAmounts& amounts) {
+    if (amounts.size() < 2) return false;
+    integration::Amounts sums;
+    for (const auto& one : amounts)
+      sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
+    std::erase_if(sums, [](const auto& one) { return one.second.is_zero(); });
+    return sums.size() > 1 &&
+           std::ranges::any_of(sums, [](const auto& one) { return one.second.is_negative(); });
+  }
+
+  void convert(Holding& holding) {
+    if (std::ranges::all_of(holding.amounts, [](const auto& one) { return one.amount.is_zero(); }))
+      return;
+    spend(parse_cost_factor * row_cost);
+    const std::string& base = units().base_unit(holding.item);
+    const std::string unit =
+        !base.empty()
+            ? base
+            : std::ranges::max(holding.amounts, {}, &integration::DatedAmount::amount).unit;
+    const auto total = units().total(holding.item, holding.amounts, unit);
+    if (total) holding.amounts = {{*total, unit}};
+    if (total && !(base.empty() && query_.in_base_units)) return;
+    may_read("items");
+    add_gap(
+        {"unconverted_units", "These items have quantities that cannot be converted to one unit"},
+        holding.item);
+  }
+
+  void add_to_rows(const std::string& group, Holding& holding) {
+    if (query_.in_base_units || is_mixed(holding.amounts)) convert(holding);
+    bool is_doubtful = holding.lacks_opening && has_begun_;
+    for (const integration::DatedAmount& part : holding.amounts) {
+      is_doubtful = is_doubtful || part.amount.is_negative();
+      std::string_view values = group;
+      group_.clear();
+      for (const Dimension& one : dimensions_) {
+        if (!one.is_kept && !one.is_item) continue;
+        const std::string_view value = one.is_unit ? part.unit : take_value(values);
+        if (one.is_kept) group_.append(value).push_back('\0');
+      }
+      Decimal& sum = sums_[group_];
+      if (const auto more = sum.plus(part.amount))
+        sum = *more;
+      else
+        give_up(more.error());
+    }
+    if (is_doubtful && !holding.undated.empty())
+      add_gap({"undated_entries",
+               "These entries have no time and arrived later, but may belong to the period"},
+              holding.undated);
   }
 
   bool counts(const std::string& location) {
@@ -226,6 +391,12 @@ class Stock final : public Question {
   std::string area_;  // The location that was asked for.
   Locations locations_;
   std::unordered_map<std::string, bool> counted_;
+  bool converts_ = false, reads_entries_ = false;
+  bool has_begun_ = false;  // Some entry is older than the cut-off.
+  std::optional<integration::ItemUnits> units_;
+  Holdings holdings_;
+  std::vector<Holdings::value_type*> order_;
+  std::unordered_set<std::string> recounted_;  // Items whose current stock needs their entries.
   std::unordered_map<std::string, Decimal> sums_;
   std::vector<const Sum*> sorted_;
   std::string after_;
@@ -235,6 +406,7 @@ class Stock final : public Question {
   // These buffers are reused for each entry.
   Move move_;
   std::string position_, group_;
+  std::string_view item_, unit_;
 };
 
 }  // namespace
@@ -245,6 +417,7 @@ Result<QuestionPtr> ask_stock(Asker asker, StockQuery query) {
     return std::ranges::count(dimensions, name) != 0;
   };
   std::vector<std::string> named = query.by;
+  if (query.in_base_units) named.insert(named.end(), {"item", "unit"});
   std::set<std::string> filtered;
   for (const auto& [name, value] : query.filters) {
     if (value.empty() || !filtered.insert(name).second)

@@ -33,5 +33,6 @@ mainstay_library(integration
     hub/inbound/beginning.cpp hub/inbound/drift.cpp hub/inbound/intake_entries.cpp hub/inbound/intake_letters.cpp
     hub/inbound/intake_parts.cpp hub/inbound/later_changes.cpp hub/inbound/letter_search.cpp hub/inbound/look_back.cpp
     hub/inbound/review.cpp hub/inbound/source_backfill.cpp hub/inbound/violation.cpp hub/way_down.cpp
+    canonical/copies.cpp canonical/item_factors.cpp canonical/lookup.cpp hub/move_check.cpp hub/reconcile/look_units.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS Boost::headers absl::time fmt::fmt)

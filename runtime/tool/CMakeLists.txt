@@ -19,6 +19,7 @@ mainstay_library(tool
           lab/bench.cpp print.cpp records/answers.cpp records/export.cpp records/import.cpp records/import_changes.cpp
           records/import_position.cpp records/import_schema.cpp
           records/import_source.cpp records/import_writer.cpp records/lists.cpp records/purge.cpp
+          flow/flow_factors.cpp
           records/purge_archive.cpp records/watch.cpp region/region_compare.cpp restore/restore_history.cpp restore/restore_records.cpp
           restore/restore_rescue.cpp
   UNOPTIMIZED ${CMAKE_CURRENT_BINARY_DIR}/deploy_files.cpp ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp actor/actor_commands.cpp

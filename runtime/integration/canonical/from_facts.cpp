@@ -4,9 +4,13 @@
 #include <charconv>
 #include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <utility>
 
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
 
 namespace mainstay::integration {
@@ -53,16 +57,11 @@ Result<Decimal> quantity_of(const Value& fact, const char* name) {
   return text.empty() ? Result<Decimal>{Decimal{}} : Decimal::parse(text);
 }
 
-Result<void> add_to(Amounts& amounts, const std::string& unit, const Decimal& quantity) {
-  TRY_ASSIGN(amounts[unit], amounts[unit].plus(quantity));
-  return {};
-}
-
 // --- the lines of an order, from its shipments ---
 
 // What left for one line.
 struct Shipped {
-  Amounts amounts;
+  DatedAmounts amounts;
   std::string wrong;  // what of it is no quantity; "": nothing
 };
 
@@ -72,33 +71,37 @@ Result<LineState> state_of(const Value& line, bool is_cancelled, const Shipped& 
   TRY_ASSIGN(const Decimal ordered, quantity_of(line, "quantity"));
   TRY_ASSIGN(const Decimal taken_back, quantity_of(line, is_cancelled ? "quantity" : "cancelled"));
   TRY_ASSIGN(const Decimal left,
-             units.sum(text_of(line, "item"), shipped.amounts, text_of(line, "unit")));
+             units.total(text_of(line, "item"), shipped.amounts, text_of(line, "unit")));
   return line_state(ordered, taken_back, {left});
 }
 
-// Of all shipments that left, by the order's line.
-std::map<std::string, Shipped> shipped_of(const Value& order, const Facts& shipments,
-                                          Uncounted& uncounted) {
-  const std::vector<std::string> lines = names_in(list_in(order, "lines"), "line");
-  std::map<std::string, Shipped> shipped;
+Result<void> add_shipped(const Value& ordered, const Value& line, WallTime at, ItemUnits& units,
+                         Shipped& shipped) {
+  TRY_ASSIGN(const Decimal quantity, quantity_of(line, "shipped"));
+  DatedAmount amount{quantity, text_of(line, "unit")};
+  if (amount.unit != text_of(ordered, "unit"))
+    amount.at = units.period_of(text_of(ordered, "item"), at);
+  return add_amount(shipped.amounts, std::move(amount));
+}
+
+// Of all shipments that left, by the index of the order's line.
+std::map<std::size_t, Shipped> shipped_of(const Value& order, const Facts& shipments,
+                                          ItemUnits& units, Uncounted& uncounted) {
+  std::map<std::size_t, Shipped> shipped;
   for (const Fact& shipment : shipments) {
-    const std::string status = text_of(shipment.value, "status");
-    if (status != "shipped" && status != "delivered") continue;
+    if (!has_left(shipment.value)) continue;
+    const LineMatcher matcher{order, shipment.value, units};
     for (const Value& line : list_in(shipment.value, "lines")) {
-      const std::string of = text_of(line, "order"), named = text_of(line, "order_line");
-      if ((of.empty() ? text_of(shipment.value, "order") : of) != text_of(order, "order")) continue;
-      const std::string meant = named.empty() ? text_of(line, "line") : named;
-      const std::string* name = same_name(lines, meant);
-      const auto quantity = quantity_of(line, "shipped");
-      if (name == nullptr) {
-        if (!quantity || !quantity->is_zero())
-          uncounted.push_back(shipment.key + " ships for line '" + meant +
-                              "', which the order does not have");
+      if (order_of_line(shipment.value, line) != text_of(order, "order")) continue;
+      const auto index = matcher.match_line(line);
+      if (!index) {
+        if (const auto quantity = quantity_of(line, "shipped"); !quantity || !quantity->is_zero())
+          uncounted.push_back(shipment.key + " " + index.error().message);
         continue;
       }
-      Shipped& of_line = shipped[*name];
-      const auto added = quantity ? add_to(of_line.amounts, text_of(line, "unit"), *quantity)
-                                  : Result<void>{Failure{quantity.error()}};
+      Shipped& of_line = shipped[*index];
+      const auto added =
+          add_shipped(list_in(order, "lines")[*index], line, shipment.at, units, of_line);
       if (!added) of_line.wrong = shipment.key + ": " + added.error().message;
     }
   }
@@ -107,22 +110,48 @@ std::map<std::string, Shipped> shipped_of(const Value& order, const Facts& shipm
 
 // --- what was made for a production order, from its reports ---
 
-// What earlier segments made goes into the next one.
-bool is_last(const std::vector<std::string>& segments, const std::string& segment) {
-  if (segment.empty()) return true;
-  const std::string* known = same_name(segments, segment);
-  return known != nullptr && known == &segments.back();
+// The step that a report belongs to. What earlier steps made goes into the next one.
+enum class ReportedStep : std::uint8_t {
+  earlier,
+  last,
+  shared,   // Its machine does the last step and an earlier one.
+  unknown,  // It counts like the last.
+};
+
+class ProductionSteps {
+ public:
+  explicit ProductionSteps(const Value& order)
+      : names_{names_in(list_in(order, "segments"), "segment")},
+        equipment_{names_in(list_in(order, "segments"), "equipment")} {}
+
+  std::size_t size() const { return names_.size(); }
+
+  ReportedStep of(const Value& report) const {
+    const std::string segment = text_of(report, "segment"), machine = text_of(report, "machine");
+    if (const std::string* known = segment.empty() ? nullptr : same_name(names_, segment))
+      return known == &names_.back() ? ReportedStep::last : ReportedStep::earlier;
+    const auto uses = machine.empty() ? 0 : std::ranges::count(equipment_, machine);
+    if (uses == 0) return ReportedStep::unknown;
+    if (machine != equipment_.back()) return ReportedStep::earlier;
+    return uses == 1 ? ReportedStep::last : ReportedStep::shared;
+  }
+
+ private:
+  std::vector<std::string> names_, equipment_;
+};
+
+bool ends_production(const Value& report, ReportedStep step) {
+  return text_of(report, "state") == "finished" && step != ReportedStep::earlier &&
+         (step == ReportedStep::last || text_of(report, "segment").empty());
 }
 
-Result<ProductionFact> production_of(const Fact& report, const std::vector<std::string>& segments) {
-  const std::string segment = text_of(report.value, "segment");
-  const Value* cumulative = report.value.find("cumulative");
-  const bool counts =
-      cumulative != nullptr && cumulative->is(Type::boolean) && cumulative->as_boolean();
+Result<ProductionFact> production_of(const Fact& report, ReportedStep step) {
+  const bool counts = json::flag_at(report.value, "cumulative");
   ProductionFact fact;
   if (counts) fact.machine = text_of(report.value, "machine");
-  fact.session = counts ? text_of(report.value, "session") + "/" + segment : report.key;
-  if (same_name(segments, segment) == nullptr || is_last(segments, segment)) {
+  fact.session = counts ? text_of(report.value, "session") + "/" + text_of(report.value, "segment")
+                        : report.key;
+  if (step != ReportedStep::earlier) {
     TRY_ASSIGN(fact.good, quantity_of(report.value, "good"));
   }
   TRY_ASSIGN(fact.scrap, quantity_of(report.value, "scrap"));
@@ -130,20 +159,65 @@ Result<ProductionFact> production_of(const Fact& report, const std::vector<std::
   return fact;
 }
 
-// Adds what was reported in one unit, in the order's. Errors: as it was.
-Result<void> add_made(const Value& order, const std::string& unit,
-                      const std::vector<ProductionFact>& facts, ItemUnits& units,
-                      ProductionTotals& all) {
-  TRY_ASSIGN(const ProductionTotals totals, production_totals(facts));
-  const std::string item = text_of(order, "item"), wanted = text_of(order, "unit");
-  ProductionTotals sum = all;
-  for (Decimal ProductionTotals::*each :
-       {&ProductionTotals::good, &ProductionTotals::scrap, &ProductionTotals::rework}) {
-    TRY_ASSIGN(const Decimal more, units.sum(item, {{unit, totals.*each}}, wanted));
-    TRY_ASSIGN(sum.*each, (sum.*each).plus(more));
+// Finds reports of good parts that may describe the same parts. They may also be right, so they
+// still count.
+class RepeatedParts {
+ public:
+  void add(const Fact& report, ReportedStep step) {
+    const std::string machine = text_of(report.value, "machine");
+    (json::flag_at(report.value, "cumulative") ? counters_ : sheets_).emplace(machine, report.key);
+    sources_.insert(step == ReportedStep::unknown ? machine + "/" + text_of(report.value, "segment")
+                                                  : "/");
+    if (step == ReportedStep::unknown && unplaced_.empty()) unplaced_ = report.key;
+    if (step == ReportedStep::shared && shared_.empty()) shared_ = report.key;
   }
-  all = sum;
-  return {};
+
+  void tell(std::size_t steps, bool exceeds_order, Uncounted& uncounted) const {
+    for (const auto& [machine, key] : sheets_)
+      if (counters_.contains(machine) || (!counters_.empty() && (machine.empty() || exceeds_order)))
+        uncounted.push_back(key +
+                            " reports good parts that a machine counter may have counted too");
+    std::string doubtful = exceeds_order ? shared_ : "";
+    if (steps > 1 && sources_.size() > 1) doubtful = unplaced_;
+    if (!doubtful.empty())
+      uncounted.push_back(doubtful + " fits no single step of the order, so parts may count twice");
+  }
+
+ private:
+  std::map<std::string, std::string> counters_, sheets_;  // The first report of each machine.
+  std::set<std::string> sources_;
+  std::string unplaced_, shared_;
+};
+
+// By unit, and by the period of the item's factors.
+using ReportGroups = std::map<std::pair<std::string, WallTime>, std::vector<ProductionFact>>;
+
+// In the order's unit. Returns nothing if no group can be converted.
+std::optional<ProductionTotals> made_of(const Value& order, const ReportGroups& groups,
+                                        ItemUnits& units, Uncounted& uncounted) {
+  const std::string item = text_of(order, "item"), wanted = text_of(order, "unit");
+  std::vector<std::pair<ReportGroups::key_type, ProductionTotals>> parts;
+  std::optional<ProductionTotals> made;
+  const auto add = [&](const ReportGroups::value_type& group) -> Result<void> {
+    auto with = parts;
+    TRY_ASSIGN(const ProductionTotals more, production_totals(group.second));
+    with.emplace_back(group.first, more);
+    ProductionTotals sum;
+    for (Decimal ProductionTotals::*each :
+         {&ProductionTotals::good, &ProductionTotals::scrap, &ProductionTotals::rework}) {
+      DatedAmounts amounts;
+      for (const auto& [name, part] : with)
+        amounts.push_back({part.*each, name.first, name.second});
+      TRY_ASSIGN(sum.*each, units.total(item, amounts, wanted));
+    }
+    parts = std::move(with);
+    made = sum;
+    return {};
+  };
+  for (const auto& group : groups)
+    if (const auto added = add(group); !added)
+      uncounted.push_back("reports in " + group.first.first + ": " + added.error().message);
+  return made;
 }
 
 // --- what may be done with a lot, from its quality results ---
@@ -187,16 +261,65 @@ LotStatus status_by(const Fact& result, const Decided& decided) {
 
 }  // namespace
 
+std::string order_of_line(const Value& document, const Value& line) {
+  const std::string own = text_of(line, "order");
+  return own.empty() ? text_of(document, "order") : own;
+}
+
+LineMatcher::LineMatcher(const Value& order, const Value& document, const ItemUnits& units)
+    : names_{names_in(list_in(order, "lines"), "line")},
+      items_{names_in(list_in(order, "lines"), "item")} {
+  shares_codes_ = std::ranges::any_of(list_in(document, "lines"), [&](const Value& line) {
+    const std::string item = text_of(line, "item");
+    return !item.empty() &&
+           (std::ranges::find(items_, item) != items_.end() || units.is_own_item(item));
+  });
+}
+
+Result<std::size_t> LineMatcher::match_line(const Value& line) const {
+  const std::string stated = text_of(line, "order_line");
+  const std::string meant = stated.empty() ? text_of(line, "line") : stated;
+  const std::string item = shares_codes_ ? text_of(line, "item") : "";
+  if (const std::string* name = same_name(names_, meant)) {
+    const auto index = static_cast<std::size_t>(name - names_.data());
+    if (item.empty() || items_[index] == item || MUTANT(rule_line_matched_by_number)) return index;
+  }
+  const auto lines = item.empty() ? 0 : std::ranges::count(items_, item);
+  if (lines == 1) return static_cast<std::size_t>(std::ranges::find(items_, item) - items_.begin());
+  if (same_name(names_, meant) == nullptr)
+    return fail(Errc::not_found, "ships for line '" + meant + "', which the order does not have");
+  return fail(Errc::not_found, "has item '" + item +
+                                   (lines == 0 ? "', which the order does not have"
+                                               : "', but names none of the order's lines for it"));
+}
+
+bool keep_own_facts(const Value& order, const Facts& rivals, Facts& facts) {
+  if (rivals.empty()) return true;
+  bool is_clear = true;
+  std::erase_if(facts, [&](const Fact& fact) {
+    const std::string customer = text_of(fact.value, "customer");
+    const bool is_ours = text_of(order, "customer") == customer;
+    const bool is_theirs = std::ranges::any_of(
+        rivals, [&](const Fact& rival) { return text_of(rival.value, "customer") == customer; });
+    // The customer of a shipment says nothing about its lines for other orders.
+    is_clear = is_clear && !customer.empty() && is_ours != is_theirs &&
+               text_of(fact.value, "order") == text_of(order, "order");
+    return !is_ours;
+  });
+  return is_clear;
+}
+
 bool fill_lines(Value& order, const Facts& shipments, ItemUnits& units, Uncounted& uncounted) {
-  auto shipped = shipped_of(order, shipments, uncounted);
+  auto shipped = shipped_of(order, shipments, units, uncounted);
   const bool cancelled = text_of(order, "status") == "cancelled";
   json::Array lines = list_in(order, "lines");
   if (lines.empty() || (shipped.empty() && !cancelled)) return false;
-  for (Value& line : lines) {
+  for (std::size_t index = 0; index < lines.size(); ++index) {
+    Value& line = lines[index];
     if (!line.is(Type::object)) continue;
     const std::string name = text_of(line, "line");
     const bool is_withdrawn = text_of(line, "status") == "cancelled";
-    const auto state = state_of(line, cancelled || is_withdrawn, shipped[name], units);
+    const auto state = state_of(line, cancelled || is_withdrawn, shipped[index], units);
     if (!state) {
       // Who reads how much is open would send it once more.
       if (!is_withdrawn)
@@ -223,31 +346,34 @@ void forget_lines(Value& order) {
 }
 
 bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& uncounted) {
-  const std::vector<std::string> segments = names_in(list_in(order, "segments"), "segment");
-  std::map<std::string, std::vector<ProductionFact>> by_unit;
+  const ProductionSteps steps{order};
+  ReportGroups groups;
+  // All values of a counter must stay in one group, or each group would count them again.
+  std::map<std::pair<std::string, std::string>, WallTime> periods;
+  RepeatedParts repeated;
   bool finished = false;
   for (const Fact& report : reports) {
-    finished = finished || (text_of(report.value, "state") == "finished" &&
-                            is_last(segments, text_of(report.value, "segment")));
-    auto fact = production_of(report, segments);
-    if (fact)
-      by_unit[text_of(report.value, "unit")].push_back(*std::move(fact));
-    else
+    const ReportedStep step = steps.of(report.value);
+    finished = finished || ends_production(report.value, step);
+    auto fact = production_of(report, step);
+    if (!fact) {
       uncounted.push_back(report.key + ": " + fact.error().message);
+      continue;
+    }
+    if (!fact->good.is_zero()) repeated.add(report, step);
+    const auto period = periods.try_emplace({fact->machine, fact->session},
+                                            units.period_of(text_of(order, "item"), report.at));
+    groups[{text_of(report.value, "unit"), period.first->second}].push_back(*std::move(fact));
   }
-  ProductionTotals totals;
-  bool is_counted = false;
-  for (const auto& [unit, facts] : by_unit) {
-    const auto added = add_made(order, unit, facts, units, totals);
-    is_counted = is_counted || added;
-    if (!added) uncounted.push_back("reports in " + unit + ": " + added.error().message);
-  }
-  if (!is_counted && !finished) return false;
-  if (!is_counted) forget_made(order);
-  if (is_counted) {
-    order.set("good", Value::string(totals.good.to_string()));
-    order.set("scrap", Value::string(totals.scrap.to_string()));
-    order.set("rework", Value::string(totals.rework.to_string()));
+  const auto made = made_of(order, groups, units, uncounted);
+  if (!made && !finished) return false;
+  if (!made) forget_made(order);
+  if (made) {
+    order.set("good", Value::string(made->good.to_string()));
+    order.set("scrap", Value::string(made->scrap.to_string()));
+    order.set("rework", Value::string(made->rework.to_string()));
+    repeated.tell(steps.size(), made->good > quantity_of(order, "quantity").value_or(made->good),
+                  uncounted);
   }
   if (finished)
     order.set("finished", Value::boolean(true));

@@ -4,6 +4,7 @@
 // be counted is named for people, and holds up nothing but itself.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -15,9 +16,33 @@ namespace mainstay::integration {
 struct Fact {
   std::string key;
   json::Value value;
+  WallTime at = WallTime::max();  // See fact_time().
 };
 using Facts = std::vector<Fact>;
 using Uncounted = std::vector<std::string>;
+
+// The number of the order that a line of a shipment or receipt belongs to.
+std::string order_of_line(const json::Value& document, const json::Value& line);
+
+// Finds the order lines that the lines of one shipment or receipt fulfill.
+class LineMatcher {
+ public:
+  // `units` must be those of the order.
+  LineMatcher(const json::Value& order, const json::Value& document, const ItemUnits& units);
+
+  // Returns the index of the named line if its item agrees, or else that of the only line with the
+  // item. If the order and its system know none of the document's item codes, the number alone
+  // decides. Errors: not_found, with a message that continues after the document's name.
+  Result<std::size_t> match_line(const json::Value& line) const;
+
+ private:
+  std::vector<std::string> names_, items_;  // Of the order's lines.
+  bool shares_codes_ = false;
+};
+
+// `rivals` are the other orders with the same number. Removes the facts that name the customer of
+// one of them. Returns false if the order of some fact cannot be told.
+bool keep_own_facts(const json::Value& order, const Facts& rivals, Facts& facts);
 
 // Of each line: shipped, open, status.
 bool fill_lines(json::Value& order, const Facts& shipments, ItemUnits& units, Uncounted& uncounted);

@@ -1,87 +1,159 @@
 #include "runtime/integration/canonical/item_units.hpp"
 
-#include <optional>
+#include <algorithm>
+#include <utility>
 
-#include "runtime/base/json.hpp"
+#include <fmt/format.h>
+
+#include "runtime/base/mutant.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {
-
-using json::Value;
 
 namespace {
 
 constexpr const char* item_records = "items";
-// More of them are not looked through for one item.
-constexpr int item_systems_max = 64;
-
-std::string system_of(std::string_view key) {
-  const std::size_t slash = key.find('/');
-  return slash == std::string_view::npos ? std::string{} : std::string{key.substr(0, slash + 1)};
-}
+// The search for systems ends after so many of them, or after so many keys that name none.
+constexpr std::size_t item_systems_max = 64, bare_item_keys_max = 10'000;
 
 // Keys are a system and a code: from system to system, without the items between.
-std::optional<Value> item_of_only_system(const record::StateReader& view, const std::string& code) {
-  std::optional<Value> found;
-  std::string after;
-  for (int i = 0; i < item_systems_max; ++i) {
+std::vector<std::string> systems_with_items(const record::StateReader& view) {
+  std::vector<std::string> systems{""};
+  std::size_t bare = 0;
+  for (std::string after; systems.size() <= item_systems_max;) {
     std::string next;
-    view.scan_records(item_records, "", after, [&next](std::string_view key, const auto&) {
-      next = key;
-      return false;
+    view.scan_records(item_records, "", after, [&](std::string_view key, const auto&) {
+      next = system_prefix(key);
+      return next.empty() && ++bare < bare_item_keys_max;
     });
-    if (next.empty()) return found;
-    const std::string system = system_of(next);
-    after = system.empty() ? next : system + '\xff';  // no text goes on with this byte
-    auto item = system.empty() ? std::nullopt : find_value(view, item_records, system + code);
-    if (!item) continue;
-    if (found) return std::nullopt;
-    found = std::move(item);
+    if (next.empty()) break;
+    after = next + '\xff';  // no text goes on with this byte
+    systems.push_back(std::move(next));
   }
-  return found;
+  return systems;
+}
+
+// An import uses the code as it is.
+std::string item_key_in(const std::string& system, const std::string& item) {
+  return system.empty() ? item : system + key_part(item);
+}
+
+// Whether `all` has each factor of `some`.
+bool covers_factors(const std::vector<OwnUnit>& all, const std::vector<OwnUnit>& some) {
+  return std::ranges::all_of(some, [&](const OwnUnit& one) {
+    const auto ratio = convert(one.quantity, some.front().code, one.code, all, {});
+    return ratio && Decimal::parse(*ratio).value_or(Decimal{}) == Decimal{1, 0};
+  });
 }
 
 }  // namespace
 
-ItemUnits::ItemUnits(const record::StateReader& view, std::string_view key)
-    : view_{view}, system_{system_of(key)} {}
-
-const std::vector<OwnUnit>& ItemUnits::units_of(const std::string& item) {
-  const auto [at, is_new] = items_.try_emplace(item);
-  if (!is_new || item.empty()) return at->second;
-  const std::string code = key_part(item);
-  auto record = find_value(view_, item_records, system_ + code);
-  if (!record) record = item_of_only_system(view_, code);
-  if (record) at->second = own_units(*record);
-  return at->second;
+Result<void> add_amount(DatedAmounts& amounts, DatedAmount more) {
+  for (DatedAmount& one : amounts) {
+    if (one.at != more.at || one.unit != more.unit) continue;
+    TRY_ASSIGN(one.amount, one.amount.plus(more.amount));
+    return {};
+  }
+  amounts.push_back(std::move(more));
+  return {};
 }
 
-Result<Decimal> ItemUnits::reckon(const std::string& item, const Decimal& amount,
-                                  const std::string& from, const std::string& to) {
-  const auto converted = [&](const DecimalForm& form) {
-    return convert(amount.to_string(), from, to, units_of(item), form);
+WallTime fact_time(std::string_view stated, const record::Record& stored) {
+  const WallTime committed{Millis{stored.stamp.millis}};
+  return stated.empty() ? committed : std::min(committed, time_of(stated).value_or(committed));
+}
+
+WallTime fact_time(const json::Value& fact, const record::Record& stored) {
+  const json::Value* data = fact.find("data");
+  std::string stated;
+  for (const char* name : {"shipped_at", "delivered_at", "received_at", "time"})
+    if (stated.empty()) stated = text_of(data != nullptr ? *data : fact, name);
+  return fact_time(std::string_view{stated}, stored);
+}
+
+ItemUnits::ItemUnits(const record::StateReader& view, std::string_view key, bool uses_factors)
+    : view_{&view}, system_{system_prefix(key)}, uses_factors_{uses_factors} {}
+
+void ItemUnits::look_at(const record::StateReader& view, std::string_view key) {
+  view_ = &view;
+  system_ = system_prefix(key);
+}
+
+bool ItemUnits::is_own_item(const std::string& item) const {
+  const auto exists_in = [&](const std::string& system) {
+    const auto found = view_->find_record(item_records, item_key_in(system, item));
+    return found && !found->tombstone;
   };
-  auto reckoned = converted({});
-  if (!reckoned) reckoned = converted({6, Rounding::half_even});
-  if (reckoned) return Decimal::parse(*reckoned);
-  return fail(reckoned.error().code, amount.to_string() + " " + from + " of item '" + item +
-                                         "' cannot be converted to the unit " + to + ": " +
-                                         reckoned.error().message);
+  return !item.empty() && (exists_in(system_) || exists_in(""));
+}
+
+const ItemFactors& ItemUnits::factors_of(const std::string& item) {
+  const auto [at, is_new] = items_.try_emplace(system_ + '\0' + item);
+  ItemFactors& best = at->second;
+  if (!is_new || item.empty() || !uses_factors_) return best;
+  if (!system_.empty()) best = read_factors(*view_, item_key_in(system_, item));
+  if (!best.current.empty()) return best;
+  if (!systems_) systems_ = systems_with_items(*view_);
+  for (const std::string& system : *systems_) {
+    ItemFactors other = read_factors(*view_, item_key_in(system, item));
+    if (other.current.size() > best.current.size()) std::swap(best, other);
+    if (!covers_factors(best.current, other.current)) return best = {};
+  }
+  return best;
+}
+
+const std::string& ItemUnits::base_unit(const std::string& item) {
+  static const std::string unknown;
+  const std::vector<OwnUnit>& units = factors_of(item).current;
+  return units.empty() ? unknown : units.front().code;
+}
+
+bool ItemUnits::has_several_factors(const std::string& item) {
+  return !factors_of(item).replaced.empty();
+}
+
+WallTime ItemUnits::period_of(const std::string& item, WallTime at) {
+  for (const ReplacedFactor& one : factors_of(item).replaced)
+    if (at < one.until) return one.until - Millis{1};
+  return WallTime::max();
+}
+
+Result<Decimal> ItemUnits::total(const std::string& item, const DatedAmounts& amounts,
+                                 const std::string& unit) {
+  Decimal same;
+  std::vector<Quotient> others;
+  for (const auto& [amount, from, at] : amounts) {
+    if (from.empty() || unit.empty() || from == unit) {
+      TRY_ASSIGN(same, same.plus(amount));
+      continue;
+    }
+    if (amount.is_zero()) continue;
+    std::vector<OwnUnit> own = factors_of(item).at(at);
+    if (MUTANT(rule_units_not_converted))
+      for (OwnUnit& one : own) one.quantity = "1";
+    auto converted = quotient_of(amount.to_string(), from, unit, own);
+    if (!converted)
+      return fail(Errc::invalid_argument,
+                  fmt::format("{} {} of item '{}' cannot be converted to the unit {}: {}",
+                              amount.to_string(), from, item, unit, converted.error().message));
+    others.push_back(*std::move(converted));
+  }
+  if (others.empty()) return same;
+  auto digits = sum_of_quotients(others, {});
+  if (!digits) digits = sum_of_quotients(others, {6, Rounding::half_even});
+  if (!digits) return Failure{digits.error()};
+  TRY_ASSIGN(const Decimal converted, Decimal::parse(*digits));
+  return same.plus(converted);
 }
 
 Result<Decimal> ItemUnits::sum(const std::string& item, const Amounts& amounts,
                                const std::string& unit) {
-  Decimal sum;
-  for (const auto& [from, amount] : amounts) {
-    Decimal same = amount;
-    if (!from.empty() && !unit.empty() && from != unit) {
-      TRY_ASSIGN(same, reckon(item, amount, from, unit));
-    }
-    TRY_ASSIGN(sum, sum.plus(same));
-  }
-  return sum;
+  DatedAmounts current;
+  for (const auto& [from, amount] : amounts) current.push_back({amount, from});
+  return total(item, current, unit);
 }
 
 }  // namespace mainstay::integration

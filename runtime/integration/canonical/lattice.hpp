@@ -39,6 +39,12 @@ bool goes_back(std::string_view collection, std::string_view before, std::string
 // where one is not there.
 std::strong_ordering compare_sequences(const std::string& sequence, const std::string& stored);
 
+// Whether goods at a location of this type are not on hand.
+inline bool is_outside(std::string_view type) {
+  return type == "supplier" || type == "customer" || type == "production" || type == "loss" ||
+         type == "transit";
+}
+
 // --- production quantities ---
 
 // Cumulative counters of a machine belong to a session, and start again with the next one. A report

@@ -4,9 +4,11 @@
 #include <optional>
 #include <utility>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
@@ -51,21 +53,103 @@ std::string reference_key(std::string_view collection, const std::string& subjec
 Facts facts_about(const record::StateReader& view, const Derivation& derivation,
                   const std::string& subject) {
   Facts facts;
-  scan_by(view, derivation.facts, derivation.by, subject, "",
-          [&facts](std::string_view key, const Value& value, const record::Record&) {
-            facts.push_back({std::string{key}, value});
-            return true;
-          });
+  const auto take = [&](std::string_view key, const Value& value, const record::Record& stored) {
+    if (derivation.facts != "shipments" || !original_of(view, derivation.facts, key, value))
+      facts.push_back({std::string{key}, value, fact_time(value, stored)});
+    return true;
+  };
+  scan_by(view, derivation.facts, derivation.by, subject, "", take);
   if (derivation.listed == nullptr) return facts;
   scan_rows(view, hub::references, reference_key(derivation.facts, subject, ""),
             [&](std::string_view, const Value& row) {
-              std::string key = text_of(row, "key");
-              auto value = find_value(view, derivation.facts, key);
-              if (value && text_of(*value, derivation.by) != subject)
-                facts.push_back({std::move(key), *std::move(value)});
-              return true;
+              const std::string key = text_of(row, "key");
+              const auto stored = view.find_record(derivation.facts, key);
+              if (!stored || stored->tombstone) return true;
+              const auto value = json::parse(stored->value.view());
+              return !value || text_of(*value, derivation.by) == subject ||
+                     take(key, *value, *stored);
             });
   return facts;
+}
+
+// Leaves only the facts that surely belong to this order, if others have its number. An order that
+// the ERP has copied gives way, because the warehouse ships the copy.
+void settle_number(const record::StateReader& view, std::string_view collection,
+                   std::string_view key, const Value& order, Facts& facts, Uncounted& uncounted) {
+  const auto gives_way = [&](std::string_view at, const Value& value) {
+    return collection == "orders" && copy_of_order(view, at, value).has_value();
+  };
+  Facts rivals;
+  scan_by(view, collection, "order", text_of(order, "order"), "",
+          [&](std::string_view at, const Value& value, const record::Record&) {
+            if (at != key) rivals.push_back({std::string{at}, value});
+            return true;
+          });
+  if (rivals.empty()) return;
+  if (gives_way(key, order)) return facts.clear();
+  std::erase_if(rivals, [&](const Fact& rival) { return gives_way(rival.key, rival.value); });
+  if (keep_own_facts(order, rivals, facts)) return;
+  facts.clear();
+  uncounted.push_back("the record " + rivals.front().key +
+                      " has the same number, so their facts cannot be told apart");
+}
+
+// A re-read or a newer mapping changes these fields, but nothing is derived from them.
+Value without_remarks(Value record) {
+  if (!record.is(Type::object)) return record;
+  for (const char* name : {"origin", "extension"}) record.erase(name);
+  if (Value* lines = record.find("lines"); lines != nullptr && lines->is(Type::array))
+    for (Value& line : lines->items())
+      if (line.is(Type::object)) line.erase("extension");
+  return record;
+}
+
+bool is_only_reread(const record::StateReader& view, std::string_view collection,
+                    std::string_view key, const record::Record& version) {
+  const auto content = [](const record::Record& one) {
+    return without_remarks(json::parse(one.value.view()).value_or(Value{}));
+  };
+  bool is_same = false;
+  view.scan_history(collection, key, version.revision - 1, [&](const record::Record& before) {
+    is_same = !before.tombstone && !version.tombstone && content(before) == content(version);
+    return false;
+  });
+  return is_same;
+}
+
+// REQUIRES: both have the same number of lines.
+void keep_derived(const Value& stored, Value& record) {
+  const auto keep = [](const Value& from, Value& to, std::initializer_list<const char*> names) {
+    for (const char* name : names)
+      if (const Value* field = from.find(name)) to.set(name, *field);
+  };
+  keep(stored, record, {"good", "scrap", "rework", "finished", marker});
+  const json::Array& lines = json::items_at(stored, "lines");
+  for (std::size_t i = 0; i < lines.size(); ++i)
+    keep(lines[i], record.find("lines")->items()[i], {"status", "shipped", "open"});
+}
+
+void keep_shipped_at(const record::StateReader& view, std::string_view key, Value& shipment) {
+  if (text_of(shipment, "status") != "delivered" || shipment.find("shipped_at") != nullptr) return;
+  if (const auto stored = find_value(view, "shipments", key))
+    set_if_any(shipment, "shipped_at", text_of(*stored, "shipped_at"));
+}
+
+bool is_left_alone(const record::Record& record) {
+  const Value value = json::parse(record.value.view()).value_or(Value{});
+  return value.find(marker) != nullptr || text_of(value, "status") == "closed";
+}
+
+Result<Followers::Records> with_open_letters(cluster::Port& port, const Tenure& tenure) {
+  Followers::Records records;
+  TRY_ASSIGN(const auto view, port.view());
+  scan_open(*view, hub::letters, tenure.adapter,
+            [&records](std::string_view, const Value& row, const record::Record&) {
+              if (const auto letter = letter_row(row); letter && letter->is_about_facts())
+                records.emplace(std::pair{letter->type, letter->subject}, Value{});
+              return true;
+            });
+  return records;
 }
 
 // By subject: whether this version names it in a list only.
@@ -102,6 +186,22 @@ std::map<std::string, bool> subjects_of(const record::StateReader& view,
   if (listed != nullptr)
     if (const auto now = view.find_record(collection, key)) add(*now, true);
   return subjects;
+}
+
+void add_records_of(const record::StateReader& view, const Derivation& derivation,
+                    const std::string& subject, record::Revision revision,
+                    Followers::Records& records) {
+  const std::string collection{derivation.collection};
+  if (derivation.has_number)
+    return scan_by(view, collection, derivation.by, subject, "",
+                   [&](std::string_view at, const Value&, const record::Record&) {
+                     records.emplace(std::pair{collection, std::string{at}}, Value{});
+                     return true;
+                   });
+  // An interrupted purge can leave some of a lot's results.
+  if (!is_purged_at(view, collection, key_part(subject), revision))
+    records.insert_or_assign({collection, key_part(subject)},
+                             Value::object({{derivation.by, Value::string(subject)}}));
 }
 
 void forget(const Derivation& derivation, Value& record) {
@@ -181,7 +281,7 @@ record::RecordCheck as_it_is(const record::StateReader& view, const Action& acti
 // Of the followers from `next` on, those that are not as the facts say: as many as one commit
 // takes.
 Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
-                                    const Followers::Records& followers,
+                                    const Followers::Records& followers, bool are_untouched,
                                     Followers::Records::const_iterator& next) {
   record::Command command;
   // Whichever exporter comes first writes these, so its name would mislead.
@@ -194,11 +294,12 @@ Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
     const auto& [collection, key] = next->first;
     const auto record = view->find_record(collection, key);
     const bool live = record && !record->tombstone;
+    if (are_untouched && live && is_left_alone(*record)) continue;
     Uncounted uncounted;
     std::vector<Action> writes;
     if (auto action = correction(*view, tenure, *next, live ? &*record : nullptr, uncounted))
       writes.push_back(*std::move(action));
-    if (collection != hub::references)
+    if (collection != hub::references && !are_untouched)
       if (auto letter = letter_about(*view, tenure, collection, key, uncounted, now))
         writes.push_back(*std::move(letter));
     for (const Action& action : writes) bytes += bytes_of(action);
@@ -280,14 +381,8 @@ Uncounted fill_derived(const record::StateReader& view, std::string_view collect
     const std::string subject = text_of(record, derivation.by);
     if (subject.empty()) continue;
     Facts facts = facts_about(view, derivation, subject);
-    bool is_only_one = true;
     if (derivation.has_number && !facts.empty())
-      scan_by(view, collection, derivation.by, subject, "",
-              [&](std::string_view at, const Value&, const record::Record&) {
-                return is_only_one = at == key;
-              });
-    // Whose facts they are cannot be told.
-    if (!is_only_one) facts.clear();
+      settle_number(view, collection, key, record, facts, uncounted);
     ItemUnits units{view, key};
     if (derivation.fill(record, facts, units, uncounted))
       record.set(marker, Value::boolean(true));
@@ -299,57 +394,66 @@ Uncounted fill_derived(const record::StateReader& view, std::string_view collect
 
 void fill_if_kept(const record::StateReader& view, std::string_view collection,
                   std::string_view key, Value& record) {
+  if (collection == "shipments") keep_shipped_at(view, key, record);
   for (const Derivation& derivation : derivations) {
     if (derivation.collection != collection || !record.is(Type::object)) continue;
+    if (!is_exported(view, collection)) return forget(derivation, record);
+    const auto stored = derivation.has_number ? find_value(view, collection, key) : std::nullopt;
     // What cannot be counted is told by who exports it.
-    if (is_exported(view, collection))
+    if (!stored || without_remarks(without_derived(collection, *stored)) !=
+                       without_remarks(without_derived(collection, record)))
       static_cast<void>(fill_derived(view, collection, key, record));
-    else
-      forget(derivation, record);
+    else if (stored->find(marker) != nullptr)
+      keep_derived(*stored, record);
   }
 }
 
 void add_followers(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const record::Record& record,
-                   const std::function<bool(std::string_view)>& wanted, Followers& followers) {
+                   const std::function<bool(std::string_view)>& wanted, Followers& followers,
+                   bool is_old) {
+  if (collection == "items" && !is_old) followers.has_new_items = true;
   for (const Derivation& derivation : derivations) {
     if (collection != derivation.collection && collection != derivation.facts) continue;
     if (!wanted(derivation.collection)) continue;
-    if (collection == derivation.collection)
-      followers.records.emplace(std::pair{std::string{collection}, std::string{key}}, Value{});
-    // A lot's status that somebody deletes does not come back for that.
-    if (collection != derivation.facts && !derivation.has_number) continue;
+    Followers::Records& records =
+        derivation.has_number && is_old ? followers.untouched : followers.records;
+    if (collection == derivation.collection) {
+      if (derivation.has_number && !is_old && is_only_reread(view, collection, key, record))
+        continue;
+      records.emplace(std::pair{std::string{collection}, std::string{key}}, Value{});
+      // A lot's status that somebody deletes does not come back for that.
+      if (!derivation.has_number) continue;
+    }
     const char* listed = collection == derivation.facts ? derivation.listed : nullptr;
-    for (const auto& [subject, is_listed] :
-         subjects_of(view, collection, key, record, derivation.by, listed)) {
+    auto subjects = subjects_of(view, collection, key, record, derivation.by, listed);
+    // With a new copy, the original no longer competes for its number.
+    if (collection == "orders" && record.revision == record.created_revision)
+      if (const auto original = original_of(view, collection, key,
+                                            json::parse(record.value.view()).value_or(Value{})))
+        subjects.emplace(text_of(original->value, "order"), false);
+    for (const auto& [subject, is_listed] : subjects) {
       if (listed != nullptr)
         followers.references.insert_or_assign(
             {hub::references, reference_key(collection, subject, key)},
             is_listed ? Value::object({{"key", Value::string(std::string{key})}}) : Value{});
-      if (!derivation.has_number) {
-        // An interrupted purge can leave some of a lot's results.
-        if (is_purged_at(view, derivation.collection, key_part(subject), record.revision)) continue;
-        followers.records.insert_or_assign(
-            {std::string{derivation.collection}, key_part(subject)},
-            Value::object({{derivation.by, Value::string(subject)}}));
-        continue;
-      }
-      scan_by(view, derivation.collection, derivation.by, subject, "",
-              [&](std::string_view at, const Value&, const record::Record&) {
-                followers.records.emplace(
-                    std::pair{std::string{derivation.collection}, std::string{at}}, Value{});
-                return true;
-              });
+      add_records_of(view, derivation, subject, record.revision, records);
     }
   }
 }
 
 Result<Step> write_followers(cluster::Port& port, const Tenure& tenure,
                              const Followers& followers) {
+  Followers::Records retried;
+  if (followers.has_new_items) {
+    TRY_ASSIGN(retried, with_open_letters(port, tenure));
+  }
   // By the references the facts of the others are found.
-  for (const Followers::Records* records : {&followers.references, &followers.records}) {
+  for (const Followers::Records* records :
+       {&followers.references, &followers.records, &std::as_const(retried), &followers.untouched}) {
     for (auto next = records->begin(); next != records->end();) {
-      TRY_ASSIGN(record::Command command, next_writes(port, tenure, *records, next));
+      TRY_ASSIGN(record::Command command,
+                 next_writes(port, tenure, *records, records == &followers.untouched, next));
       TRY_ASSIGN(const Step step, write_what_fits(port, tenure, std::move(command)));
       if (step != Step::idle) return step;
     }

@@ -34,7 +34,8 @@ Uncounted fill_derived(const record::StateReader& view, std::string_view collect
 
 // The same for who writes the record and does not look after it: where nobody exports its
 // collection, and so fills in what follows from the next fact, nothing is filled in, for it would
-// be old then.
+// be old then. A record that is only read again keeps the stored fields, and a delivered shipment
+// keeps its `shipped_at`.
 void fill_if_kept(const record::StateReader& view, std::string_view collection,
                   std::string_view key, json::Value& record);
 
@@ -55,13 +56,18 @@ struct Followers {
   // To be filled in anew, with what is there before anything is known of them; null: they are
   // somebody else's to make.
   Records records;
+  // Those that only an old change leads to. They get no dead letter, and are filled in only if they
+  // are open and have never been filled in.
+  Records untouched;
+  bool has_new_items = false;  // Facts that could not be counted may be countable now.
 };
 
 // Adds those of the wanted collections that follow from this record, followed from it before it
-// changed, or are it.
+// changed, or are it. `is_old` marks a version that the export has passed before.
 void add_followers(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const record::Record& record,
-                   const std::function<bool(std::string_view)>& wanted, Followers& followers);
+                   const std::function<bool(std::string_view)>& wanted, Followers& followers,
+                   bool is_old = false);
 
 // Writes those that are not as the facts say, and a dead letter about each of which some facts
 // cannot be counted, until they can. Idle: all are; worked: they are written, or somebody

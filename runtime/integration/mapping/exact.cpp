@@ -261,6 +261,24 @@ Result<std::string> product_of(const std::vector<std::string>& numbers, const De
   return written(product, form, false);
 }
 
+Result<std::string> sum_of_quotients(const std::vector<Quotient>& terms, const DecimalForm& form) {
+  Fraction sum;
+  for (const Quotient& term : terms) {
+    Fraction product{1, 1, 0};
+    for (const auto* numbers : {&term.above, &term.below})
+      for (const std::string& number : *numbers) {
+        TRY_ASSIGN(Fraction fraction, fraction_of(number));
+        if (numbers == &term.below) std::swap(fraction.above, fraction.below);
+        product = times(product, fraction);
+      }
+    sum = plus(sum, product);
+    const Integer common = gcd(sum.above, sum.below);
+    sum.above /= common;
+    sum.below /= common;
+  }
+  return written(sum, form, false);
+}
+
 Result<std::string> convert(std::string_view number, const Unit& from, const Unit& to,
                             const DecimalForm& form) {
   TRY_ASSIGN(Fraction fraction, fraction_of(number));

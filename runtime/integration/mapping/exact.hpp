@@ -44,6 +44,11 @@ struct DecimalForm {
 Result<std::string> decimal_text(std::string_view number, const DecimalForm& form);
 Result<std::string> sum_of(const std::vector<std::string>& numbers, const DecimalForm& form);
 Result<std::string> product_of(const std::vector<std::string>& numbers, const DecimalForm& form);
+// The product of `above`, divided by that of `below`. REQUIRES: all of `below` are above 0.
+struct Quotient {
+  std::vector<std::string> above, below;
+};
+Result<std::string> sum_of_quotients(const std::vector<Quotient>& terms, const DecimalForm& form);
 // The same amount in another unit. Errors: also invalid_argument, when they measure different
 // things.
 Result<std::string> convert(std::string_view number, const Unit& from, const Unit& to,

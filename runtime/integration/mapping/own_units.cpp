@@ -80,4 +80,16 @@ Result<std::string> convert(std::string_view number, std::string_view from, std:
           : "this item has no conversion factor for the unit " + unknown);
 }
 
+Result<Quotient> quotient_of(const std::string& number, std::string_view from, std::string_view to,
+                             const std::vector<OwnUnit>& own) {
+  const Unit *known_from = find_unit(from), *known_to = find_unit(to);
+  if (known_from != nullptr && known_to != nullptr)
+    if (const auto factor = factor_by(*known_from, *known_to, "1"))
+      return Quotient{{number, factor->above}, {factor->below}};
+  const auto one = factor_of(from, own), other = factor_of(to, own);
+  if (one && other) return Quotient{{number, one->above, other->below}, {one->below, other->above}};
+  TRY_ASSIGN(const std::string converted, convert(number, from, to, own, {6, Rounding::half_even}));
+  return Quotient{{converted}, {}};
+}
+
 }  // namespace mainstay::integration

@@ -25,5 +25,8 @@ std::vector<OwnUnit> own_units(const json::Value& item);
 // number. Errors: invalid_argument: also when nothing says how to reckon.
 Result<std::string> convert(std::string_view number, std::string_view from, std::string_view to,
                             const std::vector<OwnUnit>& own, const DecimalForm& form);
+// The same before any rounding, so that several amounts can be added first. Not for temperatures.
+Result<Quotient> quotient_of(const std::string& number, std::string_view from, std::string_view to,
+                             const std::vector<OwnUnit>& own);
 
 }  // namespace mainstay::integration

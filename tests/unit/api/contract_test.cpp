@@ -228,6 +228,7 @@ class ContractTest : public testing::Test {
       }
       for (const char* ending : {"/purge", "/shrink", "/erase"})
         if (operation.path.ends_with(ending)) backend.cluster_view.cluster_version = 4;
+      if (operation.path.starts_with("/v1/items/")) add_item();
       if (operation.path.starts_with("/v1/adapters"))
         put_row(backend, integration::hub::states, "%notice/wms/vanished/A-3",
                 json::parse(R"({"kind":"vanished","document":"A-3","detail":"gone"})").value());
@@ -243,6 +244,14 @@ class ContractTest : public testing::Test {
       if (operation.path.starts_with("/v1/services/{service}/letters")) add_service_letter();
       if (operation.path == "/v1/backups/{service}/forget")
         put_row(backend, cluster::backups::states, "offsite", Value::object());
+    }
+
+    void add_item() {
+      backend.cluster_view.cluster_version = 5;
+      backend.declare("items");
+      for (const char* item :
+           {R"({"unit":"EA","conversions":[{"unit":"BX","quantity":"120"}]})", R"({"unit":"EA"})"})
+        put_row(backend, "items", "BOLT", json::parse(item).value());
     }
 
     void add_region(const Operation& operation) {

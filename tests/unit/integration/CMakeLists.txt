@@ -17,6 +17,8 @@ mainstay_test(hub_inbound_test
   SOURCES hub/inbound/intake_test.cpp hub/inbound/intake_letters_test.cpp hub/inbound/review_test.cpp
   DEPENDS mainstay_integration)
 
+mainstay_test(hub_quantities_test SOURCES hub/quantities_test.cpp hub/move_check_test.cpp DEPENDS mainstay_answers mainstay_integration)
+
 mainstay_test(hub_purge_test SOURCES hub/purge/purge_test.cpp hub/purge/shrink_test.cpp DEPENDS mainstay_integration)
 
 # A program of its own: it runs beside the other.

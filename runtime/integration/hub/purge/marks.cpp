@@ -27,6 +27,9 @@ record::Action put_purge_mark(std::string_view collection, std::string_view key,
   auto row =
       json::Value::object({{"digest", json::Value::string(record_digest(collection, value))}});
   record::set_if_any(row, "sequence", sequence_of(value));
+  // The hub may have kept this time from an earlier message.
+  if (text_of(value, "status") == "delivered")
+    record::set_if_any(row, "shipped_at", text_of(value, "shipped_at"));
   return record::put_action(hub::purged, purge_mark_key(collection, key), row);
 }
 
@@ -53,8 +56,11 @@ std::optional<record::Record> purge_mark(const record::StateReader& view,
 bool repeats_purged(const record::Record& mark, const MappedRecord& update, bool may_be_known) {
   const json::Value row = json::parse(mark.value.view()).value_or(json::Value{});
   const auto order = compare_sequences(update.sequence, text_of(row, "sequence"));
+  json::Value value = update.value;
+  if (value.is(json::Type::object) && value.find("shipped_at") == nullptr)
+    record::set_if_any(value, "shipped_at", text_of(row, "shipped_at"));
   return order < 0 || (order == 0 && may_be_known) ||
-         record_digest(update.collection, update.value) == text_of(row, "digest");
+         record_digest(update.collection, value) == text_of(row, "digest");
 }
 
 }  // namespace mainstay::integration

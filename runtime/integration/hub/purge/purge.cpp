@@ -9,6 +9,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
@@ -99,17 +100,32 @@ class PurgePlanner {
         return selection_.any_status;
     return selection_.any_status || is_finished_document(version.collection, version.value());
   }
+  // A shop's order is finished when the ERP's copy is.
+  bool has_finished_copy(const RecordVersion& version) const {
+    if (version.collection != "orders" || text_of(version.value(), "order").empty()) return false;
+    const auto copy = copy_of_order(view_, version.key, version.value());
+    const auto stored = copy ? version_at(view_, version.collection, copy->key) : std::nullopt;
+    return stored && is_old(*stored) && is_done(*stored);
+  }
+  // Without its copy, a shop's order would count as open again, so both go together.
+  std::optional<RecordVersion> original_with(const RecordVersion& version) const {
+    if (version.collection != "orders") return std::nullopt;
+    const auto original = original_of(view_, version.collection, version.key, version.value());
+    return original ? version_at(view_, version.collection, original->key) : std::nullopt;
+  }
   std::string rest_key(const std::string& number) const {
     return "%rest/" + selection_.collection + "/" + key_part(number);
   }
 
-  // Returns the key of a record with this number that stays, other than `except`, or "".
+  // Returns the key of a record with this number that stays, apart from `except`, or "".
   std::string staying(const std::string& collection, const char* by, const std::string& number,
-                      const std::string& except = "") const {
+                      const std::set<std::string>& except = {}) const {
     std::string found;
     scan_by(view_, collection, by, number, "",
             [&](std::string_view key, const Value&, const record::Record&) {
-              if (key != except && !going_.contains({collection, std::string{key}})) found = key;
+              if (!except.contains(std::string{key}) &&
+                  !going_.contains({collection, std::string{key}}))
+                found = key;
               return found.empty();
             });
     return found;
@@ -153,29 +169,39 @@ class PurgePlanner {
     ++page_.scanned;
     if (!is_old(version)) return;
     if (selection_.where && !selection_.where(version.record.value.view())) return;
+    const bool is_superseded = has_finished_copy(version);
+    if (going_.contains({version.collection, version.key}) ||
+        (is_superseded && selection_.key.empty() && !selection_.where))
+      return;
+    const auto original = original_with(version);
     const std::string number = by_ != nullptr ? text_of(version.value(), by_) : "";
     std::string reason = obstacle_to(version, number);
     bool has_facts = false;
     const auto is_ready = [&](const RecordVersion& fact) {
       ++read_;
-      has_facts = true;
+      const bool is_fact = fact.collection != version.collection;
+      has_facts = has_facts || is_fact;
       if (const std::string open = work_.about(fact, ""); reason.empty() && !open.empty())
         reason = fmt::format("{}/{} belongs to it, and {}", fact.collection, fact.key, open);
-      return is_old(fact) && is_done(fact);
+      return is_old(fact) && (!is_fact || is_done(fact));
     };
-    if (!is_done(version) || !each_fact(number, is_ready)) {
+    if (!(is_superseded || is_done(version)) || !each_fact(number, is_ready) ||
+        (original && !is_ready(*original))) {
       ++page_.unfinished;
       return;
     }
     // The other record would inherit the facts.
     if (reason.empty() && has_facts)
-      if (const auto twin = staying(version.collection, by_, number, version.key); !twin.empty())
+      if (const auto twin = staying(version.collection, by_, number,
+                                    {version.key, original ? original->key : ""});
+          !twin.empty())
         reason = "the record " + twin + " has the same number, so their facts cannot be told apart";
     if (!reason.empty()) {
       page_.refused.emplace_back(version.key, std::move(reason));
       return;
     }
     take(version);
+    if (original) take(*original);
     if (!take_facts(number, UINT64_MAX))
       page_.command.actions.push_back(put_action(
           hub::purged, rest_key(number),

@@ -97,6 +97,7 @@ Result<Looked> Look::run() {
   TRY_ASSIGN(const auto view, port_.view());
   if (what_.balances) {
     TRY(sum_balances(*view));
+    merge_units(*view);
     TRY(compare_balances());
   } else {
     TRY(find_unseen(*view));
@@ -231,7 +232,7 @@ Result<void> Look::take_balance(const MappedRecord& mapped, const std::string& i
   dimensions_ = std::move(names);
   auto quantity = Decimal::parse(scalar_of(mapped.value, quantity_name));
   if (!quantity) return fail(Errc::invalid_argument, "the balance of '" + id + "' has no quantity");
-  Sum& sum = sums_[group_of(dimensions)];
+  Sum& sum = sum_at(dimensions);
   TRY_ASSIGN(sum.there, sum.there.plus(*quantity));
   sum.id = id;
   if (sums_.size() > limits::reconcile_items_max)
@@ -245,10 +246,10 @@ Result<void> Look::sum_balances(const record::StateReader& view) {
   view.scan_balances(
       what_.collection, "", "", [&](std::string_view position, const record::Balance& balance) {
         const record::Dimensions dimensions = record::dimensions_of(*ledger_, position);
-        Value value = Value::object();
-        for (const auto& [name, text] : dimensions) value.set(name, Value::string(text));
-        if (!takes_part(value)) return true;
-        Sum& sum = sums_[group_of(dimensions)];
+        if (!takes_part_at(dimensions)) return true;
+        Sum& sum = sum_at(dimensions);
+        for (const auto& [name, unit] : dimensions)
+          if (name == "unit") failed = add_amount(sum.parts, {balance.quantity, unit});
         auto here = sum.here.plus(balance.quantity);
         if (!here) failed = Failure{here.error()};
         if (here) sum.here = *here;
@@ -291,8 +292,8 @@ void Look::waits(const record::StateReader& view, const std::string& key) {
   if (!record || record->tombstone) return;
   const auto entry = record::parse_entry(*ledger_, key, record->value.view());
   if (!entry) return;
-  waiting_.insert(group_of(entry->from));
-  waiting_.insert(group_of(entry->to));
+  position_waits(entry->from);
+  position_waits(entry->to);
 }
 
 void Look::letter_waits(const record::StateReader& view, const LetterRow& letter) {
@@ -325,8 +326,8 @@ void Look::letter_waits(const record::StateReader& view, const LetterRow& letter
       }
       const auto entry = record::parse_entry(*ledger_, record.key, json::to_text(record.value));
       if (!entry) continue;
-      waiting_.insert(group_of(entry->from));
-      waiting_.insert(group_of(entry->to));
+      position_waits(entry->from);
+      position_waits(entry->to);
     }
   }
 }
@@ -361,7 +362,9 @@ bool Look::changed_lately(const record::StateReader& view, const std::string& ke
 void Look::settle(const record::StateReader& view) {
   std::erase_if(looked_.differences, [&](const auto& item) {
     const Difference& difference = item.second;
+    const auto sum = sums_.find(difference.key);
     const bool held = waiting_.contains(difference.key) ||
+                      (sum != sums_.end() && waiting_families_.contains(sum->second.family)) ||
                       (!difference.id.empty() && waiting_ids_.contains(difference.id));
     if (!held && !changed_lately(view, difference.key)) return false;
     ++looked_.pending;

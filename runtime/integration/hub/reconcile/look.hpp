@@ -12,11 +12,13 @@
 #include <set>
 #include <string>
 #include <unordered_set>
+#include <vector>
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/decimal.hpp"
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/canonical/item_units.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
@@ -48,7 +50,11 @@ class Look {
     Decimal here, there;
     std::string id;
     record::Revision revision = 0;
+    // These are set if quantities can be converted. A family is a group without its unit.
+    std::string family, item, unit;
+    DatedAmounts parts;  // Of `here`.
   };
+  using Sums = std::map<std::string, Sum>;
   struct HashOf {
     std::size_t operator()(const Hash128& hash) const { return hash[1]; }
   };
@@ -64,6 +70,17 @@ class Look {
   Result<void> find_unseen(const record::StateReader& view);
   Result<void> sum_balances(const record::StateReader& view);
   Result<void> compare_balances();
+  // These are in look_units.cpp.
+  Sum& sum_at(const record::Dimensions& dimensions);
+  void merge_units(const record::StateReader& view);
+  void sum_entries(const record::StateReader& view, const std::set<std::string>& items,
+                   ItemUnits& units, std::map<std::string, DatedAmounts>& families) const;
+  Result<void> merge_family(const std::vector<Sums::iterator>& members, const DatedAmounts& here,
+                            ItemUnits& units);
+  std::string family_of(record::Dimensions dimensions) const;
+  bool takes_part_at(const record::Dimensions& dimensions) const;
+  void position_waits(const record::Dimensions& dimensions);
+
   void find_waiting(const record::StateReader& view);
   void waits(const record::StateReader& view, const std::string& key);
   void letter_waits(const record::StateReader& view, const LetterRow& letter);
@@ -80,9 +97,10 @@ class Look {
   std::optional<record::LedgerDeclaration> ledger_;
   std::unordered_set<Hash128, HashOf> seen_;
   std::optional<std::set<std::string>> dimensions_;  // that the counterpart gives
-  std::map<std::string, Sum> sums_;                  // balances, by the joined dimensions
+  Sums sums_;                                        // balances, by the joined dimensions
   std::set<std::string> waiting_;                    // keys with an open effect or a letter
-  std::set<std::string> waiting_ids_;                // the same, by the counterpart's name
+  std::set<std::string> waiting_families_;
+  std::set<std::string> waiting_ids_;  // the same, by the counterpart's name
 };
 
 }  // namespace mainstay::integration

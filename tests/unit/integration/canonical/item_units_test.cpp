@@ -15,7 +15,8 @@ struct ItemUnitsTest : HubLabTest {
         {"unit":"BG","quantity":"25"},{"unit":"XX","quantity":"0"}]})");
     cluster.put("items", "erp/PIPE", R"({"item":"PIPE","unit":"EA","conversions":[
         {"unit":"MTR","quantity":"0.5"}]})");
-    cluster.put("items", "mes/PIPE", R"({"item":"PIPE","unit":"EA"})");
+    cluster.put("items", "mes/PIPE", R"({"item":"PIPE","unit":"EA","conversions":[
+        {"unit":"MTR","quantity":"2"}]})");
   }
   std::string reckon(const std::string& quantity, const std::string& from, const std::string& item,
                      const std::string& to, const std::string& system = "erp/1") {
@@ -33,7 +34,7 @@ TEST_F(ItemUnitsTest, ReckonByTheTableAndByTheItem) {
   EXPECT_EQ(reckon("3", "EA", "PIPE", "CMT"), "600");
 }
 
-TEST_F(ItemUnitsTest, AnItemOfAnotherSystemCountsIfOnlyOneKnowsIt) {
+TEST_F(ItemUnitsTest, AnItemOfAnotherSystemCountsUnlessTwoDisagree) {
   EXPECT_EQ(reckon("3", "BG", "FLOUR", "KGM", "shop/1"), "75");
   EXPECT_THAT(reckon("3", "EA", "PIPE", "MTR", "shop/1"),
               testing::HasSubstr("3 EA of item 'PIPE' cannot be converted to the unit MTR"));

@@ -258,10 +258,12 @@ struct UnitsTest : DerivedTest {
   }
   void ship_of(const std::string& shipment, const std::string& of_line, const std::string& quantity,
                const std::string& unit) {
+    const char* item = of_line == "20" ? "B" : of_line.ends_with("10") ? "A" : "C";
     cluster.put("shipments", "wms/" + shipment,
                 R"({"order":"SO-1","shipment":")" + shipment +
-                    R"(","status":"shipped","lines":[{"line":"1","item":"B","order_line":")" +
-                    of_line + R"(","unit":")" + unit + R"(","shipped":")" + quantity + "\"}]}");
+                    R"(","status":"shipped","lines":[{"line":"1","item":")" + item +
+                    R"(","order_line":")" + of_line + R"(","unit":")" + unit + R"(","shipped":")" +
+                    quantity + "\"}]}");
     export_all();
   }
   std::string letter(const std::string& member) {

@@ -1,0 +1,70 @@
+// The routes that show an item's replaced conversion factors, and drop a mistyped one.
+#include "runtime/integration/canonical/item_factors.hpp"
+
+#include "runtime/api/flows.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/integration/hub/collections.hpp"
+
+namespace mainstay::api {
+
+namespace {
+
+Result<std::string> item_key_of(const Call& call) {
+  TRY(call.principal.need_collection("items"));
+  const std::string key{call.request.captures.at(0)};
+  if (key.empty() || key.size() > limits::record_key_bytes_max || well_formed(key) != key)
+    return fail(Errc::invalid_argument, "the key of an item has 1 to 400 bytes of UTF-8 text");
+  return key;
+}
+
+void show_item_factors(const CallPtr& call) {
+  const auto key = item_key_of(*call);
+  if (!key) return call->refuse(key.error());
+  const auto need = level_of_flow_read(*call, {});
+  if (!need) return call->refuse(need.error());
+  read(call, *need, [key = *key](const record::StateReader& view) -> Result<http::Response> {
+    const integration::ItemFactors factors = integration::read_factors(view, key);
+    if (factors.current.empty())
+      return fail(Errc::not_found, "collection 'items' has no record '" + key + "'");
+    json::Value body = to_value(factors);
+    body.erase("through");
+    return http::json_response(200, json::to_text(body));
+  });
+}
+
+void drop_item_factor(const CallPtr& call) {
+  const auto key = item_key_of(*call);
+  if (!key) return call->refuse(key.error());
+  if (const auto known = check_query(call->request, {}); !known) return call->refuse(known.error());
+  const std::string factor = well_formed(call->request.captures.at(1));
+  const std::size_t equals = factor.find('=');
+  if (equals == std::string::npos || !Decimal::parse(factor.substr(equals + 1)))
+    return call->refuse({Errc::invalid_argument, "a factor has the form BX=120"});
+  change_rows(
+      call, "drop factor", *key + " " + factor,
+      [call, key = *key, factor, equals](const record::StateReader& view,
+                                         const std::string&) -> Result<Write> {
+        if (call->backend().cluster().cluster_version < integration::item_factors_version)
+          return fail(Errc::conflict,
+                      "dropping a factor needs cluster version 5. Run `mainstay upgrade finalize` "
+                      "first");
+        if (!view.find_collection(integration::hub::states))
+          return fail(Errc::conflict,
+                      "no adapter keeps replaced factors in this cluster, so the factor expires "
+                      "with the item's history");
+        Write write;
+        TRY_ASSIGN(write.command,
+                   integration::drop_factor(view, key,
+                                            {factor.substr(0, equals), factor.substr(equals + 1)}));
+        return write;
+      });
+}
+
+}  // namespace
+
+void add_item_factor_routes(Routes& routes) {
+  routes.add(http::Method::get, "/v1/items/{item}/factors", show_item_factors);
+  routes.add(http::Method::remove, "/v1/items/{item}/factors/{factor}", drop_item_factor);
+}
+
+}  // namespace mainstay::api

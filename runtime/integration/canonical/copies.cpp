@@ -1,0 +1,188 @@
+#include "runtime/integration/canonical/copies.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+constexpr const char* copying_operations = "hub-effects";
+
+class OriginalSearch {
+ public:
+  OriginalSearch(const record::StateReader& view, std::string_view collection, std::string_view key)
+      : view_{view},
+        collection_{collection},
+        type_{collection.substr(0, collection.size() - 1)},
+        system_{system_prefix(key)} {}
+
+  // `name` is the end of the operation's key, the original's key, or its number.
+  std::optional<Fact> by_name(const std::string& name) const {
+    if (auto found = by_operation(type_ + "/" + name)) return found;
+    if (auto found = foreign(name)) return found;
+    Facts numbered;
+    scan_by(view_, collection_, type_, name, "",
+            [&](std::string_view key, const Value&, const record::Record&) {
+              if (auto found = foreign(std::string{key})) numbered.push_back(*std::move(found));
+              return numbered.size() < 2;
+            });
+    if (numbered.size() == 1) return std::move(numbered.front());
+    // The copies of a shipment for several orders add " #" and the order.
+    const std::size_t part = name.rfind(" #");
+    return part == std::string::npos ? std::nullopt : by_name(name.substr(0, part));
+  }
+
+  // The ERP's reference is a prefix and the key of the operation.
+  std::optional<Fact> by_reference(const std::string& reference) const {
+    const std::string usual = "HUB:" + type_ + "/";
+    if (reference.starts_with(usual)) return by_name(reference.substr(usual.size()));
+    const std::string whole = reference.substr(0, reference.rfind(" #"));
+    const std::size_t at = whole.find(type_ + "/");
+    return by_operation(whole.substr(at != std::string::npos ? at : whole.find(':') + 1));
+  }
+
+  std::optional<Fact> by_customer_reference(const Value& order) const {
+    const std::string number = text_of(order, "customer_reference");
+    std::optional<Fact> found;
+    if (number.empty() || system_.empty()) return found;
+    scan_by(view_, copying_operations, "trace", number, system_,
+            [&](std::string_view key, const Value& row, const record::Record&) {
+              if (!key.starts_with(system_) || text_of(row, "type") != type_ ||
+                  text_of(row, "state") != "acknowledged")
+                return true;
+              if (auto sent = source_of(row);
+                  sent && text_of(sent->value, "order") == number &&
+                  text_of(sent->value, "customer") == text_of(order, "customer"))
+                found = std::move(sent);
+              return !found;
+            });
+    return found;
+  }
+
+ private:
+  std::optional<Fact> foreign(const std::string& key) const {
+    if (key.empty() || key.size() > limits::record_key_bytes_max || system_prefix(key) == system_)
+      return std::nullopt;
+    const auto stored = view_.find_record(collection_, key);
+    if (!stored || stored->tombstone) return std::nullopt;
+    Fact fact{key, json::parse(stored->value.view()).value_or(Value{})};
+    // If two records named each other, neither would count.
+    if (json::find(fact.value, "/extension/copy_of") != nullptr) return std::nullopt;
+    fact.at = fact_time(fact.value, *stored);
+    return fact;
+  }
+
+  // A shrunk operation names its collection under "in".
+  std::optional<Fact> source_of(const Value& operation) const {
+    const Value* source = operation.find("source");
+    if (source == nullptr || text_of(*source, "collection") + text_of(*source, "in") != collection_)
+      return std::nullopt;
+    return foreign(text_of(*source, "key"));
+  }
+
+  std::optional<Fact> by_operation(const std::string& key) const {
+    const auto row = record::find_value(view_, copying_operations, system_ + key_part(key));
+    return row ? source_of(*row) : std::nullopt;
+  }
+
+  const record::StateReader& view_;
+  const std::string collection_;
+  const std::string type_;  // Of the operation. It is also the field with the document's number.
+  const std::string system_;
+};
+
+// The original's quantities minus the copy's, by item and lot.
+using CopyDifferences = std::map<std::pair<std::string, std::string>, DatedAmounts>;
+
+CopyDifferences copy_differences(const Fact& original, const Fact& copy, bool are_orders) {
+  std::set<std::string> without_lots, orders;
+  for (const Fact* one : {&original, &copy})
+    for (const Value& line : json::items_at(one->value, "lines")) {
+      if (const std::string lot = text_of(line, "lot"); lot.empty() || lot == "-")
+        without_lots.insert(text_of(line, "item"));
+      if (one == &copy) orders.insert(order_of_line(copy.value, line));
+    }
+  // A shipment for several orders has a copy for each.
+  const auto is_copied = [&](const Value& line) {
+    return orders.contains(order_of_line(original.value, line));
+  };
+  const bool is_part = std::ranges::any_of(json::items_at(original.value, "lines"), is_copied);
+  CopyDifferences differences;
+  for (const Fact* one : {&original, &copy})
+    for (const Value& line : json::items_at(one->value, "lines")) {
+      if (one == &original && is_part && !is_copied(line)) continue;
+      const std::string item = text_of(line, "item");
+      const Decimal amount =
+          Decimal::parse(text_of(line, are_orders ? "quantity" : "shipped")).value_or(Decimal{});
+      differences[{item, without_lots.contains(item) ? "" : text_of(line, "lot")}].push_back(
+          {one == &copy ? amount.negated() : amount, text_of(line, "unit"), original.at});
+    }
+  return differences;
+}
+
+}  // namespace
+
+std::optional<Fact> original_of(const record::StateReader& view, std::string_view collection,
+                                std::string_view key, const Value& value) {
+  if (MUTANT(rule_copy_counted)) return std::nullopt;
+  const Value* extension = value.find("extension");
+  const auto stated = [extension](const char* name) {
+    return extension == nullptr ? "" : text_of(*extension, name);
+  };
+  const OriginalSearch search{view, collection, key};
+  if (const std::string name = stated("copy_of"); !name.empty())
+    return name.size() > limits::record_key_bytes_max ? std::nullopt : search.by_name(name);
+  if (collection == "orders") return search.by_customer_reference(value);
+  const std::string reference = stated("reference");
+  if (reference.empty() || reference.size() > limits::record_key_bytes_max) return std::nullopt;
+  return search.by_reference(reference);
+}
+
+bool may_be_copy(std::string_view stored) {
+  const std::size_t at = stored.find("xtension\"");
+  return stored.find("copy_of\"", at) != stored.npos ||
+         stored.find("\"reference\"", at) != stored.npos;
+}
+
+std::optional<Fact> copy_of_order(const record::StateReader& view, std::string_view key,
+                                  const Value& order) {
+  std::optional<Fact> copy;
+  scan_by(view, "orders", "customer_reference", text_of(order, "order"), "",
+          [&](std::string_view at, const Value& other, const record::Record&) {
+            if (at == key) return true;
+            const auto original = original_of(view, "orders", at, other);
+            if (original && original->key == key) copy = Fact{std::string{at}, other};
+            return !copy;
+          });
+  return copy;
+}
+
+bool copy_agrees(std::string_view collection, const Fact& original, const Fact& copy,
+                 ItemUnits& units) {
+  const bool are_orders = collection == "orders";
+  const std::string ours = text_of(original.value, "status"),
+                    theirs = text_of(copy.value, "status");
+  // The ERP decides about an order, but it cannot call back goods that have left.
+  if (theirs == "cancelled") return are_orders || !has_left(original.value);
+  if (!are_orders && !has_left(copy.value)) return true;
+  if (are_orders ? ours == "cancelled" : !has_left(original.value)) return false;
+  return std::ranges::all_of(copy_differences(original, copy, are_orders), [&](const auto& one) {
+    const auto rest = units.total(one.first.first, one.second, one.second.back().unit);
+    return rest && rest->is_zero();
+  });
+}
+
+}  // namespace mainstay::integration

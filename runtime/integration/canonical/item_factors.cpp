@@ -1,0 +1,155 @@
+#include "runtime/integration/canonical/item_factors.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "runtime/base/decimal.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/record/time_state.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+constexpr const char* factor_rows = "hub-states";
+constexpr std::size_t replaced_factors_max = 1'000;
+constexpr std::size_t factor_items_scanned_max = 2'000, factor_rows_saved_max = 50;
+constexpr std::size_t factor_bytes_saved_max = 256U << 10U;
+
+std::string factor_row_key(std::string_view key) {
+  return item_factors_prefix + key_part(key);
+}
+
+std::vector<OwnUnit> units_in(const record::Record& item) {
+  return own_units(json::parse(item.value.view()).value_or(Value{}));
+}
+
+bool is_same_factor(const std::string& one, const std::string& other) {
+  const auto a = Decimal::parse(one), b = Decimal::parse(other);
+  return a && b ? *a == *b : one == other;
+}
+
+void add_replaced(const std::vector<OwnUnit>& before, const std::vector<OwnUnit>& after,
+                  WallTime time, std::vector<ReplacedFactor>& replaced) {
+  for (std::size_t i = 1; i < before.size(); ++i) {
+    const auto now = convert("1", before[i].code, before.front().code, after, {});
+    if (!now || !is_same_factor(*now, before[i].quantity))
+      replaced.push_back({before[i].code, before[i].quantity, before.front().code, time});
+  }
+}
+
+void add_from_history(const record::StateReader& view, std::string_view key,
+                      const record::Record& item, ItemFactors& factors) {
+  const record::TimeState times = record::read_time_state(view);
+  WallTime time{Millis{times.time_of(item)}};
+  const WallTime saved = std::exchange(factors.through, time);
+  std::vector<OwnUnit> after = factors.current;
+  std::vector<ReplacedFactor> found;
+  view.scan_history("items", key, item.revision - 1, [&](const record::Record& version) {
+    if (time <= saved) return false;
+    if (version.tombstone) return true;
+    std::vector<OwnUnit> before = units_in(version);
+    add_replaced(before, after, time, found);
+    after = std::move(before);
+    time = WallTime{Millis{times.time_of(version)}};
+    return true;
+  });
+  factors.is_saved = found.empty();
+  auto& all = factors.replaced;
+  all.insert(all.end(), found.rbegin(), found.rend());
+  if (all.size() > replaced_factors_max) all.erase(all.begin(), all.end() - replaced_factors_max);
+}
+
+}  // namespace
+
+std::vector<OwnUnit> ItemFactors::at(WallTime time) const {
+  std::vector<OwnUnit> units = current;
+  for (auto old = replaced.rbegin(); old != replaced.rend() && old->until > time; ++old) {
+    const std::string base = units.front().code;
+    // If the old unit has become the base unit, its factor changes the size of the earlier one.
+    const bool is_base = old->unit == base;
+    const auto quantity =
+        is_base           ? sum_of_quotients({{{"1"}, {old->quantity}}}, {18, Rounding::half_even})
+        : old->of == base ? Result<std::string>{old->quantity}
+                          : convert(old->quantity, old->of, base, units, {});
+    const std::string& code = is_base ? old->of : old->unit;
+    if (code == base) continue;
+    std::erase_if(units, [&code](const OwnUnit& one) { return one.code == code; });
+    if (quantity && !is_same_factor(*quantity, "0")) units.push_back({code, *quantity});
+  }
+  return units;
+}
+
+Value to_value(const ItemFactors& factors) {
+  json::Array replaced;
+  for (const ReplacedFactor& one : factors.replaced)
+    replaced.push_back(Value::object({{"unit", Value::string(one.unit)},
+                                      {"quantity", Value::string(one.quantity)},
+                                      {"of", Value::string(one.of)},
+                                      {"until", Value::string(time_text(one.until))}}));
+  return Value::object({{"through", Value::string(time_text(factors.through))},
+                        {"replaced", Value::array(std::move(replaced))}});
+}
+
+ItemFactors read_factors(const record::StateReader& view, std::string_view key) {
+  ItemFactors factors;
+  const auto item = view.find_record("items", key);
+  if (item && !item->tombstone) factors.current = units_in(*item);
+  if (factors.current.empty()) return factors;
+  if (const auto row = record::find_value(view, factor_rows, factor_row_key(key))) {
+    factors.through = time_of(text_of(*row, "through")).value_or(WallTime{});
+    for (const Value& one : json::items_at(*row, "replaced"))
+      if (json::is_number(text_of(one, "quantity")))
+        factors.replaced.push_back({text_of(one, "unit"), text_of(one, "quantity"),
+                                    text_of(one, "of"),
+                                    time_of(text_of(one, "until")).value_or(WallTime{})});
+  }
+  add_from_history(view, key, *item, factors);
+  return factors;
+}
+
+std::vector<record::Action> save_some_factors(const record::StateReader& view,
+                                              std::string& cursor) {
+  std::vector<record::Action> actions;
+  std::size_t scanned = 0, bytes = 0;
+  const auto save = [&](std::string_view key, const record::Record& item) {
+    bool had_factors = false;
+    view.scan_history("items", key, item.revision - 1, [&](const record::Record& version) {
+      had_factors = version.value.view().find("conversions") != std::string_view::npos;
+      return !had_factors;
+    });
+    if (const auto factors = had_factors ? read_factors(view, key) : ItemFactors{};
+        !factors.is_saved) {
+      actions.push_back(record::put_action(factor_rows, factor_row_key(key), to_value(factors)));
+      bytes += actions.back().value.size();
+    }
+    if (++scanned == factor_items_scanned_max || actions.size() == factor_rows_saved_max ||
+        bytes > factor_bytes_saved_max)
+      cursor = key;
+    return cursor.empty();
+  };
+  view.scan_records("items", "", std::exchange(cursor, {}), save);
+  return actions;
+}
+
+Result<record::Command> drop_factor(const record::StateReader& view, std::string_view key,
+                                    const OwnUnit& mistyped) {
+  ItemFactors factors = read_factors(view, key);
+  const auto last = std::find_if(
+      factors.replaced.rbegin(), factors.replaced.rend(), [&mistyped](const ReplacedFactor& one) {
+        return one.unit == mistyped.code && is_same_factor(one.quantity, mistyped.quantity);
+      });
+  if (last == factors.replaced.rend())
+    return fail(Errc::not_found, "the item '" + std::string{key} + "' has no replaced factor " +
+                                     mistyped.code + "=" + mistyped.quantity +
+                                     ". If that is its current factor, correct the item first");
+  factors.replaced.erase(std::next(last).base());
+  return record::guarded_put(view, factor_rows, factor_row_key(key), to_value(factors));
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,174 @@
+#include "runtime/integration/hub/move_check.hpp"
+
+#include <chrono>
+
+#include <fmt/format.h>
+
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/decimal.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/integration/canonical/lattice.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+constexpr const char* checked_ledger = "stock_moves";
+constexpr std::chrono::days other_moves_kept{7};
+constexpr std::size_t other_moves_max = 100'000;
+
+// Every warehouse ships to the same virtual locations.
+bool is_virtual_location(const record::StateReader& view, const std::string& code) {
+  bool is_virtual = is_outside(lower(code));
+  if (!is_virtual)
+    scan_by(view, "locations", "location", code, "",
+            [&is_virtual](std::string_view, const Value& location, const record::Record&) {
+              is_virtual = is_outside(text_of(location, "type"));
+              return !is_virtual;
+            });
+  return is_virtual;
+}
+
+}  // namespace
+
+struct MoveCheck::Move {
+  explicit Move(const Value& value) : entry{value} {
+    const Value* data = entry.find("data");
+    if (data == nullptr) return;
+    is_opening = text_of(*data, "reason") == "opening";
+    if (const auto stated = time_of(text_of(*data, "time")))
+      time = std::chrono::floor<std::chrono::seconds>(*stated);
+    if (const Value* origin = data->find("origin")) system = text_of(*origin, "system");
+  }
+
+  std::string dimension(const char* end, const char* name) const {
+    const Value* own = entry.find(end);
+    return text_of(own != nullptr && own->find(name) != nullptr ? *own : entry, name);
+  }
+  // The beginning of its balances' positions.
+  std::string place(const char* end) const {
+    return dimension(end, "item") + '\0' + dimension(end, "lot") + '\0' +
+           dimension(end, "location") + '\0';
+  }
+  // Systems disagree on lots, on the code for pieces and on the names of virtual locations.
+  std::string content(const char* end, int days_later) const {
+    const auto quantity = Decimal::parse(text_of(entry, "quantity")).value_or(Decimal{});
+    return fmt::format("{}\n{}\n{}\n{}\n{}", end, dimension(end, "item"),
+                       dimension(end, "location"),
+                       quantity.rescaled(6).value_or(quantity).to_string(),
+                       time->time_since_epoch() / std::chrono::days{1} + days_later);
+  }
+  // Midnight may stand for the whole day.
+  WallTime latest() const {
+    return *time + std::chrono::days{*time == std::chrono::floor<std::chrono::days>(*time) ? 1 : 0};
+  }
+
+  const Value& entry;
+  bool is_opening = false;
+  std::optional<WallTime> time;
+  std::string system;
+};
+
+void MoveCheck::note(std::string_view key, const Move& move) {
+  if (!move.time) return;
+  const auto keep_first = [key](SeenMoves& moves, const std::string& place, WallTime time) {
+    Seen& seen = moves[place];
+    if (seen.key.empty() || time < seen.time) seen = {std::string{key}, time};
+  };
+  if (move.is_opening) return keep_first(openings_, move.place("to"), *move.time);
+  if (of_others_.size() > 2 * other_moves_max) of_others_.clear();
+  for (const char* end : {"from", "to"}) {
+    keep_first(earliest_, move.place(end), move.latest());
+    if (!move.system.empty() && move.system != adapter_)
+      keep_first(of_others_, move.content(end, 0), *move.time);
+  }
+}
+
+void MoveCheck::keep_up(const record::StateReader& view, WallTime now) {
+  const record::Counters counters = view.counters();
+  if (revision_ == counters.revision) return;
+  const std::string own = adapter_ + "/";
+  std::size_t others = 0;
+  const auto read = [&](std::string_view key, const record::Record& stored) {
+    const bool is_recent = WallTime{Millis{stored.stamp.millis}} > now - other_moves_kept;
+    if (reads_all_ || (is_recent && !key.starts_with(own) && ++others < other_moves_max) ||
+        stored.value.view().find("pening\"") != std::string_view::npos)
+      note(key, Move{json::parse(stored.value.view()).value_or(Value{})});
+    return true;
+  };
+  if (!revision_ || *revision_ < counters.floor)
+    view.scan_records(checked_ledger, "", "", read);
+  else
+    view.scan_commits(*revision_, [&](const record::Commit& commit) {
+      for (const record::Change& change : commit.changes)
+        if (change.collection == checked_ledger)
+          if (const auto stored = view.find_record(checked_ledger, change.key))
+            read(change.key, *stored);
+      return true;
+    });
+  revision_ = counters.revision;
+  if (!reads_all_) earliest_ = {};
+}
+
+std::string MoveCheck::against_opening(const record::StateReader& view, const Move& move,
+                                       WallTime now) {
+  if (!move.is_opening) {
+    for (const char* end : {"from", "to"})
+      if (const auto at = openings_.find(move.place(end));
+          at != openings_.end() && move.latest() < at->second.time)
+        return at->second.key;
+    return "";
+  }
+  if (!reads_all_) {
+    view.scan_balances(checked_ledger, move.place("to"), "", [this](auto, const auto&) {
+      reads_all_ = true;
+      revision_.reset();
+      return false;
+    });
+    keep_up(view, now);
+  }
+  const auto at = earliest_.find(move.place("to"));
+  return at != earliest_.end() && at->second.time < *move.time ? at->second.key : "";
+}
+
+std::string MoveCheck::against_others(const record::StateReader& view, const Move& move) const {
+  if (of_others_.empty() || move.is_opening) return "";
+  for (const char* end : {"from", "to"})
+    for (const int days_later : {0, -1, 1}) {
+      const auto at = of_others_.find(move.content(end, days_later));
+      if (at == of_others_.end()) continue;
+      const auto stored = record::find_value(view, checked_ledger, at->second.key);
+      if (!stored) continue;
+      const Move other{*stored};
+      const std::string ours = move.dimension(end, "lot"), theirs = other.dimension(end, "lot");
+      if (other.system != move.system && (ours == theirs || ours == "-" || theirs == "-") &&
+          !is_virtual_location(view, move.dimension(end, "location")))
+        return at->second.key;
+    }
+  return "";
+}
+
+std::string MoveCheck::objection(const record::StateReader& view, const std::string& key,
+                                 const Value& entry, WallTime now) {
+  const Move move{entry};
+  if (!move.time || view.find_record(checked_ledger, key)) return "";
+  keep_up(view, now);
+  if (const std::string other = against_opening(view, move, now); !other.empty())
+    return fmt::format(
+        "the move '{}' is older than the opening stock '{}', which probably includes it. To count "
+        "both, replay the dead letter",
+        move.is_opening ? other : key, move.is_opening ? key : other);
+  if (const std::string other = against_others(view, move); !other.empty())
+    return fmt::format(
+        "another system has probably reported the move '{}' as '{}'. Only one system may report "
+        "the moves of a location. To count both, replay the dead letter",
+        key, other);
+  note(key, move);
+  return "";
+}
+
+}  // namespace mainstay::integration

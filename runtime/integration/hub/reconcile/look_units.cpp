@@ -1,0 +1,126 @@
+// The part of Look that compares balances which are kept in different units.
+#include <algorithm>
+#include <utility>
+
+#include "runtime/integration/hub/reconcile/look.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+std::string dimension_in(const record::Dimensions& dimensions, std::string_view wanted) {
+  for (const auto& [name, value] : dimensions)
+    if (name == wanted) return value;
+  return {};
+}
+
+// Saves parsing the entries of all other items.
+bool may_name_item(std::string_view entry, const std::set<std::string>& items) {
+  constexpr std::string_view field = R"("item":")";
+  for (std::size_t at = entry.find(field); at != entry.npos; at = entry.find(field, at)) {
+    at += field.size();
+    const std::string code{entry.substr(at, entry.find('"', at) - at)};
+    if (items.contains(code) || code.find('\\') != code.npos) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+bool Look::takes_part_at(const record::Dimensions& dimensions) const {
+  json::Value value = json::Value::object();
+  for (const auto& [name, text] : dimensions) value.set(name, json::Value::string(text));
+  return takes_part(value);
+}
+
+std::string Look::family_of(record::Dimensions dimensions) const {
+  if (dimension_in(dimensions, "item").empty() || (dimensions_ && !dimensions_->contains("item")))
+    return "";
+  std::erase_if(dimensions, [](const auto& one) { return one.first == "unit"; });
+  return group_of(dimensions);
+}
+
+Look::Sum& Look::sum_at(const record::Dimensions& dimensions) {
+  const auto [at, is_new] = sums_.try_emplace(group_of(dimensions));
+  Sum& sum = at->second;
+  if (!is_new) return sum;
+  sum.family = family_of(dimensions);
+  sum.item = dimension_in(dimensions, "item");
+  if (!dimensions_ || dimensions_->contains("unit")) sum.unit = dimension_in(dimensions, "unit");
+  return sum;
+}
+
+void Look::position_waits(const record::Dimensions& dimensions) {
+  waiting_.insert(group_of(dimensions));
+  if (std::string family = family_of(dimensions); !family.empty())
+    waiting_families_.insert(std::move(family));
+}
+
+void Look::sum_entries(const record::StateReader& view, const std::set<std::string>& items,
+                       ItemUnits& units, std::map<std::string, DatedAmounts>& families) const {
+  const auto add = [&](const record::Dimensions& end, const Decimal& quantity, WallTime time) {
+    const std::string item = dimension_in(end, "item");
+    const auto family = families.find(family_of(end));
+    if (!items.contains(item) || family == families.end() || !takes_part_at(end)) return;
+    const DatedAmount amount{quantity, dimension_in(end, "unit"), units.period_of(item, time)};
+    if (!add_amount(family->second, amount)) family->second.push_back(amount);
+  };
+  view.scan_records(what_.collection, "", "", [&](std::string_view key, const auto& stored) {
+    if (!may_name_item(stored.value.view(), items)) return true;
+    if (const auto entry = record::parse_entry(*ledger_, key, stored.value.view())) {
+      const WallTime time = fact_time(entry->data, stored);
+      add(entry->from, entry->quantity.negated(), time);
+      add(entry->to, entry->quantity, time);
+    }
+    return true;
+  });
+}
+
+// Leaves one sum, in the unit of the external system. If that names none, it means the base unit.
+Result<void> Look::merge_family(const std::vector<Sums::iterator>& members,
+                                const DatedAmounts& here, ItemUnits& units) {
+  const auto stated =
+      std::ranges::find_if(members, [](const auto& one) { return !one->second.id.empty(); });
+  Sum& sum = (stated == members.end() ? members.front() : *stated)->second;
+  const std::string unit = sum.unit.empty() ? units.base_unit(sum.item) : sum.unit;
+  DatedAmounts there;
+  for (const auto& one : members) there.push_back({one->second.there, one->second.unit});
+  TRY_ASSIGN(const Decimal ours, units.total(sum.item, here, unit));
+  TRY_ASSIGN(const Decimal theirs, units.total(sum.item, there, unit));
+  TRY_ASSIGN(const Decimal rest, ours.minus(theirs));
+  // A conversion can have more digits than the ledger and the external system keep.
+  const Decimal smallest{1, std::max<unsigned>(ledger_->scale, 6)};
+  sum.here = std::max(rest, rest.negated()) < smallest ? theirs : ours;
+  sum.there = theirs;
+  for (const auto& one : members) {
+    sum.revision = std::max(sum.revision, one->second.revision);
+    if (&one->second != &sum) sums_.erase(one);
+  }
+  return {};
+}
+
+void Look::merge_units(const record::StateReader& view) {
+  if (std::ranges::count(ledger_->dimensions, "unit") == 0) return;
+  std::map<std::string, DatedAmounts> here;
+  for (const auto& [group, sum] : sums_)
+    if (sum.here != sum.there && !sum.family.empty()) here.try_emplace(sum.family);
+  ItemUnits units{view, ""};
+  std::map<std::string, std::vector<Sums::iterator>> families;
+  std::set<std::string> changed;
+  for (auto at = sums_.begin(); at != sums_.end(); ++at) {
+    const Sum& sum = at->second;
+    const auto amounts = here.find(sum.family);
+    if (amounts == here.end()) continue;
+    families[sum.family].push_back(at);
+    if (units.has_several_factors(sum.item))
+      changed.insert(sum.item);
+    else
+      amounts->second.insert(amounts->second.end(), sum.parts.begin(), sum.parts.end());
+  }
+  if (!changed.empty()) sum_entries(view, changed, units, here);
+  // Without a factor, each unit stays a discrepancy of its own.
+  for (const auto& [family, members] : families)
+    static_cast<void>(merge_family(members, here[family], units));
+}
+
+}  // namespace mainstay::integration

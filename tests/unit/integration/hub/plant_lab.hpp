@@ -1,0 +1,108 @@
+// The canonical collections in memory, with the example mappings and the answers.
+#pragma once
+
+#include <fstream>
+#include <sstream>
+#include <string>
+
+#include <gmock/gmock.h>
+
+#include "runtime/answers/questions.hpp"
+#include "runtime/base/json_members.hpp"
+#include "tests/unit/integration/hub/source_lab.hpp"
+
+namespace mainstay::integration {
+
+struct PlantLab : SourceTest {
+  PlantLab() {
+    for (const DeclaredCollection& one : canonical_collections())
+      cluster.declare(one.name, one.declaration);
+    definition.exports.clear();
+    for (const char* collection : {"orders", "production_orders"})
+      definition.exports.push_back({collection, lab_mapping(R"({"mapping":"out","version":1,
+          "effects":[{"type":"t","key":"/_record/key","revisions":true,
+                      "document":{"lines":"/lines"}}]})")});
+    put("locations", "wms/A", R"({"location":"A","type":"bin"})");
+  }
+
+  static std::string file_text(const std::string& path) {
+    std::ostringstream text;
+    text << std::ifstream{path}.rdbuf();
+    return text.str();
+  }
+  static std::string merged(const std::string& value, const std::string& fields) {
+    json::Value all = json::parse(value).value();
+    json::merge(all, json::parse("{" + fields + "}").value());
+    return json::to_text(all);
+  }
+  void put(const std::string& collection, const std::string& key, const std::string& value) {
+    cluster.advance(Millis{2'000});
+    cluster.put(collection, key, value);
+  }
+  // The adapter "erp" receives the example's sample, with these fields changed.
+  void receive(const std::string& example, const std::string& fields) {
+    definition.source->types[example] =
+        lab_mapping(file_text("config/examples/adapters/" + example + ".json"));
+    RawMessage message;
+    message.id = std::to_string(counterpart.messages.size());
+    message.version = "1";
+    message.type = example;
+    message.body = merged(file_text("tests/system/examples/samples/" + example + ".json"), fields);
+    give(message);
+    run();
+  }
+  // A negative quantity leaves the bin.
+  void move(int quantity, const std::string& unit, const std::string& data = "") {
+    cluster.advance(Millis{2'000});
+    const std::string ends = quantity < 0
+                                 ? R"("from":{"location":"A"},"to":{"location":"CUSTOMER"})"
+                                 : R"("from":{"location":"SUPPLIER"},"to":{"location":"A"})";
+    const std::string entry = R"({"item":"BOLT","lot":"-","unit":")" + unit + R"(","quantity":)" +
+                              std::to_string(std::abs(quantity)) + "," + ends + R"(,"data":{)" +
+                              data + "}}";
+    const std::string key = "wms/" + std::to_string(cluster.count("stock_moves") + 1);
+    ASSERT_FALSE(cluster
+                     .run(record::single(
+                         record::post_action("stock_moves", key, json::parse(entry).value())))
+                     .refused);
+  }
+  std::string open_letters() const {
+    std::string reasons;
+    scan_open(cluster.state, hub::letters, "erp", [&](auto, const json::Value& row, const auto&) {
+      reasons += text_of(row, "reason") + "\n";
+      return true;
+    });
+    return reasons;
+  }
+
+  // Returns these cells of each row, and then the gaps. Each slice is as short as possible.
+  std::string answer_of(const answers::QuestionPtr& question,
+                        const std::vector<std::string>& cells) {
+    while (!question->advance(cluster.state, 1).value()) continue;
+    answer = json::parse(question->body()).value();
+    std::string all;
+    for (const json::Value& row : json::items_at(answer, "rows"))
+      for (const std::string& pointer : cells)
+        if (const json::Value* cell = json::find(row, pointer)) all += " " + cell->text();
+    for (const json::Value& gap : json::items_at(answer, "gaps"))
+      all += " " + text_of(gap, "code") + ":" + json::items_at(gap, "names").at(0).text();
+    return all.erase(0, 1);
+  }
+  answers::Asker asker() const {
+    return {[this](std::string_view name) { return name != hidden; }};
+  }
+  std::string stock(answers::StockQuery query = {}) {
+    query.ledger = "stock_moves";
+    query.declaration.dimensions = {"item", "lot", "location", "unit"};
+    return answer_of(ask_stock(asker(), query).value(), {"/quantity", "/unit"});
+  }
+  std::string orders(const answers::OrderQuery& query = {}) {
+    return answer_of(ask_orders(asker(), query).value(),
+                     {"/key", "/progress", "/lines/0/shipped", "/lines/1/shipped"});
+  }
+
+  std::string hidden;  // The collection that the token may not read.
+  json::Value answer;
+};
+
+}  // namespace mainstay::integration

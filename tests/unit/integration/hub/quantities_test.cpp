@@ -1,0 +1,346 @@
+// Units, lines and copies, as derived fields, answers, reconciliations and purges see them.
+#include "runtime/integration/hub/purge/purge.hpp"
+#include "tests/unit/integration/hub/plant_lab.hpp"
+#include "tests/unit/integration/hub/reconcile_world.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+using testing::HasSubstr;
+
+struct Quantities : PlantLab {
+  void box(const std::string& size, const std::string& key = "erp/BOLT") {
+    put("items", key,
+        R"({"item":"BOLT","unit":"C62","conversions":[{"unit":"BX","quantity":")" + size + "\"}]}");
+  }
+  // Takes lines such as "BOLT 2 BX NUT 1 EA", and numbers them.
+  static std::string lines(const std::string& words, const std::string& field) {
+    using json::Value;
+    std::istringstream in{words};
+    json::Array all;
+    for (std::string item, quantity, unit; in >> item >> quantity >> unit;)
+      all.push_back(Value::object({{"line", Value::string(std::to_string(all.size() + 1))},
+                                   {"item", Value::string(item)},
+                                   {field, Value::string(quantity)},
+                                   {"unit", Value::string(unit)}}));
+    return R"("lines":)" + json::to_text(Value::array(all));
+  }
+  void order(const std::string& words, const std::string& more = "",
+             const std::string& key = "erp/1") {
+    put("orders", key,
+        merged(R"({"status":"confirmed","customer":"2","order":")" + key.substr(key.find('/') + 1) +
+                   "\"," + lines(words, "quantity") + "}",
+               more));
+  }
+  void ship(const std::string& words, const std::string& more = "",
+            const std::string& key = "wms/S-1") {
+    put("shipments", key,
+        merged(R"({"status":"shipped","order":"1","shipment":")" + key.substr(4) + "\"," +
+                   lines(words, "shipped") + "}",
+               more));
+  }
+  std::string shipped() {
+    export_all();
+    return cluster.text("orders", "erp/1", "/lines/0/shipped");
+  }
+  void job(const std::string& first, const std::string& last) {
+    put("production_orders", "erp/J",
+        R"({"order":"J","item":"BOLT","quantity":"100","unit":"EA",
+        "status":"firm","segments":[{"segment":"10","equipment":")" +
+            first + R"("},
+        {"segment":"20","equipment":")" +
+            last + "\"}]}");
+  }
+  std::string make(const std::string& id, const std::string& fields) {
+    put("production_reports", id,
+        merged(R"({"report":"R","order":"J","good":"100","unit":"EA"})", fields));
+    export_all();
+    return cluster.text("production_orders", "erp/J", "/good");
+  }
+  void expire_history() {
+    std::string cursor;
+    for (const auto& action : save_some_factors(cluster.state, cursor))
+      cluster.run(record::single(action));
+    EXPECT_TRUE(save_some_factors(cluster.state, cursor).empty());
+    const auto revision = cluster.state.counters().revision;
+    cluster.advance(std::chrono::hours{50});
+    while (cluster.state.counters().floor < revision) tenure = cluster.begin("erp");
+  }
+  std::size_t purged_orders(const std::string& key = "") {
+    const auto work = OpenWork::read(cluster.state, {}, {}).value();
+    return plan_purge(cluster.state, work, {.collection = "orders", .key = key})
+        .parts["orders"]
+        .records;
+  }
+};
+
+TEST_F(Quantities, StockMergesUnitsOnlyIfOneIsNegative) {
+  box("12");
+  move(10, "BX");
+  move(3, "EA");
+  EXPECT_EQ(stock(), "10 BX 3 EA");
+  EXPECT_EQ(stock({.in_base_units = true}), "123 C62");
+  move(-30, "C62");
+  EXPECT_EQ(stock(), "93 C62");
+  EXPECT_EQ(stock({.by = {"location"}, .at = "2100-01", .zone = "UTC"}), "93 C62");
+  hidden = "items";
+  EXPECT_EQ(stock(), "10 BX -30 C62 3 EA no_access:items unconverted_units:BOLT");
+}
+
+TEST_F(Quantities, AFactorMustBeKnownAndUndisputed) {
+  move(10, "C62");
+  move(-4, "EA");
+  EXPECT_EQ(stock(), "6 C62");
+  move(1, "BX");
+  EXPECT_THAT(stock(), HasSubstr("unconverted_units:BOLT"));
+  box("12", "BOLT");
+  put("items", "wms/BOLT", R"({"item":"BOLT","unit":"EA"})");
+  EXPECT_EQ(stock(), "18 C62");
+  box("10");
+  EXPECT_THAT(stock(), HasSubstr("unconverted_units:BOLT"));
+}
+
+TEST_F(Quantities, AFactKeepsTheFactorOfItsTime) {
+  order("BOLT 34 EA");
+  ship("BOLT 2 BX");
+  move(2, "BX");
+  box("12");
+  box("10");
+  ship("BOLT 1 BX", "", "wms/S-2");
+  move(1, "BX");
+  move(1, "BX", R"("time":"2020-01-01T10:00:00Z")");
+  move(-4, "EA");
+  for (int round = 0; round < 2; ++round, expire_history()) {
+    EXPECT_EQ(orders(), "erp/1 shipped 34");
+    EXPECT_EQ(stock(), "42 C62");
+    EXPECT_EQ(stock({.at = "2100-01", .zone = "UTC"}), "42 C62");
+  }
+  EXPECT_EQ(shipped(), "34");
+}
+
+TEST_F(Quantities, AMistypedFactorCanBeDropped) {
+  box("120");
+  move(2, "BX");
+  EXPECT_FALSE(drop_factor(cluster.state, "erp/BOLT", {"BX", "120"}));
+  box("12");
+  EXPECT_EQ(stock({.in_base_units = true}), "240 C62");
+  cluster.run(drop_factor(cluster.state, "erp/BOLT", {"BX", "120.0"}).value());
+  box("10");
+  expire_history();
+  EXPECT_EQ(stock({.in_base_units = true}), "24 C62");
+}
+
+TEST_F(Quantities, ALateItemResolvesTheLetterAndThirdsAddUp) {
+  order("BOLT 1 BX");
+  ship("BOLT 4 EA BOLT 4 C62 BOLT 2 PR");
+  EXPECT_EQ(shipped(), "");
+  EXPECT_THAT(open_letters(), HasSubstr("cannot be converted"));
+  box("12");
+  EXPECT_EQ(shipped(), "1");
+  EXPECT_EQ(open_letters(), "");
+}
+
+TEST_F(Quantities, AnUndatedOpeningStockIsAGap) {
+  move(500, "EA", R"("reason":"opening")");
+  move(30, "EA", R"("time":"2020-11-30T09:00:00Z")");
+  EXPECT_EQ(stock({.at = "2020-11", .zone = "UTC"}), "30 EA undated_entries:wms/1");
+  EXPECT_EQ(json::number_at(answer, "undated"), 1U);
+  EXPECT_EQ(stock({.at = "2100-01", .zone = "UTC"}), "530 EA");
+}
+
+TEST_F(Quantities, ADayIsTheSameInEveryZone) {
+  const std::string ends = R"("from_location":{"code":"LOSS"},"to_location":{"code":"A"},)";
+  receive("tryton/erp_stock_move", ends + R"("id":1,"effective_date":"2020-11-30")");
+  receive("tryton/erp_stock_move", ends + R"("id":2,"effective_date":"2020-12-01")");
+  const std::string old = R"("time":"2020-12-01T00:00:00Z","original":{"quantity":"1","unit":"u"})";
+  move(1, "EA", old + R"(,"origin":{"system":"erp","id":"stock.move,3"})");
+  for (const char* zone : {"America/Chicago", "Pacific/Auckland"})
+    EXPECT_EQ(stock({.at = "2020-11", .zone = zone}), "400 C62") << zone;
+  move(1, "EA", old);
+  EXPECT_THAT(stock({.at = "2020-11", .zone = "America/Chicago"}),
+              HasSubstr("ambiguous_days:wms/4"));
+}
+
+TEST_F(Quantities, ALineCountsOnlyForItsItem) {
+  order("PUMP 10 EA VALVE 5 EA NUT 1 EA NUT 1 EA");
+  ship("PUMP 5 EA PUMP 5 EA NUT 1 EA");
+  EXPECT_EQ(orders(), "erp/1 partial 10 0");
+  ship("NUT 1 EA");
+  EXPECT_EQ(orders(), "erp/1 unknown 0 0 unknown_progress:erp/1") << "two lines have the item";
+  ship("BOLT 3 EA");
+  EXPECT_EQ(orders(), "erp/1 partial 3 0") << "the warehouse has its own codes";
+  box("12");
+  EXPECT_EQ(shipped(), "");
+  EXPECT_THAT(open_letters(), HasSubstr("wms/S-1 has item 'BOLT'"));
+  order("PUMP 10 EA", R"("status":"closed")");
+  EXPECT_EQ(orders(), "erp/1 closed 0 uncounted_shipments:erp/1");
+}
+
+TEST_F(Quantities, TheLargerDeliveredQuantityCounts) {
+  order("BOLT 10 EA", R"("status":"partial")");
+  EXPECT_EQ(orders(), "erp/1 unknown 0 unknown_progress:erp/1");
+  order("", R"("lines":[{"line":"1","item":"BOLT","quantity":"10","unit":"EA",
+      "extension":{"shipped":"8"}}])");
+  ship("BOLT 3 EA");
+  EXPECT_EQ(orders(), "erp/1 partial 8");
+  ship("BOLT 9 EA");
+  EXPECT_EQ(orders(), "erp/1 partial 9");
+}
+
+TEST_F(Quantities, OnlyOpenLinesAreOverdue) {
+  order("", R"("requested":"2026-01-20","lines":[
+      {"line":"1","item":"BOLT","quantity":"1","unit":"EA","requested":"2026-01-10"},
+      {"line":"2","item":"NUT","quantity":"1","unit":"EA"}])");
+  EXPECT_EQ(orders({.today = "2026-01-10", .overdue = true}), "");
+  EXPECT_EQ(orders({.today = "2026-01-11", .overdue = true}), "erp/1 unshipped 0 0");
+  ship("BOLT 1 EA");
+  EXPECT_EQ(orders({.today = "2026-01-11", .overdue = true}), "");
+}
+
+TEST_F(Quantities, EqualNumbersAreReportedUnlessTheCustomerDecides) {
+  order("BOLT 5 EA");
+  order("BOLT 5 EA", R"("customer":"3")", "old/1");
+  ship("BOLT 5 EA");
+  EXPECT_EQ(shipped(), "");
+  EXPECT_THAT(open_letters(), HasSubstr("old/1 has the same number"));
+  ship("BOLT 5 EA", R"("customer":"2")");
+  EXPECT_EQ(shipped(), "5");
+  EXPECT_EQ(open_letters(), "");
+  EXPECT_EQ(orders(), "erp/1 shipped 5 old/1 unshipped 0");
+}
+
+TEST_F(Quantities, AReportBelongsToTheStepOfItsMachine) {
+  job("saw", "press");
+  EXPECT_EQ(make("1", R"("machine":"saw","cumulative":true,"state":"finished")"), "0");
+  EXPECT_EQ(make("2", R"("machine":"press","cumulative":true)"), "100");
+  EXPECT_EQ(cluster.value("production_orders", "erp/J")->find("finished"), nullptr);
+  make("3", R"("good":"0","state":"finished")");
+  EXPECT_EQ(open_letters(), "");
+  make("3", R"("segment":"20")");
+  EXPECT_THAT(open_letters(), HasSubstr("3 reports good parts that a machine counter"));
+  job("cutting", "pressing");
+  make("3", R"("good":"0")");
+  EXPECT_THAT(open_letters(), HasSubstr("1 fits no single step"));
+}
+
+TEST_F(Quantities, AShopOrderCountsAndIsPurgedAsItsCopy) {
+  order("PUMP-1 2 EA VALVE-1 10 EA", "", "shop/4711");
+  const std::string copy = R"("reference":"HUB:order/shop/4711","description":)";
+  receive("tryton/erp_order", copy + R"("edited by a clerk")");
+  EXPECT_EQ(orders({.customer = "2"}), "erp/1 unshipped 0 0");
+  EXPECT_EQ(purged_orders(), 0U);
+  ship("PUMP-1 2 EA", R"("order":"4711")");
+  EXPECT_EQ(orders({.key = "shop/4711"}), "shop/4711 partial 2 0");
+  receive("tryton/erp_order", copy + R"("4711","state":"done","modified":"2030-01-01T00:00:00Z")");
+  EXPECT_EQ(orders({.open = true}), "");
+  EXPECT_EQ(purged_orders(), 2U);
+  EXPECT_EQ(purged_orders("erp/1"), 2U);
+  EXPECT_EQ(purged_orders("shop/4711"), 1U);
+  order("PUMP-1 3 EA VALVE-1 10 EA", "", "shop/4711");
+  EXPECT_THAT(orders(), HasSubstr("differing_copies:shop/4711"));
+}
+
+TEST_F(Quantities, AnOldCopyIsKnownByItsOperation) {
+  order("BOLT 5 EA", "", "shop/1");
+  order("BOLT 5 EA", R"("customer_reference":"1")");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0 shop/1 unshipped 0");
+  put(hub::effects, "erp/x", R"({"type":"order","trace":"1","state":"acknowledged",
+      "source":{"in":"orders","key":"shop/1"}})");
+  ship("BOLT 5 EA");
+  EXPECT_EQ(orders(), "erp/1 shipped 5");
+  EXPECT_EQ(shipped(), "5");
+}
+
+TEST_F(Quantities, TheCopyOfAShipmentDoesNotCount) {
+  box("12");
+  order("BOLT 48 EA");
+  ship("BOLT 2 BX");
+  for (const std::string evidence :
+       {R"({"copy_of":"S-1"})", R"({"reference":"HUB:shipment/S-1"})"}) {
+    ship("BOLT 24 C62", R"("extension":)" + evidence, "erp/7");
+    EXPECT_EQ(orders(), "erp/1 partial 24");
+    EXPECT_EQ(shipped(), "24");
+  }
+  ship("BOLT 1 BX");
+  EXPECT_EQ(orders(), "erp/1 partial 12 differing_copies:wms/S-1");
+  ship("BOLT 2 BX", R"("status":"cancelled")");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0 differing_copies:wms/S-1");
+}
+
+TEST_F(Quantities, AnUntouchedOrderIsNotDerivedAgain) {
+  order("BOLT 5 EA", R"("status":"closed")");
+  json::Value read_again = cluster.value("orders", "erp/1").value();
+  ship("OTHER 5 EA");
+  ASSERT_EQ(shipped(), "5");
+  put("items", "erp/OTHER", R"({"item":"OTHER","unit":"EA"})");
+  fill_if_kept(cluster.state, "orders", "erp/1", read_again);
+  put("orders", "erp/1", merged(json::to_text(read_again), R"("extension":{"new":1})"));
+  EXPECT_EQ(shipped(), "5");
+  expire_history();
+  EXPECT_EQ(shipped(), "5");
+  EXPECT_EQ(open_letters(), "");
+}
+
+TEST_F(Quantities, TheExamplesKeepTheirEvidence) {
+  receive("postgres/wms_shipment",
+          R"("shipment":"S","state":"shipped","time":"2020-01-01T09:00:00Z")");
+  receive("postgres/wms_shipment",
+          R"("shipment":"S","state":"delivered","time":"2020-01-02T09:00:00Z")");
+  EXPECT_EQ(cluster.text("shipments", "erp/S", "/status"), "delivered");
+  EXPECT_EQ(cluster.text("shipments", "erp/S", "/shipped_at"), "2020-01-01T09:00:00Z");
+  receive("postgres/wms_move", R"("move":"M","production_order":"J","reverses":"L")");
+  EXPECT_EQ(cluster.text("stock_moves", "erp/M", "/data/production_order"), "J");
+  EXPECT_EQ(cluster.text("stock_moves", "erp/M", "/data/extension/reverses"), "L");
+  receive("http/shopify_order", R"("current_total_price":"199.00")");
+  EXPECT_EQ(cluster.text("orders", "erp/1001", "/total"), "199.00");
+  receive("tryton/erp_item", R"("related":{"units":[{"symbol":"lb","quantity":1},
+      {"symbol":"kg","quantity":4}]})");
+  EXPECT_EQ(cluster.text("items", "erp/PUMP-1", "/conversions/0/quantity"), "4");
+  receive("tryton/erp_order", R"("lines":[{"id":1,"type":"line","quantity":-2,
+      "product":{"code":"BOLT"},"unit":{"symbol":"u"}}])");
+  EXPECT_EQ(orders({.key = "erp/1"}), "erp/1 closed");
+  EXPECT_EQ(cluster.text("orders", "erp/1", "/extension/returns/0/quantity"), "2");
+}
+
+TEST_F(Quantities, SapPurchaseOrdersAndCreditBlocksDoNotShip) {
+  const auto mapping = lab_mapping(file_text("config/examples/adapters/sap/sap_order.json"));
+  const auto status_of = [&](const std::string& fields) {
+    const std::string idoc = merged(R"({"E1EDK01":{"BELNR":"1"}})", fields);
+    const auto mapped =
+        mapping->apply(json::parse(R"({"IDOC":)" + idoc + "}").value(), {"erp", "1", "", ""});
+    return mapped ? text_of(mapped->records.at(0).value, "status") : mapped.error().message;
+  };
+  EXPECT_EQ(status_of(""), "confirmed");
+  EXPECT_EQ(status_of(R"("E1EDK01":{"Z1EDK01":{"CMGST":"B"}})"), "draft");
+  for (const char* sign : {R"("E1EDK01":{"BSART":"NB"})", R"("EDI_DC40":{"RCVPRT":"LI"})",
+                           R"("EDI_DC40":{"MESTYP":"ORDERS","DIRECT":"1"})"})
+    EXPECT_THAT(status_of(sign), HasSubstr("purchase order"));
+}
+
+TEST_F(Quantities, AReconciliationConvertsBalances) {
+  ReconcileDefinition what;
+  what.collection = "stock_moves", what.balances = true, what.where = {{"location", "A"}};
+  what.mapping = std::make_shared<PlainMapping>("stock_moves");
+  const auto differences = [&](const std::string& level) {
+    Counterpart there;
+    there.put("1", "BOLT", merged(R"({"item":"BOLT","location":"A"})", level));
+    cluster.advance(Millis{60'000});
+    const Looked looked = Look{definition, what, there, cluster}.run().value();
+    std::string all;
+    for (const auto& [key, one] : looked.differences)
+      all += key + "=" + one.fields.at(0).here.text();
+    return all;
+  };
+  move(10, "BX");
+  move(-30, "EA");
+  EXPECT_THAT(differences(R"("quantity":90,"unit":"C62")"), HasSubstr("BOLT/A/BX"));
+  for (const char* size : {"12", "10"}) {
+    box(size);
+    EXPECT_EQ(differences(R"("quantity":90,"unit":"C62")"), "");
+    EXPECT_EQ(differences(R"("quantity":90)"), "");
+    EXPECT_EQ(differences(R"("quantity":89,"unit":"C62")"), "BOLT/A/C62=90");
+  }
+}
+
+}  // namespace
+}  // namespace mainstay::integration
