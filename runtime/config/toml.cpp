@@ -213,7 +213,14 @@ json::Value value_of(const toml::node& node) {
 
 Result<json::Value> read_table(const std::string& file_name, const std::string& text) {
   TRY_ASSIGN(const toml::table root, parse(file_name, text));
-  return value_of(root);
+  json::Value value = value_of(root);
+  // The parser sorts keys, but in an adapter's [units] the first match wins.
+  if (const toml::table* units = root["units"].as_table())
+    std::ranges::sort(value.find("units")->members(), {}, [units](const json::Member& row) {
+      const toml::source_position at = units->get(row.first)->source().begin;
+      return std::pair{at.line, at.column};
+    });
+  return value;
 }
 
 }  // namespace mainstay::config

@@ -10,6 +10,7 @@
 #include "runtime/daemon/file_trial.hpp"
 #include "runtime/daemon/mapping_trial.hpp"
 #include "runtime/integration/hub/outbound/export_plan.hpp"
+#include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/text/decoder.hpp"
@@ -116,8 +117,17 @@ class SampleRun {
       version.record.stamp.millis = sys::millis_of(sample_.now);
       message.documents->front() = integration::document_of(version);
     }
-    for (const auto& exported : adapter_.definition.exports)
-      if (exported.collection == sample_.exported) add(message, exported.mapping.get());
+    for (const auto& exported : adapter_.definition.exports) {
+      if (exported.collection != sample_.exported) continue;
+      TriedMessage input = message;
+      if (exported.takes_instruction && input.documents) {
+        Value& document = input.documents->front();
+        document =
+            integration::sample_instruction(exported.collection, document, *exported.mapping);
+        if (document.is(json::Type::null)) input.documents->clear();
+      }
+      add(input, exported.mapping.get());
+    }
     if (failed_.count + passed_.count == 0) return lacks("export of '" + sample_.exported + "'");
     return {};
   }

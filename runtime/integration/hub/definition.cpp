@@ -1,12 +1,15 @@
 #include "runtime/integration/hub/definition.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/definition_table.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/hub/outbound/instructed.hpp"
+#include "runtime/integration/mapping/definition_tables.hpp"
 
 namespace mainstay::integration {
 
@@ -44,6 +47,7 @@ class Parser {
       out_.settings = *settings;
     else
       out_.settings = Value::object();
+    if (const Value* units = top.find("units"); units != nullptr) TRY(parse_units(*units));
     if (const Value* source = top.find("source"); source != nullptr) TRY(parse_source(*source));
     if (const Value* effects = top.find("effects"); effects != nullptr)
       TRY(parse_effects(*effects));
@@ -87,11 +91,24 @@ class Parser {
     if (!value)
       return fail(Errc::invalid_argument,
                   where + ": mapping '" + file + "' is not valid JSON: " + value.error().message);
-    auto parsed = Mapping::parse(*value);
+    auto parsed = parse_mapping(*value, out_.units);
     if (!parsed)
       return fail(Errc::invalid_argument,
                   where + ": mapping '" + file + "': " + parsed.error().message);
     return parsed;
+  }
+
+  Result<void> parse_units(const Value& value) {
+    const auto is_code = [](const json::Member& row) {
+      return row.second.is(Type::string) && !row.second.text().empty();
+    };
+    if (!value.is(Type::object) || !std::ranges::all_of(value.members(), is_code))
+      return fail(Errc::invalid_argument,
+                  "adapter '" + out_.name +
+                      "'.units: expected a unit code for each symbol, such as kg = \"KGM\"");
+    out_.units = value;
+    hashed_ += json::to_text(value);  // The order matters.
+    return {};
   }
 
   Result<void> parse_source(const Value& value) {
@@ -106,6 +123,11 @@ class Parser {
       in.problem("order", "expected \"latest\" or \"strict\"");
     source.inbox_kept =
         in.duration("inbox_kept", source.inbox_kept, Millis{60'000}, Millis{366LL * 86'400'000});
+    if (in.find("look_back") != nullptr) {
+      source.look_back = in.duration("look_back", {}, Millis{1'000}, Millis{30LL * 86'400'000});
+      if (out_.kind != "odbc" && out_.kind != "http" && out_.kind != "tryton")
+        in.problem("look_back", "applies only to the kinds that poll: http, odbc and tryton");
+    }
     const Value* types = in.find("types");
     if (types == nullptr || !types->is(Type::object) || types->members().empty()) {
       in.problem("types", "expected a table such as types = {order = \"order.json\"}");
@@ -154,9 +176,30 @@ class Parser {
     if (!since) in.problem("since", "expected a time such as \"2026-03-01T08:00:00+08:00\"");
     out.since = since.value_or(out.since);
     out.collection = in.text("collection", "", true);
-    const std::string file = in.text("mapping", "", true);
+    const bool is_mapped = in.find("mapping") != nullptr;
+    const std::string file = in.text("mapping", "", is_mapped);
+    const std::string input = in.text("input", is_mapped ? "record" : "instruction");
+    out.takes_instruction = input == "instruction";
+    if (!out.takes_instruction && (input != "record" || !is_mapped))
+      in.problem("input", "expected \"instruction\", or \"record\" together with a mapping");
+    for (auto [name, filter] : {std::pair{"where", &out.where}, {"except", &out.except}}) {
+      *filter = in.filter(name);
+      for (const auto& [pointer, wanted] : *filter)
+        if (!json::check_pointer(pointer))
+          in.problem(name, "'" + pointer + "' is not a valid JSON pointer");
+    }
+    if (!is_mapped && !unmapped_.insert(out.collection).second)
+      in.problem("mapping", "is required for the second export of a collection");
     TRY(in.finish());
-    TRY_ASSIGN(out.mapping, mapping(where + ".mapping", file));
+    out.mapping = whole_instruction_mapping(out.collection, out_.units);
+    if (is_mapped) {
+      TRY_ASSIGN(out.mapping, mapping(where + ".mapping", file));
+    }
+    if (expects_instruction(*out.mapping) && !out.takes_instruction)
+      return fail(Errc::invalid_argument,
+                  where + ": the mapping '" + file +
+                      "' needs input = \"instruction\". If it is an example, also copy 'where' and "
+                      "'except' from the example's definition");
     out_.exports.push_back(std::move(out));
     return {};
   }
@@ -187,6 +230,7 @@ class Parser {
   const ReadFile& read_;
   AdapterDefinition out_;
   std::string hashed_;
+  std::set<std::string> unmapped_;  // The collections that are exported without a mapping.
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 //   kind = "file"                     which adapter; or library = "/path/libmine.so" and its kind
 //   heartbeat = "10s"                 how often each path shows that it works
 //   [settings]                        the adapter's own
+//   [units]                           the external system's symbols for units
 //   [source]                          poll, batch, order, overlap… of what comes in
 //   types = {order = "order.json"}      mapping file a message type
 //   [effects]                         lanes, rate, attempts, backoff, breaker, settle
@@ -39,6 +40,7 @@ struct SourceDefinition {
   SubjectOrder order = SubjectOrder::latest;
   Millis inbox_kept{14LL * 24 * 3600 * 1000};  // how long a message is recognised again
   std::map<std::string, std::shared_ptr<const Mapping>> types;
+  std::optional<Millis> look_back = {};  // If set, the look-back also applies newer data.
 };
 
 struct EffectsDefinition {
@@ -58,7 +60,9 @@ struct EffectsDefinition {
 struct ExportDefinition {
   std::string collection;
   std::shared_ptr<const Mapping> mapping;
-  WallTime since = {};  // Versions that were written earlier are not exported.
+  WallTime since = {};             // Versions that were written earlier are not exported.
+  bool takes_instruction = false;  // See canonical/instruction.hpp.
+  std::vector<std::pair<std::string, std::string>> where = {}, except = {};  // As below.
 };
 
 struct ReconcileDefinition {
@@ -87,8 +91,9 @@ struct AdapterDefinition {
   EffectsDefinition effects;
   std::vector<ExportDefinition> exports;
   std::vector<ReconcileDefinition> reconciles;
-  std::string hash;       // of the definition and its mappings, for people: do the nodes agree?
-  std::string zone = {};  // The zone in which it prefers to run, or "".
+  std::string hash;        // of the definition and its mappings, for people: do the nodes agree?
+  std::string zone = {};   // The zone in which it prefers to run, or "".
+  json::Value units = {};  // A code for each symbol of the external system, or null.
 };
 
 // What a node could run, as the files of its directory say it.

@@ -67,6 +67,13 @@ Result<void> Compiler::read_tables(const Value& tables) {
   return {};
 }
 
+void Compiler::extend_table(const std::string& name, const Value& rows) {
+  const auto own = table(name);
+  Table all = own != nullptr ? *own : Table{};
+  all.insert(rows.members().begin(), rows.members().end());
+  tables_[name] = std::make_shared<const Table>(std::move(all));
+}
+
 std::shared_ptr<const Table> Compiler::table(std::string_view name) const {
   const auto at = tables_.find(name);
   return at == tables_.end() ? nullptr : at->second;

@@ -32,6 +32,8 @@ class Compiler {
   // Errors of all: invalid_argument, with the place in the mapping and what is expected.
 
   Result<void> read_tables(const Value& tables);
+  // Adds the rows that the table lacks.
+  void extend_table(const std::string& name, const Value& rows);
 
   Result<RulePtr> rule(const Value& text, const std::string& place);
   Result<ConditionPtr> condition(const Value& text, const std::string& place);
@@ -46,6 +48,9 @@ class Compiler {
   Result<std::optional<std::uint64_t>> count(const Value& text, std::string_view option,
                                              std::uint64_t most, const std::string& place);
   std::shared_ptr<const Table> table(std::string_view name) const;  // null: there is none
+
+  // The mapping is tried without its definition, so a missing table "symbols" changes no unit.
+  bool is_alone = false;
 
  private:
   Result<EachPath> list(const Value& text, const std::string& place);

@@ -196,7 +196,7 @@ Result<void> check_form(const DateForm& form) {
   return {};
 }
 
-Result<std::string> date_text(std::string_view given, const DateForm& form) {
+Result<std::string> date_text(std::string_view given, const DateForm& form, bool* is_guess) {
   const std::string plain = plain_signs(given);
   const std::string_view text = trimmed(plain);
   const std::string shown = "'" + std::string{given.substr(0, 48)} + "' ";
@@ -210,6 +210,13 @@ Result<std::string> date_text(std::string_view given, const DateForm& form) {
   const std::chrono::sys_seconds moment =
       parts->offset ? std::chrono::sys_seconds{local.time_since_epoch() - *parts->offset}
                     : form.zone->moment_of(local);
+  if (is_guess != nullptr && !parts->offset && parts->has_time &&
+      (!form.as || form.as->has_time())) {
+    const seconds assumed = local.time_since_epoch() - moment.time_since_epoch();
+    const seconds later = form.zone->offset_at(moment + std::chrono::hours{3});
+    *is_guess = form.zone->offset_at(moment) != assumed ||
+                (later != assumed && form.zone->offset_at(moment + assumed - later) == later);
+  }
   seconds offset{0};
   if (form.as)
     offset = form.as_zone ? form.as_zone->offset_at(moment)

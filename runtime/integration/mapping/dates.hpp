@@ -22,7 +22,9 @@ struct DateForm {
 // Errors: invalid_argument: no whole date is read, or there is no way to know the offset.
 Result<void> check_form(const DateForm& form);
 
+// Sets `is_guess` if the result depends on a local time that was repeated or skipped.
 // Errors: invalid_argument. REQUIRES: the form is good.
-Result<std::string> date_text(std::string_view text, const DateForm& form);
+Result<std::string> date_text(std::string_view text, const DateForm& form,
+                              bool* is_guess = nullptr);
 
 }  // namespace mainstay::integration

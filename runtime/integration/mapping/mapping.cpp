@@ -1,13 +1,13 @@
 #include "runtime/integration/mapping/mapping.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
 #include <fmt/format.h>
 
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/integration/mapping/compiler.hpp"
+#include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/integration/mapping/reads.hpp"
 
@@ -50,6 +50,7 @@ struct Output {
 struct Content {
   std::string name;
   std::uint64_t version = 0;
+  bool expects_instruction = false;
   ConditionPtr when;
   std::vector<Output> records;
   std::vector<Output> effects;
@@ -98,10 +99,11 @@ bool reads_write(const Value& rule, bool is_key) {
 
 class Reader {
  public:
-  Result<Content> read(const Value& text) {
+  // `units` is null if there is no definition.
+  Result<Content> read(const Value& text, const Value* units) {
     TRY(check_members(text, "the mapping",
                       {"mapping", "version", "description", "when", "records", "effects", "trace",
-                       "tables", "drop"}));
+                       "tables", "drop", "input"}));
     Content content;
     TRY_ASSIGN(content.name, compiler_.word(text, "mapping", "the mapping"));
     if (content.name.empty())
@@ -116,6 +118,14 @@ class Reader {
       return wrong("description", "expected a string");
     if (const Value* tables = text.find("tables"); tables != nullptr)
       TRY(compiler_.read_tables(*tables));
+    compiler_.is_alone = units == nullptr;
+    if (units != nullptr && units->is(Type::object)) {
+      compiler_.extend_table("units", *units);
+      compiler_.extend_table("symbols", unit_symbols(*units));
+    }
+    content.expects_instruction = text.find("input") != nullptr;
+    if (content.expects_instruction && text_of(text, "input") != "instruction")
+      return wrong("input", "expected \"instruction\"");
     if (const Value* when = text.find("when"); when != nullptr) {
       TRY_ASSIGN(content.when, compiler_.condition(*when, "when"));
     }
@@ -265,67 +275,9 @@ std::size_t depth_of(const Value& value, std::size_t most) {
   return value.is(Type::array) || value.is(Type::object) ? deepest + 1 : 0;
 }
 
-// --- what no rule read ---
-
-class Unread {
- public:
-  Unread(const Content& content, Coverage& coverage) : coverage_{coverage} {
-    for (const auto& steps : content.drop) drops_.push_back(&steps);
-  }
-
-  // Errors: invalid_argument: the document is too large to look at.
-  Result<std::vector<std::string>> of(const Value& root) {
-    for (const auto* steps : drops_) mark(root, *steps, 0);
-    std::string pointer;
-    walk(root, pointer);
-    if (!coverage_.step()) return too_much();
-    return std::move(unread_);
-  }
-
- private:
-  void mark(const Value& at, const std::vector<std::string>& steps, std::size_t next) {
-    if (!coverage_.step()) return;
-    if (next == steps.size()) return coverage_.add(&at);
-    const std::string& step = steps[next];
-    if (at.is(Type::array)) {
-      std::size_t wanted = 0;
-      const auto [rest, error] = std::from_chars(step.data(), step.data() + step.size(), wanted);
-      const bool index = error == std::errc{} && rest == step.data() + step.size();
-      for (std::size_t i = 0; i < at.items().size(); ++i)
-        if (step == "*" || (index && wanted == i)) mark(at.items()[i], steps, next + 1);
-    } else if (at.is(Type::object)) {
-      for (const auto& [name, member] : at.members())
-        if (step == "*" || step == name) mark(member, steps, next + 1);
-    }
-  }
-
-  void walk(const Value& at, std::string& pointer) {
-    if (coverage_.has(&at) || unread_.size() >= limits::mapping_unmapped_max) return;
-    if (!coverage_.step()) return;
-    const std::size_t length = pointer.size();
-    if (at.is(Type::array)) {
-      for (std::size_t i = 0; i < at.items().size(); ++i) {
-        pointer += "/" + std::to_string(i);
-        walk(at.items()[i], pointer);
-        pointer.resize(length);
-      }
-    } else if (at.is(Type::object)) {
-      for (const auto& [name, member] : at.members()) {
-        pointer += json::step_to(name);
-        walk(member, pointer);
-        pointer.resize(length);
-      }
-    } else {
-      unread_.push_back(pointer);
-    }
-  }
-
-  Coverage& coverage_;
-  std::vector<const std::vector<std::string>*> drops_;
-  std::vector<std::string> unread_;
-};
-
 // --- a compiled mapping ---
+
+using RecordPlaces = std::map<std::pair<std::string, std::string>, std::size_t>;
 
 class Compiled final : public Mapping {
  public:
@@ -333,6 +285,7 @@ class Compiled final : public Mapping {
 
   const std::string& name() const override { return content_.name; }
   std::uint64_t version() const override { return content_.version; }
+  bool expects_instruction() const { return content_.expects_instruction; }
 
   Result<Mapped> apply(const Value& document, const MapContext& context) const override {
     Budget budget;
@@ -342,15 +295,21 @@ class Compiled final : public Mapping {
       if (!wanted) return Mapped{};
     }
     Mapped mapped;
+    RecordPlaces places;
     for (const Output& output : content_.records)
-      TRY(each(output, scope, [&](const Scope& at) { return add_record(output, at, mapped); }));
+      TRY(each(output, scope,
+               [&](const Scope& at) { return add_record(output, at, mapped, places); }));
     for (const Output& output : content_.effects)
       TRY(each(output, scope, [&](const Scope& at) { return add_effect(output, at, mapped); }));
     if (content_.trace) {
       TRY_ASSIGN(mapped.trace, text(*content_.trace, scope, true));
     }
-    TRY_ASSIGN(mapped.unmapped, unread(scope));
+    // An instruction says most things in several ways, of which a mapping reads one.
+    if (!content_.expects_instruction) {
+      TRY_ASSIGN(mapped.unmapped, unread(scope));
+    }
     if (budget.steps == 0) return too_much();
+    mapped.guesses = std::move(budget.guesses);
     return mapped;
   }
 
@@ -361,8 +320,34 @@ class Compiled final : public Mapping {
     return distinct(content_.effects, &Output::type);
   }
 
-  Coverage covered(const Scope& scope) const {
-    Coverage coverage;
+  bool drops(const std::vector<std::string>& field) const {
+    return std::ranges::any_of(content_.drop, [&field](const auto& steps) {
+      return steps.size() <= field.size() &&
+             std::equal(steps.begin(), steps.end(), field.begin(),
+                        [](const auto& a, const auto& b) { return a == "*" || a == b; });
+    });
+  }
+
+  Mapped names(const Scope& scope) const {
+    Mapped named;
+    if (content_.trace) named.trace = text(*content_.trace, scope, true).value_or("");
+    if (content_.when && !content_.when->holds(scope).value_or(false)) return named;
+    std::vector<MappedRecord> records;
+    for (const Output& output : content_.records) {
+      const auto read = each(output, scope, [&](const Scope& at) -> Result<void> {
+        TRY_ASSIGN(std::string name, key(output, at));
+        records.push_back({output.operation, output.collection, std::move(name), Value{},
+                           output.sequence ? text(*output.sequence, at, true).value_or("") : "",
+                           output.lists});
+        return {};
+      });
+      if (!read) return named;
+    }
+    named.records = std::move(records);
+    return named;
+  }
+
+  Coverage covered(const Scope& scope, Coverage coverage = {}) const {
     if (content_.when) content_.when->cover(scope, coverage);
     if (content_.trace) content_.trace->cover(scope, coverage);
     for (const Output& output : content_.records) cover(output, scope, coverage);
@@ -404,7 +389,9 @@ class Compiled final : public Mapping {
 
   Result<std::vector<std::string>> unread(const Scope& scope) const {
     Coverage coverage = covered(scope);
-    return Unread{content_, coverage}.of(scope.root);
+    auto pointers = rules::unread_in(scope.root, content_.drop, coverage);
+    if (!coverage.step()) return too_much();
+    return pointers;
   }
 
   // "": nothing is made, where that is allowed.
@@ -443,7 +430,8 @@ class Compiled final : public Mapping {
     return *std::move(value);
   }
 
-  static Result<void> add_record(const Output& output, const Scope& scope, Mapped& mapped) {
+  static Result<void> add_record(const Output& output, const Scope& scope, Mapped& mapped,
+                                 RecordPlaces& places) {
     MappedRecord record;
     record.operation = output.operation;
     record.collection = output.collection;
@@ -459,8 +447,9 @@ class Compiled final : public Mapping {
     if (output.value) {
       TRY_ASSIGN(record.value, value(output, scope));
     }
-    for (const MappedRecord& other : mapped.records) {
-      if (other.collection != record.collection || other.key != record.key) continue;
+    const auto [place, is_new] = places.try_emplace({record.collection, record.key}, places.size());
+    if (!is_new) {
+      const MappedRecord& other = mapped.records[place->second];
       const bool same = other.operation == record.operation && other.value == record.value &&
                         other.sequence == record.sequence;
       if (same) return {};
@@ -468,7 +457,7 @@ class Compiled final : public Mapping {
                                            "/" + record.key + " twice with different content");
     }
     mapped.records.push_back(std::move(record));
-    return check_count(output, scope, mapped);
+    return {};
   }
 
   static Result<void> add_effect(const Output& output, const Scope& scope, Mapped& mapped) {
@@ -492,10 +481,10 @@ class Compiled final : public Mapping {
   }
 
   static Result<void> check_count(const Output& output, const Scope& scope, const Mapped& mapped) {
-    if (mapped.records.size() + mapped.effects.size() <= limits::mapping_outputs_max) return {};
+    if (mapped.effects.size() <= limits::mapping_outputs_max) return {};
     return output.key->refuse(scope, "the document produces more than " +
                                          std::to_string(limits::mapping_outputs_max) +
-                                         " records and outbound operations");
+                                         " outbound operations");
   }
 
   const Content content_;
@@ -504,8 +493,49 @@ class Compiled final : public Mapping {
 }  // namespace
 
 Result<std::shared_ptr<const Mapping>> Mapping::parse(const Value& text) {
-  TRY_ASSIGN(Content content, Reader{}.read(text));
+  TRY_ASSIGN(Content content, Reader{}.read(text, nullptr));
   return std::make_shared<const Compiled>(std::move(content));
+}
+
+bool expects_instruction(const Mapping& mapping) {
+  const auto* compiled = dynamic_cast<const Compiled*>(&mapping);
+  return compiled != nullptr && compiled->expects_instruction();
+}
+
+Result<std::shared_ptr<const Mapping>> parse_mapping(const Value& text, const Value& units) {
+  TRY_ASSIGN(Content content, Reader{}.read(text, &units));
+  return std::make_shared<const Compiled>(std::move(content));
+}
+
+void note_paths(const Mapping& mapping, const Value& document, std::map<std::string, bool>& found) {
+  Budget budget;
+  Coverage coverage;
+  coverage.paths = &found;
+  if (const auto* compiled = dynamic_cast<const Compiled*>(&mapping))
+    compiled->covered({document, MapContext{}, budget, &document}, std::move(coverage));
+}
+
+std::unordered_map<const Value*, char> decimal_points_of(const Mapping& mapping,
+                                                         const Value& document) {
+  std::unordered_map<const Value*, char> points;
+  Coverage coverage;
+  coverage.points = &points;
+  Budget budget;
+  if (const auto* compiled = dynamic_cast<const Compiled*>(&mapping))
+    compiled->covered({document, MapContext{}, budget, &document}, std::move(coverage));
+  return points;
+}
+
+bool is_dropped(const Mapping& mapping, std::string_view field) {
+  const auto* compiled = dynamic_cast<const Compiled*>(&mapping);
+  return compiled != nullptr && json::check_pointer(field) &&
+         compiled->drops(rules::steps_of(field));
+}
+
+Mapped names_in(const Mapping& mapping, const Value& document, const MapContext& context) {
+  const auto* compiled = dynamic_cast<const Compiled*>(&mapping);
+  Budget budget;
+  return compiled == nullptr ? Mapped{} : compiled->names({document, context, budget, &document});
 }
 
 std::function<bool(const Value&)> values_read_by(const Mapping& mapping, const Value& document) {

@@ -64,6 +64,7 @@ struct Mapped {
   // Pointers to scalars of the document that no rule read and none drops on purpose (R9: kept in
   // the raw message, and reported).
   std::vector<std::string> unmapped;
+  std::vector<std::string> guesses = {};  // What the document left ambiguous, for people.
 };
 
 // Immutable, thread-safe.

@@ -62,6 +62,12 @@ class DecimalOf final : public Rule {
   }
   void cover_parts(const Scope& scope, Coverage& coverage) const override {
     value_->cover(scope, coverage);
+    if (coverage.points == nullptr) return;
+    Coverage own;
+    value_->cover(scope, own);
+    const std::optional<Value> input = value_->eval(scope).value_or(std::nullopt);
+    for (const Value* read : own.all())
+      if (input == *read) coverage.points->emplace(read, style_.point);
   }
 
   const RulePtr value_;

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <functional>
+#include <map>
+#include <unordered_map>
 
 #include "runtime/integration/mapping/mapping.hpp"
 
@@ -10,5 +12,20 @@ namespace mainstay::integration {
 // Returns a test of whether a rule or a condition reads a value within `document` as a whole.
 std::function<bool(const json::Value&)> values_read_by(const Mapping& mapping,
                                                        const json::Value& document);
+
+// Adds each path that the mapping copies, and whether it has found a value in any document so far.
+void note_paths(const Mapping& mapping, const json::Value& document,
+                std::map<std::string, bool>& found);
+
+// Returns the decimal mark that $decimal expects in each value of `document` that it reads.
+std::unordered_map<const json::Value*, char> decimal_points_of(const Mapping& mapping,
+                                                               const json::Value& document);
+
+// Whether `drop` lists a field or one of its parents. In `field`, "*" stands for all items.
+bool is_dropped(const Mapping& mapping, std::string_view field);
+
+// Evaluates only the trace and the records' keys and sequences, so it also works for a document
+// whose values are rejected. If any key cannot be read, the result has no records.
+Mapped names_in(const Mapping& mapping, const json::Value& document, const MapContext& context);
 
 }  // namespace mainstay::integration

@@ -119,6 +119,7 @@ Result<Path> Path::parse(std::string_view text) {
   if (text.size() > limits::pointer_bytes_max)
     return fail(Errc::invalid_argument,
                 "a path can have at most " + std::to_string(limits::pointer_bytes_max) + " bytes");
+  path.text_ = text;
   if (text == ".") return path;
   while (text.substr(0, 3) == "../") {
     ++path.up_;

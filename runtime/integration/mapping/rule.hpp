@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -26,6 +28,7 @@ using json::Value;
 struct Budget {
   std::size_t steps = limits::mapping_steps_max;
   std::size_t bytes = limits::mapping_output_bytes_max;
+  std::vector<std::string> guesses = {};  // See Mapped.
 
   void spend(std::size_t more) { steps -= std::min(steps, more); }
 };
@@ -47,16 +50,26 @@ class Coverage {
     if (value != nullptr) read_.insert(value);
   }
   bool has(const Value* value) const { return read_.count(value) != 0; }
+  std::map<std::string, bool>* paths = nullptr;  // If set, see note_paths().
   // False: looking has cost enough.
   bool step() {
     if (steps_ > 0) --steps_;
     return steps_ > 0;
   }
+  const std::unordered_set<const Value*>& all() const { return read_; }
+
+  // If set, it receives the decimal mark of each value that a $decimal rule reads unchanged.
+  std::unordered_map<const Value*, char>* points = nullptr;
 
  private:
   std::unordered_set<const Value*> read_;
   std::size_t steps_ = limits::mapping_steps_max;
 };
+
+// The pointers to the scalars that are neither covered nor dropped. A dropped step "*" is any.
+std::vector<std::string> unread_in(const Value& root,
+                                   const std::vector<std::vector<std::string>>& dropped,
+                                   Coverage& coverage);
 
 using Outcome = Result<std::optional<Value>>;
 
@@ -111,11 +124,12 @@ class Path {
 
   const Value* find(const Scope& scope) const;  // null: not there
   std::string pointer(const Scope& scope) const;
+  const std::string& text() const { return text_; }
 
  private:
   bool absolute_ = false;
   unsigned up_ = 0;
-  std::string pointer_;
+  std::string text_, pointer_;
 
   struct Step {
     std::string name;

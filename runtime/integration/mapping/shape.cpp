@@ -45,7 +45,10 @@ class Copy final : public Rule {
     return *value;
   }
   void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    coverage.add(path_.find(scope));
+    const Value* value = path_.find(scope);
+    coverage.add(value);
+    if (coverage.paths != nullptr && !has_default())
+      (*coverage.paths)[path_.text()] |= value != nullptr;
   }
 
   const Path path_;

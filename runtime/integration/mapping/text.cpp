@@ -138,7 +138,12 @@ class DateOf final : public OfText {
 
  private:
   Outcome of(const Scope& scope, std::string text) const override {
-    auto date = date_text(text, form_);
+    bool is_guess = false;
+    auto date = date_text(text, form_, &is_guess);
+    if (is_guess && scope.budget.guesses.empty())
+      scope.budget.guesses.push_back("the clocks changed around the local time '" +
+                                     text.substr(0, 48) +
+                                     "', so the stored time may be off by an hour");
     if (!date) return refuse(scope, date.error().message);
     return made(*this, scope, *std::move(date));
   }
@@ -218,6 +223,12 @@ Result<RulePtr> build_lookup(Compiler& compiler, const Value& text, const std::s
   TRY_ASSIGN(RulePtr value, argument(compiler, text, "$lookup", place));
   TRY_ASSIGN(std::string name, compiler.word(text, "table", place));
   auto table = compiler.table(name);
+  if (table == nullptr && name == "symbols" && compiler.is_alone)
+    return std::make_unique<TextOf>(std::move(value), false, Case::as_it_is, 0);
+  if (table == nullptr && (name == "symbols" || name == "units"))
+    return wrong(place + ".table",
+                 "expected the name of a lookup table defined in \"tables\". This one can also "
+                 "come from [units] in the adapter's definition");
   if (table == nullptr)
     return wrong(place + ".table", "expected the name of a lookup table defined in \"tables\"");
   return std::make_unique<Lookup>(std::move(value), std::move(name), std::move(table));

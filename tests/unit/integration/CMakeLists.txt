@@ -19,6 +19,10 @@ mainstay_test(hub_inbound_test
 
 mainstay_test(hub_quantities_test SOURCES hub/quantities_test.cpp hub/move_check_test.cpp DEPENDS mainstay_answers mainstay_integration)
 
+mainstay_test(hub_exports_test
+  SOURCES hub/outbound/instruction_export_test.cpp hub/outbound/record_export_test.cpp
+  DEPENDS mainstay_integration mainstay_config)
+
 mainstay_test(hub_purge_test SOURCES hub/purge/purge_test.cpp hub/purge/shrink_test.cpp DEPENDS mainstay_integration)
 
 # A program of its own: it runs beside the other.

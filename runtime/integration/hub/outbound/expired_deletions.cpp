@@ -9,6 +9,7 @@
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::integration {
 
@@ -68,6 +69,18 @@ bool Exporter::find_orphans(const record::StateReader& view) {
 
 void Exporter::report_orphan(const record::StateReader& view, const EffectRow& newest,
                              std::vector<record::Action>& actions) {
+  // A withdrawal is made from the record's last content, which is gone.
+  const std::string name = newest.source_collection + "/" + newest.source_key;
+  if (std::ranges::any_of(definition_.exports, [&newest](const ExportDefinition& one) {
+        return one.takes_instruction && one.collection == newest.source_collection;
+      }))
+    for (record::Action& action : notice_changes(
+             view, tenure_.adapter,
+             {{"expired_deletion", name,
+               name +
+                   " was sent and has been deleted, possibly while the export was stopped. Check "
+                   "that the external system has withdrawn it"}}))
+      actions.push_back(std::move(action));
   // If the newest operation was the deletion, mapping it again gives nothing new.
   const ExporterCounts counts = counts_;
   const auto planned = preview(view, newest.source_collection, newest.source_key,
@@ -78,7 +91,7 @@ void Exporter::report_orphan(const record::StateReader& view, const EffectRow& n
       "the record no longer exists, but the export was stopped for longer than the history lasts, "
       "and has not sent a deletion. Replay this dead letter to send it, or discard the dead letter",
       port_.wall());
-  letter.id = newest.source_collection + "/" + newest.source_key;
+  letter.id = name;
   letter.version = std::to_string(newest.source_version + 1);
   const std::string key = deletion_letter_key(letter);
   if (std::ranges::none_of(planned, shows_unsent_content)) return;

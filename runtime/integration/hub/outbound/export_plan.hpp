@@ -12,6 +12,18 @@
 
 namespace mainstay::integration {
 
+struct Notice;
+
+// Why an export looks at a version.
+enum class ExportCause : std::uint8_t {
+  feed,
+  catch_up,
+  replay,
+  retry,    // Its dead letter waits for an order or an item.
+  review,   // Nothing is sent.
+  preview,  // Nothing is committed.
+};
+
 // The record's value, with its metadata under /_record.
 json::Value document_of(const RecordVersion& version);
 
@@ -33,6 +45,7 @@ struct ExportPlan {
   std::optional<EffectRow> effect(const std::string& key) const;
   // Replaces any planned action for the same row.
   void add(record::Action action) const;
+  void note(const Notice& notice) const;
 
   LetterRow letter(LetterClass kind, std::string reason) const;
 };

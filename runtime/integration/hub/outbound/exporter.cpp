@@ -13,6 +13,7 @@
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
@@ -41,11 +42,27 @@ std::vector<std::string> collections_read(const AdapterDefinition& definition) {
   std::vector<std::string> all;
   for (const ExportDefinition& one : definition.exports) all.push_back(one.collection);
   for (const ExportDefinition& one : definition.exports)
-    if (const auto facts = facts_of(one.collection); !facts.empty()) all.emplace_back(facts);
+    if (const auto facts = facts_of(one.collection); !facts.empty())
+      all.insert(all.end(), {std::string{facts}, "items"});
   std::vector<std::string> once;
   for (std::string& one : all)
     if (std::find(once.begin(), once.end(), one) == once.end()) once.push_back(std::move(one));
   return once;
+}
+
+// Whether instructions depend on this collection.
+bool gives_context(std::string_view collection) {
+  return collection == "orders" || collection == "purchase_orders" || collection == "items" ||
+         collection == "shipments";
+}
+
+// Releases that lack the checks of record_export.cpp drop this field from the position.
+constexpr const char* reviewed_field = "reviewed";
+
+Action as_reviewed(const Action& position) {
+  Value row = json::parse(position.value.view()).value();
+  row.set(reviewed_field, Value::boolean(true));
+  return put_action(position.collection, position.key, row);
 }
 
 }  // namespace
@@ -73,6 +90,9 @@ Result<void> Exporter::load() {
   catching_up_ = !added_.empty();
   catch_up_at_ = 0;
   catch_up_key_.clear();
+  const auto position = find_value(*view, hub::positions, tenure_.adapter + "/feed");
+  review_at_ = position && position->find(reviewed_field) == nullptr ? 0 : read_.size();
+  review_key_.clear();
   letters_.forget();
   loaded_ = true;
   return {};
@@ -88,7 +108,6 @@ void Exporter::park(const ExportPlan& plan, const Error& why, bool may_be_known)
   if (find_action(plan.actions, hub::letters, key) != nullptr) return;
   if (may_be_known && find_value(plan.view, hub::letters, key)) return;
   plan.add(put_action(hub::letters, key, to_value(letter)));
-  ++counts_.parked;
 }
 
 void Exporter::see_letter(std::string_view key, const Value& value) {
@@ -97,6 +116,12 @@ void Exporter::see_letter(std::string_view key, const Value& value) {
     asked_.emplace(key);
   else
     asked_.erase(std::string{key});
+  if (is_waiting_letter(value)) {
+    waiting_.emplace(key);
+    has_new_context_ = true;
+  } else {
+    waiting_.erase(std::string{key});
+  }
 }
 
 // Released letters: the record as it is now is mapped once more, and what follows from its facts is
@@ -108,7 +133,11 @@ Result<Step> Exporter::try_again() {
   {
     TRY_ASSIGN(const auto view, port_.view());
     letters_.keep_up(
-        *view, [this] { asked_.clear(); },
+        *view,
+        [this] {
+          asked_.clear();
+          waiting_.clear();
+        },
         [this](std::string_view key, const Value& value) { see_letter(key, value); });
     if (!definition_.source) command = find_command(*view, tenure_, {"replay"});
     if (!command && return_watch_.is_due(*view, port_.monotonic()))
@@ -128,11 +157,14 @@ Result<Step> Exporter::try_again() {
                              ? Change::After::unknown_version
                              : Change::After::same_version;
       if (const auto record = record_of(*view, key, *letter))
-        plan(*view, {{letter->type, letter->subject, *record}, after}, actions);
+        plan(*view,
+             {{letter->type, letter->subject, *record}, after, false, false, ExportCause::replay},
+             actions);
       if (find_action(actions, hub::letters, key) == nullptr)
         actions.push_back(patch_action(
             hub::letters, key, letter_patch(LetterState::resolved, time_text(port_.wall()))));
     }
+    if (!command && !catching_up_) retry_waiting(*view, actions);
   }
   if (command) return replay_letters(port_, tenure_, *std::move(command));
   TRY_ASSIGN(const Step written, write(std::move(actions), false));
@@ -184,7 +216,7 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
 
 void Exporter::plan(const record::StateReader& view, const Change& change,
                     std::vector<Action>& actions) {
-  ++counts_.changes;
+  if (change.cause != ExportCause::retry && change.cause != ExportCause::review) ++counts_.changes;
   const RecordVersion& version = change.version;
   if (is_purged_at(view, version.collection, version.key, version.record.revision)) return;
   std::optional<RecordVersion> before;
@@ -196,14 +228,37 @@ void Exporter::plan(const record::StateReader& view, const Change& change,
         (change.only_added && std::find(added_.begin(), added_.end(), &exported) == added_.end()))
       continue;
     const ExportPlan plan{view, actions, tenure_.adapter, *exported.mapping, version, port_.wall()};
-    const auto mapped = plan.map(version);
-    if (!mapped) {
-      if (!plan.is_ignored_deletion()) park(plan, mapped.error(), change.may_be_known);
-      continue;
-    }
-    plan_effects(plan, *mapped, change.may_be_known);
-    if (report_reused_keys(plan, *mapped, before, change.may_be_known)) ++counts_.parked;
+    plan_export(plan, exported, change, before);
   }
+}
+
+void Exporter::plan_export(const ExportPlan& plan, const ExportDefinition& exported,
+                           const Change& change, const std::optional<RecordVersion>& before) {
+  const auto send = [&](const ExportPlan& with, const Mapped& mapped) {
+    plan_effects(with, mapped, change.may_be_known);
+  };
+  const ExportChange one{plan,         definition_,         exported, before,
+                         change.cause, change.may_be_known, send};
+  const bool is_review = change.cause == ExportCause::review;
+  const bool is_passed = is_review || (change.cause == ExportCause::catch_up && before);
+  if (change.cause == ExportCause::retry ? !one.is_waiting()
+                                         : is_passed && exported.takes_instruction)
+    return;
+  const std::size_t planned = plan.actions.size();
+  const std::uint64_t intents = counts_.intents;
+  const auto report = exported.takes_instruction ? Result<ExportReport>{export_instruction(one)}
+                                                 : export_record(one);
+  if (report)
+    one.file(*report);
+  else if (!is_review)
+    park(plan, report.error(), change.may_be_known);
+  if (may_reach_other_partners(exported) && (is_review || counts_.intents != intents))
+    just_sent_.emplace(&exported, plan.version.key);
+  for (std::size_t i = planned; i < plan.actions.size(); ++i)
+    if (plan.actions[i].collection == hub::letters &&
+        letter_state_of(json::parse(plan.actions[i].value.view()).value_or(Value{})) ==
+            LetterState::parked)
+      ++counts_.parked;
 }
 
 void Exporter::take(const record::StateReader& view, const Change& change,
@@ -217,7 +272,8 @@ void Exporter::take(const record::StateReader& view, const Change& change,
   add_followers(
       view, version.collection, version.key, version.record,
       [this](std::string_view collection) { return exports(collection); },
-      is_purged ? of_purge : followers);
+      is_purged ? of_purge : followers,
+      change.only_added || change.after == Change::After::same_version);
   followers.references.merge(of_purge.references);
 }
 
@@ -233,16 +289,20 @@ void Exporter::check_late_effect(const record::StateReader& view, const record::
   const auto source = view.find_record(effect->source_collection, effect->source_key);
   // The feed has yet to reach a later version.
   if (!source || source->revision >= seen.commit->revision) return;
-  plan(
-      view,
-      {{effect->source_collection, effect->source_key, *source}, Change::After::same_version, true},
-      actions);
+  plan(view,
+       {{effect->source_collection, effect->source_key, *source},
+        Change::After::same_version,
+        true,
+        false,
+        ExportCause::replay},
+       actions);
 }
 
 Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
   if (with_position)
     actions.push_back(
         put_export_position(tenure_.adapter, cursor_, port_.wall(), definition_.exports));
+  if (with_position && review_at_ == read_.size()) actions.back() = as_reviewed(actions.back());
   if (actions.empty()) return Step::idle;
   // One commit of records may make more intents than one commit can hold. The position goes with
   // the last: intents that are there already are not made again.
@@ -284,12 +344,17 @@ Result<Step> Exporter::step() {
     if (tried != Step::idle) return tried;
     next_look_ = port_.monotonic() + look_every;
   }
+  if (!just_sent_.empty()) {
+    TRY_ASSIGN(const Step compared, compare_partners());
+    if (compared != Step::idle) return compared;
+  }
   if (catching_up_) return catch_up();
   if (port_.monotonic() >= next_heartbeat_) return send_heartbeat();
   if (port_.monotonic() >= next_shrink_) {
     TRY_ASSIGN(const Step shrunk, shrink());
     if (shrunk != Step::idle) return shrunk;
   }
+  if (review_at_ < read_.size() && port_.monotonic() >= next_review_) return review();
   return follow();
 }
 
@@ -339,6 +404,7 @@ Result<Step> Exporter::follow() {
           if (begins && (actions.size() >= commit_actions_max / 2 || looked_at >= changes_max))
             return false;
           ++looked_at;
+          has_new_context_ = has_new_context_ || gives_context(seen.change->collection);
           reached.revision = seen.commit->revision;
           beats = beats || (seen.change->collection == hub::paths && seen.change->key == own_path);
           if (std::find(read_.begin(), read_.end(), seen.change->collection) != read_.end())
@@ -371,6 +437,7 @@ Result<Step> Exporter::follow() {
   TRY_ASSIGN(const Step filled, write_followers(port_, tenure_, followers));
   if (filled != Step::idle) return filled;
   cursor_ = reached;
+  note_progress(path_, port_.wall());  // The next heartbeat stores it.
   // The lanes take it from here.
   if (beats && !path_.next.empty()) {
     path_.sent = std::exchange(path_.next, "");
@@ -387,6 +454,7 @@ Result<Step> Exporter::catch_up() {
   if (catch_up_at_ >= read_.size()) {
     catching_up_ = false;
     added_.clear();
+    has_new_context_ = true;
     return write({}, true);
   }
   const std::string& collection = read_[catch_up_at_];
@@ -415,7 +483,11 @@ Result<Step> Exporter::catch_up() {
           const auto after = is_passed && !only_added ? Change::After::same_version
                                                       : Change::After::unknown_version;
           take(*view,
-               {{collection, std::string{key}, record}, after, has_moved || is_passed, only_added},
+               {{collection, std::string{key}, record},
+                after,
+                has_moved || is_passed,
+                only_added,
+                ExportCause::catch_up},
                actions, followers);
           return true;
         });
@@ -425,6 +497,7 @@ Result<Step> Exporter::catch_up() {
     catch_up_key_ = from;
     return filled;
   }
+  if (note_progress(path_, port_.wall())) actions.push_back(put_path(path_));
   if (whole) {
     ++catch_up_at_;
     catch_up_key_.clear();

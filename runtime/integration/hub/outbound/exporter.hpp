@@ -47,7 +47,7 @@ class Exporter {
                                       const std::string& collection, const std::string& key,
                                       const record::Record& record) {
     std::vector<record::Action> actions;
-    plan(view, {{collection, key, record}}, actions);
+    plan(view, {.version = {collection, key, record}, .cause = ExportCause::preview}, actions);
     return actions;
   }
 
@@ -60,6 +60,7 @@ class Exporter {
     After after = After::previous_version;
     bool may_be_known = false;  // The other region may have handled it already.
     bool only_added = false;    // It is only for the exports that were added.
+    ExportCause cause = ExportCause::feed;
   };
 
   Result<void> load();
@@ -75,6 +76,8 @@ class Exporter {
   Result<Step> shrink();
   void plan(const record::StateReader& view, const Change& change,
             std::vector<record::Action>& actions);
+  void plan_export(const ExportPlan& plan, const ExportDefinition& exported, const Change& change,
+                   const std::optional<RecordVersion>& before);
   bool exports(std::string_view collection) const;
   // Plans its effects, and finds what follows from it in the records that are exported.
   void take(const record::StateReader& view, const Change& change,
@@ -82,6 +85,11 @@ class Exporter {
   void check_late_effect(const record::StateReader& view, const record::ChangeView& seen,
                          std::vector<record::Action>& actions);
   Result<Step> write(std::vector<record::Action> actions, bool with_position);
+
+  // These are in export_review.cpp.
+  void retry_waiting(const record::StateReader& view, std::vector<record::Action>& actions);
+  Result<Step> compare_partners();
+  Result<Step> review();
 
   // These are in expired_deletions.cpp.
   Result<Step> report_expired_deletions();
@@ -116,6 +124,13 @@ class Exporter {
   ReturnWatch return_watch_;
   MonotonicTime next_shrink_{};
   std::string shrink_cursor_;
+  std::set<std::string> waiting_;  // The letters that wait for an order or an item.
+  bool has_new_context_ = false;   // Their causes may have gone since the round of retries began.
+  std::string retried_key_;        // How far that round has come.
+  std::set<std::pair<const ExportDefinition*, std::string>> just_sent_;  // With the record's key.
+  std::size_t review_at_ = 0;  // In read_. At its end, no review is due.
+  std::string review_key_;
+  MonotonicTime next_review_{};
 };
 
 }  // namespace mainstay::integration

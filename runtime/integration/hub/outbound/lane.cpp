@@ -35,6 +35,12 @@ std::optional<Effect> applied_near(const record::StateReader& view, const std::s
                                    const Effect& effect) {
   constexpr std::size_t rows_max = 100;  // for each prefix
   std::optional<EffectRow> latest, shrunk;
+  // Only an operation from before this one's call shows whether objects were removed since then.
+  const std::string sent = text_of(
+      find_value(view, hub::effects, effect_key(adapter, effect.key)).value_or(Value{}), "sent");
+  const auto rank = [&sent](const EffectRow& row) {
+    return std::pair{row.finished <= sent, row.finished};
+  };
   for (std::string prefix = effect_key(adapter, effect.key);
        !latest && prefix.size() > adapter.size(); prefix.pop_back()) {
     std::size_t rows = 0;
@@ -43,8 +49,7 @@ std::optional<Effect> applied_near(const record::StateReader& view, const std::s
       auto row = effect_row(value);
       auto& best = is_shrunk(value) ? shrunk : latest;
       if (row && row->type == effect.type && row->key != effect.key &&
-          text_of(row->receipt, receipt_warning).empty() &&
-          (!best || row->finished > best->finished))
+          text_of(row->receipt, receipt_warning).empty() && (!best || rank(*row) > rank(*best)))
         best = *std::move(row);
       return ++rows < rows_max;
     };
@@ -420,6 +425,7 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
   const MonotonicTime until = std::min(port_.monotonic() + batch_time, begun + call_begins_within);
   bool paced = false;
   std::size_t called = 0;
+  const std::uint64_t finished = counts_.acknowledged;
   for (Waiting* waiting : chosen) {
     const bool looks = waiting->look && !adapter_.traits().idempotent;
     const bool stop = port_.monotonic() >= until || !breaker_.allows(port_.monotonic());
@@ -444,6 +450,8 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
     batch_ = std::max(batch_, std::min(2 * called, batch_max));
   else
     batch_ = std::max<std::size_t>(called, 1);
+  if (counts_.acknowledged > finished && note_progress(path_, port_.wall()))
+    after.push_back({put_path(path_)});
   pause_ = paced ? rate_.wait() : Millis{0};
   if (after.empty()) return paced ? Step::idle : Step::worked;
   TRY_ASSIGN(const Step step, commit_groups(port_, tenure_, std::move(after)));

@@ -85,6 +85,7 @@ class Lane {
     MonotonicTime due{};
     std::uint32_t failures = 0;  // in a row
     bool look = false;           // before it is repeated
+    bool timed_out = false;      // The last call may still be at work.
   };
   // A heartbeat on its way: behind the effects of earlier changes.
   struct Heartbeat {

@@ -4,10 +4,12 @@
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::integration {
 
@@ -33,6 +35,19 @@ Value kept_receipt(Value receipt) {
                         {"bytes", Value::number(text.size())}});
 }
 
+void note_operation(const record::StateReader& view, const EffectRow& row, const char* kind,
+                    const char* detail, std::vector<Action>& after) {
+  for (Action& action : notice_changes(view, row.adapter, {{kind, row.key, detail}}))
+    after.push_back(std::move(action));
+}
+
+// A lookup finds a key, but does not show its content. Reading a lost message again gives the same
+// one-time operations, while a poll may skip the states that the lost revisions had.
+bool may_hide_other_content(const record::StateReader& view, const EffectRow& row) {
+  if (!has_lost_operations(view, row.adapter)) return false;
+  return novelty_of(view, row) == (row.content.empty() ? Novelty::fresh : Novelty::unknown);
+}
+
 }  // namespace
 
 void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
@@ -41,6 +56,14 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
                       waiting.row.attempt};
   auto found = adapter_.lookup(effect);
   const bool was_called = waiting.row.attempt > 0 && waiting.row.state != EffectState::intent;
+  // Asking again cannot help, so an operator decides about an operation that may have been sent.
+  if (!found && found.error().code == Errc::outcome_unknown && definition_.kind == "http") {
+    const bool is_replayed = released_.contains(letter_key(tenure_.adapter, "out", effect.key));
+    call_succeeded();
+    if (was_called || (!is_replayed && is_repetition(waiting)))
+      return park(waiting, LetterClass::conflict, found.error().message, after);
+    found = std::optional<Value>{};
+  }
   if (!found && !was_called) {
     const Errc why = found.error().code;
     if (why == Errc::invalid_argument)
@@ -62,8 +85,21 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
     const auto view = port_.view();
     if (!was_called && view && is_news(**view, waiting.row))
       return number_on(waiting, **found, after);
+    if (!was_called && view && may_hide_other_content(**view, waiting.row))
+      note_operation(
+          **view, waiting.row, "reused_key",
+          "the external system had this operation's key from before the restore or take-over, so "
+          "it was not sent. Check that the external system has the record's content",
+          after);
     return acknowledge(waiting, **found, after);
   }
+  if (waiting.timed_out)
+    if (const auto view = port_.view())
+      note_operation(
+          **view, waiting.row, "repeated_after_timeout",
+          "the call timed out, had no effect within 'settle', and is repeated. If the "
+          "external system has applied it twice, remove the duplicate and increase 'settle'",
+          after);
   waiting.look = false;
   // That it answers questions does not say that it carries anything out.
   if (waiting.failures > 0) waiting.due = port_.monotonic() + backoff_.after(waiting.failures - 1);
@@ -78,7 +114,20 @@ void Lane::call(Waiting& waiting, std::vector<Action>& after) {
   ++counts_.calls;
   const Effect effect{waiting.row.key, waiting.row.type, waiting.row.subject, waiting.row.document,
                       waiting.row.attempt};
-  settle(waiting, adapter_.apply(effect), after);
+  const MonotonicTime deadline = port_.monotonic() + definition_.effects.call_timeout * 9 / 10;
+  const EffectResult result = adapter_.apply(effect);
+  waiting.timed_out = result.verdict == Verdict::unknown && port_.monotonic() >= deadline;
+  const ExchangeFiles* files = waiting.look ? exchange_files_of(adapter_) : nullptr;
+  if (files != nullptr && files->may_repeat(result.receipt) &&
+      (effect.attempt > 1 || is_repetition(waiting))) {
+    const Notice notice{"maybe_repeated", text_of(result.receipt, "file"),
+                        "the file was written again after a failure. If the external system had "
+                        "collected it before, it now has the document twice. Set 'done_directory'"};
+    if (const auto view = port_.view())
+      for (Action& action : notice_changes(**view, tenure_.adapter, {notice}))
+        after.push_back(std::move(action));
+  }
+  settle(waiting, result, after);
 }
 
 void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& after) {

@@ -107,7 +107,7 @@ Mapped map_earlier(const ExportPlan& plan, const std::optional<RecordVersion>& b
 // Returns the keys that cannot be sent, each with its overriding key or "". `reported` is the last
 // such result.
 Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
-                  const std::optional<RecordVersion>& before, const Value& reported) {
+                  const std::function<Mapped()>& map_before, const Value& reported) {
   Value unsent = Value::object();
   std::optional<Mapped> earlier;
   for (const MappedEffect& effect : mapped.effects) {
@@ -117,7 +117,7 @@ Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
     if ((is_own || sent->source_collection.empty()) &&
         covers(plan.view, *sent, plan.version.record))
       continue;
-    if (!earlier) earlier = map_earlier(plan, before);
+    if (!earlier) earlier = map_before();
     const MappedEffect* last = effect_named(*earlier, effect.key);
     if (last != nullptr && last->type == effect.type && last->document == effect.document &&
         reported.find(effect.key) == nullptr)
@@ -135,6 +135,12 @@ Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
 
 bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                         const std::optional<RecordVersion>& before, bool may_be_known) {
+  return report_reused_keys(
+      plan, mapped, [&] { return map_earlier(plan, before); }, may_be_known);
+}
+
+bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
+                        const std::function<Mapped()>& map_before, bool may_be_known) {
   if (mapped.effects.empty() || plan.is_ignored_deletion()) return false;
   const RecordVersion& version = plan.version;
   const std::string key =
@@ -146,7 +152,7 @@ bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
   if (may_be_known && text_of(row, "stamp") >= stamp) return false;
   const bool was_open = is_open(letter_state_of(row).value_or(LetterState::resolved));
   const Value* reported = was_open ? row.find("keys") : nullptr;
-  Value unsent = unsent_keys(plan, mapped, before, reported != nullptr ? *reported : Value{});
+  Value unsent = unsent_keys(plan, mapped, map_before, reported != nullptr ? *reported : Value{});
   const bool is_unsent = !unsent.members().empty();
   if (!is_unsent && !was_open) return false;
   if (is_unsent) {

@@ -3,6 +3,7 @@
 // the external system has the record's content again. Pure.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,6 +17,9 @@ namespace mainstay::integration {
 // difference causes a letter. `may_be_known`: the other region may have judged this version.
 bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                         const std::optional<RecordVersion>& before, bool may_be_known);
+// The same, where `map_before` gives the operations of that version.
+bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
+                        const std::function<Mapped()>& map_before, bool may_be_known);
 
 // Returns the key of an operation that the same mapping has sent with other content, or "".
 std::string outdated_operation(const ExportPlan& plan);

@@ -152,6 +152,12 @@ std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::
 
 }  // namespace
 
+std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::string& key) {
+  const auto series = plan.row(hub::states, revision_series_key(plan, key));
+  const std::uint64_t start = series ? json::number_at(*series, "start") : 1;
+  return plan.effect(revision_key(key, newest_revision(plan, key, start)));
+}
+
 bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row) {
   row.content = content_of(effect.type, effect.document);
   const std::string series_key = revision_series_key(plan, effect.key);

@@ -15,4 +15,7 @@ namespace mainstay::integration {
 // system needs no new revision.
 bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row);
 
+// The newest revision under this key, planned or committed.
+std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::string& key);
+
 }  // namespace mainstay::integration

@@ -9,7 +9,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/doubt.hpp"
-#include "runtime/integration/hub/outbound/export_plan.hpp"
+#include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -52,12 +52,10 @@ std::optional<Value> remade_document(const record::StateReader& view,
   if (!sent.content.empty())
     std::from_chars(sent.key.data() + (sent.key.rfind('/') + 1), sent.key.data() + sent.key.size(),
                     revision);
-  std::vector<record::Action> none;
   for (const ExportDefinition& exported : definition.exports) {
     if (exported.collection != sent.source_collection) continue;
-    const ExportPlan plan{view, none, definition.name, *exported.mapping, *current, {}};
-    const Mapped mapped = plan.map(*current, revision).value_or(Mapped{});
-    for (const MappedEffect& effect : mapped.effects)
+    for (const MappedEffect& effect :
+         possible_operations(view, definition, exported, *current, revision))
       if (has_document(row, effect.document)) return effect.document;
   }
   return std::nullopt;

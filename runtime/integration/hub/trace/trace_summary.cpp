@@ -228,7 +228,8 @@ class TraceReader {
   void compare_with_sent(const AdapterDefinition& exporter, const RecordVersion& version) {
     std::vector<record::Action> none;
     for (const ExportDefinition& exported : exporter.exports) {
-      if (undelivered_ || exported.collection != version.collection) continue;
+      if (undelivered_ || exported.takes_instruction || exported.collection != version.collection)
+        continue;
       const std::string operation = outdated_operation(
           {hub_.view, none, exporter.name, *exported.mapping, version, hub_.now});
       if (operation.empty()) continue;

@@ -251,8 +251,10 @@ TEST(Mapping, IsBounded) {
         run(*mapping(R"({"mapping":"m","version":1,"records":[)" + records + "]}"), list);
     return made ? "made" : made.error().message;
   };
-  EXPECT_THAT(refused(R"({"collection":"c","each":"/l","key":".","value":1})"),
-              HasSubstr("more than 200 records"));
+  EXPECT_EQ(refused(R"({"collection":"c","each":"/l","key":".","value":1})"), "made");
+  const auto sends = mapping(R"({"mapping":"m","version":1,
+      "effects":[{"type":"t","each":"/l","key":".","document":1}]})");
+  EXPECT_THAT(run(*sends, list).error().message, HasSubstr("more than 200 outbound operations"));
   EXPECT_THAT(refused(R"({"collection":"c","key":{"$const":"k"},
                 "value":{"$each":"/l","value":{"$each":"/l","value":"none"}}})"),
               HasSubstr("exceeds the limit of 1000000 evaluation steps"));

@@ -1,0 +1,457 @@
+#include "runtime/integration/canonical/instruction.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/copies.hpp"
+#include "runtime/integration/canonical/related_order.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+namespace {
+
+Result<Decimal> stated_amount(const Value& object, const char* name) {
+  const Value* found = object.find(name);
+  if (found != nullptr && (found->is(Type::string) || found->is(Type::number)))
+    return Decimal::parse(found->text());
+  return fail(Errc::not_found, fmt::format("a line has no field '{}'", name));
+}
+
+bool is_above_zero(const Value& object, const char* name) {
+  return stated_amount(object, name).value_or(Decimal{}) > Decimal{};
+}
+
+Decimal net_ordered(const Value& line, const char* gross = "quantity") {
+  if (text_of(line, "status") == "cancelled") return {};
+  const Decimal ordered = stated_amount(line, gross).value_or(Decimal{});
+  // The schema of purchase orders has no such field.
+  const Value* extension = line.find("cancelled") == nullptr ? line.find("extension") : nullptr;
+  const auto net = ordered.minus(
+      stated_amount(extension != nullptr ? *extension : line, "cancelled").value_or(Decimal{}));
+  return net && *net > Decimal{} && ordered > Decimal{} ? *net : Decimal{};
+}
+
+// The ERP can close an order before the warehouse's shipment arrives. So only an order that it has
+// cut short is withdrawn.
+Due due_of_closed_order(const Value& order) {
+  const json::Array& lines = items_at(order, "lines");
+  const auto has_rest = [](const Value& line) { return is_above_zero(line, "open"); };
+  const auto is_cut = [](const Value& line) {
+    return text_of(line, "status") != "cancelled" && is_above_zero(line, "cancelled");
+  };
+  if (flag_at(order, "derived") && std::ranges::none_of(lines, has_rest)) return Due::change;
+  return std::ranges::any_of(lines, is_cut) ? Due::withdrawal : Due::nothing;
+}
+
+Due due_of_order(const Value& order, const std::string& status, bool is_sale) {
+  const auto is_void = [](const Value& line) { return net_ordered(line).is_zero(); };
+  if (order.find("lines") != nullptr && std::ranges::all_of(items_at(order, "lines"), is_void))
+    return Due::withdrawal;
+  if (status == "confirmed" || status == "released") return Due::start;
+  if (status == "partial") return Due::change;
+  if (status == "closed") return is_sale ? due_of_closed_order(order) : Due::nothing;
+  return status == "exception" && !is_sale ? Due::change : Due::withdrawal;
+}
+
+Due due_of_job(const Value& job, const std::string& status) {
+  if (status != "aborted" && status != "firm" && flag_at(job, "finished")) return Due::nothing;
+  if (flag_at(job, "held")) return Due::withdrawal;
+  if (status == "firm" || status == "dispatched") return Due::start;
+  return status == "running" ? Due::change : Due::withdrawal;
+}
+
+// A JSON object with its unknown fields, whose pointers start at the object.
+struct Assembly {
+  using Need = UnknownField::Need;
+
+  Value value = Value::object();
+  std::vector<UnknownField> unknown = {};
+
+  void set(const char* name, const std::string& text) {
+    if (!text.empty()) value.set(name, Value::string(text));
+  }
+  void lack(const char* name, std::string stand_in, std::string reason, Need need = Need::always) {
+    value.set(name, Value::string(std::move(stand_in)));
+    unknown.push_back({"", name, std::move(reason), need});
+  }
+  void take_fields(const Assembly& other) {
+    for (const auto& [name, field] : other.value.members()) value.set(name, field);
+    unknown.insert(unknown.end(), other.unknown.begin(), other.unknown.end());
+  }
+  void append(const char* list, Assembly item) {
+    json::Array& items = value.find(list)->items();
+    for (UnknownField& field : item.unknown) {
+      field.object = fmt::format("/{}/{}{}", list, items.size(), field.object);
+      unknown.push_back(std::move(field));
+    }
+    items.push_back(std::move(item.value));
+  }
+  void clear_lines() {
+    value.set("lines", Value::array());
+    value.set("order_lines", Value::array());
+  }
+};
+
+class InstructionBuilder {
+ public:
+  InstructionBuilder(const record::StateReader& view, std::string_view collection,
+                     const Fact& record, const InstructionReceiver& receiver)
+      : view_{view},
+        collection_{collection},
+        record_{record},
+        receiver_{receiver},
+        moved_{moved_field(collection)},
+        units_{view, record.key},
+        whole_{record.value} {}
+
+  Instruction build() && {
+    const bool is_wanted = moved_ != nullptr                  ? build_delivery()
+                           : collection_ == "order_responses" ? build_response()
+                                                              : build_other();
+    if (!is_wanted) return {};
+    const Due due = due_of(collection_, moved_ != nullptr ? whole_.value : record_.value);
+    return {due, std::move(whole_.value), std::move(whole_.unknown), std::move(defect_)};
+  }
+
+ private:
+  using Need = UnknownField::Need;
+
+  struct LineTotal {
+    Assembly line;
+    DatedAmounts amounts;
+  };
+  // The share of one order in a shipment or receipt.
+  struct Share {
+    RelatedOrder related;
+    Assembly numbers = {}, header = {}, lists = {};
+    bool is_wanted = false;
+    std::vector<LineTotal> totals = {};
+    std::map<std::string, std::size_t> total_at = {};
+  };
+
+  DatedAmounts amounts_in(const Value& line, const char* name = "quantity") const {
+    return {{stated_amount(line, name).value_or(Decimal{}), text_of(line, "unit"), record_.at}};
+  }
+
+  void convert(Assembly& into, const char* name, const std::string& item,
+               const DatedAmounts& amounts, const std::string& unit, Need need = Need::always) {
+    if (const auto total = units_.total(item, amounts, unit))
+      into.set(name, total->to_string());
+    else if (amounts.size() == 1 && amounts.front().amount.is_zero())
+      into.set(name, "0");
+    else
+      into.lack(name, amounts.front().amount.to_string(), total.error().message, need);
+  }
+
+  void add_base(Assembly& line, const std::string& item, const DatedAmounts& amounts) {
+    const std::string base = units_.base_unit(item);
+    line.set("base_unit", base);
+    if (!base.empty()) return convert(line, "base_quantity", item, amounts, base, Need::by_name);
+    const std::string reason = fmt::format("the item '{}' is unknown", item);
+    line.lack("base_unit", amounts.front().unit, reason, Need::by_name);
+    line.lack("base_quantity", amounts.front().amount.to_string(), reason, Need::by_name);
+  }
+
+  // A receiver that knows no boxes gets pieces.
+  void use_known_unit(Value& line, const std::string& item) {
+    const Value& symbols = receiver_.symbols;
+    if (symbols.is(Type::null) || symbols.find(text_of(line, "unit")) != nullptr) return;
+    const std::string base = units_.base_unit(item);
+    if (symbols.find(base) == nullptr) return;
+    Value converted = line;
+    for (const char* name :
+         {"quantity", "requested", "picked", "shipped", "expected", "received", "put_away"}) {
+      if (line.find(name) == nullptr) continue;
+      const auto total = units_.total(item, amounts_in(line, name), base);
+      if (!total) return;
+      converted.set(name, Value::string(total->to_string()));
+    }
+    converted.set("unit", Value::string(base));
+    line = std::move(converted);
+  }
+
+  void add_ordered_line(const Value& stated) {
+    if (!stated.is(Type::object)) return;
+    Assembly line{stated};
+    const Decimal net = net_ordered(stated);
+    if (text_of(stated, "status") == "cancelled" || !is_above_zero(stated, "quantity"))
+      line.set("cancelled", text_of(stated, "quantity"));
+    line.set("quantity", net.to_string());
+    add_base(line, text_of(stated, "item"), amounts_in(line.value));
+    if (!net.is_zero()) whole_.append("order_lines", line);
+    whole_.append("lines", std::move(line));
+  }
+
+  bool build_other() {
+    const Value& value = record_.value;
+    const bool is_order = collection_ == "orders" || collection_ == "purchase_orders";
+    if (value.find("party") == nullptr)
+      whole_.set("party", text_of(value, party_field(collection_)));
+    if (const Value* system = json::find(value, "/origin/system"); is_order && system != nullptr)
+      whole_.value.set("own_order", Value::boolean(*system == Value::string(receiver_.name)));
+    if (!receiver_.wants(whole_.value, {})) return false;
+    if (is_order && value.find("lines") != nullptr) {
+      whole_.clear_lines();
+      for (const Value& line : items_at(value, "lines")) add_ordered_line(line);
+    }
+    if (collection_ == "stock_moves" || collection_ == "production_orders")
+      add_base(whole_, text_of(value, "item"), amounts_in(value));
+    if (collection_ == "stock_moves") use_known_unit(whole_.value, text_of(value, "item"));
+    return true;
+  }
+
+  // The header of a shared truck must not reach the customer of another order.
+  void address(Assembly& document, const Share& share) const {
+    const std::string named = text_of(record_.value, "order");
+    const std::string party = text_of(share.header.value, "party");
+    const char* field = party_field(collection_);
+    if (named != text_of(share.header.value, "order") &&
+        (!named.empty() || text_of(record_.value, field) != party)) {
+      for (const char* name : {field, "customer_reference", "ship_to", "extension"})
+        document.value.erase(name);
+      document.set(field, party);
+    }
+    document.take_fields(share.header);
+  }
+
+  Share share_of(const std::string& number) const {
+    Share share{{view_, collection_, record_, number, receiver_.name}};
+    const RelatedOrder& related = share.related;
+    if (related.order() != nullptr)
+      share.numbers.set("receiver_order", text_of(related.order()->value, "order"));
+    else
+      share.numbers.lack("receiver_order", number, related.absence(), need_of_order(number));
+    share.numbers.set("customer_order", related.customer_number());
+    share.header = share.numbers;
+    share.header.set("order", number);
+    if (const auto party = related.party())
+      share.header.set("party", *party);
+    else
+      share.header.lack("party", "", party.error().message);
+    if (const auto is_own = related.is_own())
+      share.header.value.set("own_order", Value::boolean(*is_own));
+    else
+      share.header.lack("own_order", "", is_own.error().message);
+    Assembly offered{record_.value};
+    address(offered, share);
+    share.is_wanted = receiver_.wants(offered.value, offered.unknown);
+    share.lists.clear_lines();
+    return share;
+  }
+
+  static Need need_of_order(const std::string& number) {
+    return number.empty() ? Need::by_name : Need::always;
+  }
+
+  bool build_response() {
+    const Share share = share_of(text_of(record_.value, "order"));
+    address(whole_, share);
+    const bool is_refused = text_of(record_.value, "answer") == "refused";
+    whole_.set("outcome", is_refused ? "refused" : "accepted");
+    if (record_.value.find("lines") != nullptr) whole_.value.set("lines", Value::array());
+    for (const Value& stated : items_at(record_.value, "lines")) {
+      if (!stated.is(Type::object)) continue;
+      Assembly line{stated};
+      const bool is_cut = is_above_zero(stated, "cancelled");
+      const Decimal net = net_ordered(stated, "ordered");
+      const bool is_void = is_refused || (is_cut && net.is_zero());
+      if (is_cut && !is_refused) whole_.set("outcome", "changed");
+      line.set("outcome", is_void ? "refused" : is_cut ? "changed" : "accepted");
+      if (!is_void && !net.is_zero()) line.set("quantity", net.to_string());
+      if (const auto ordered = share.related.line_for(stated))
+        line.set("order_line", text_of(**ordered, "line"));
+      whole_.append("lines", std::move(line));
+    }
+    return share.is_wanted;
+  }
+
+  void relate(Assembly& line, const Value& ordered, const DatedAmounts& amounts) {
+    const std::string unit = text_of(ordered, "unit");
+    line.set("order_line", text_of(ordered, "line"));
+    line.set("order_unit", unit);
+    convert(line, "order_quantity", text_of(ordered, "item"), amounts, unit);
+    if (const Value* extension = ordered.find("extension"))
+      line.value.set("order_extension", *extension);
+    const DatedAmounts sent = amounts_in(line.value);
+    const auto meant = units_.total(text_of(ordered, "item"), sent, unit);
+    if (sent.front().amount.is_zero() || (meant && *meant == sent.front().amount)) return;
+    for (const char* name : {"quantity", moved_})
+      line.unknown.push_back({"", name,
+                              fmt::format("the mapping ignores the unit {} of line '{}'",
+                                          sent.front().unit, text_of(line.value, "line")),
+                              Need::without_unit});
+  }
+
+  void leave_unrelated(Assembly& line, const Share& share, const std::string& reason) const {
+    const Fact* order = share.related.order();
+    if (order != nullptr) line.value.erase("order_line");
+    if (!is_above_zero(line.value, "quantity")) return;
+    const Need need = need_of_order(text_of(share.header.value, "order"));
+    line.lack("order_unit", text_of(line.value, "unit"), reason, need);
+    line.lack("order_quantity", text_of(line.value, "quantity"), reason, need);
+    // Without a line, the receiver would have to choose among those with this item.
+    const auto has_item = [&line](const Value& one) {
+      return text_of(one, "item") == text_of(line.value, "item");
+    };
+    if (order != nullptr && collection_ == "shipments" &&
+        std::ranges::any_of(items_at(order->value, "lines"), has_item))
+      line.lack("order_line", "0", reason);
+  }
+
+  static void add_to_total(Share& share, const Value& stated, const Result<const Value*>& ordered,
+                           const DatedAmount& amount) {
+    const Value& source = ordered ? **ordered : stated;
+    const std::string name =
+        text_of(source, source.find("order_line") != nullptr ? "order_line" : "line");
+    const auto [at, is_new] = share.total_at.try_emplace(name, share.totals.size());
+    if (is_new) {
+      Assembly line = share.numbers;
+      line.set("line", name);
+      for (const char* field : {"item", "unit"}) line.set(field, text_of(source, field));
+      share.totals.push_back({std::move(line), {}});
+    }
+    LineTotal& total = share.totals[at->second];
+    total.amounts.push_back(amount);
+    if (ordered) return;
+    for (const char* field : {"line", "quantity"})
+      total.line.unknown.push_back({"", field, ordered.error().message,
+                                    need_of_order(text_of(share.header.value, "order"))});
+  }
+
+  void use_items_of(const Share& share) {
+    const Fact* order = share.related.order();
+    units_.look_at(view_, order != nullptr ? order->key : record_.key);
+  }
+
+  void add_moved_line(Share& share, const Value& stated) {
+    use_items_of(share);
+    Assembly line{stated};
+    line.take_fields(share.numbers);
+    if (const auto quantity = stated_amount(stated, moved_)) {
+      const DatedAmounts amounts = amounts_in(stated, moved_);
+      const auto ordered = share.related.line_for(stated);
+      const std::string item = text_of(ordered ? **ordered : stated, "item");
+      line.set("quantity", quantity->to_string());
+      use_known_unit(line.value, item);
+      if (ordered)
+        relate(line, **ordered, amounts);
+      else
+        leave_unrelated(line, share, ordered.error().message);
+      add_base(line, item, amounts);
+      if (!quantity->is_zero()) add_to_total(share, stated, ordered, amounts.front());
+    }
+    share.lists.append("lines", line);
+    whole_.append("lines", std::move(line));
+  }
+
+  void add_share(Share& share, const std::string& suffix) {
+    use_items_of(share);
+    for (auto& [line, amounts] : share.totals) {
+      const std::string item = text_of(line.value, "item");
+      convert(line, "quantity", item, amounts, text_of(line.value, "unit"));
+      add_base(line, item, amounts);
+      share.lists.append("order_lines", line);
+      whole_.append("order_lines", std::move(line));
+    }
+    Assembly order = share.header;
+    order.value.set("suffix", Value::string(suffix));
+    order.take_fields(share.lists);
+    whole_.append("orders", std::move(order));
+  }
+
+  bool build_delivery() {
+    if (original_of(view_, collection_, record_.key, record_.value)) return false;
+    const json::Array& lines = items_at(record_.value, "lines");
+    std::string first = text_of(record_.value, "order");
+    if (first.empty() && !lines.empty()) first = order_of_line(record_.value, lines.front());
+    std::map<std::string, Share> shares;  // By suffix.
+    if (lines.empty()) shares.emplace("", share_of(first));
+    whole_.clear_lines();
+    whole_.value.set("orders", Value::array());
+    for (const Value& line : lines) {
+      const std::string number = order_of_line(record_.value, line);
+      const std::string suffix = number == first ? "" : "/" + number;
+      if (!shares.contains(suffix)) shares.emplace(suffix, share_of(number));
+      if (Share& share = shares.at(suffix); share.is_wanted && line.is(Type::object))
+        add_moved_line(share, line);
+    }
+    std::erase_if(shares, [](const auto& one) { return !one.second.is_wanted; });
+    if (shares.empty()) return false;
+    address(whole_, shares.begin()->second);
+    const bool is_empty =
+        std::ranges::all_of(shares, [](const auto& one) { return one.second.totals.empty(); });
+    if (is_empty) defect_ = fmt::format("a line has no field '{}'", moved_);
+    for (auto& [suffix, share] : shares)
+      if (is_empty || !share.totals.empty()) add_share(share, suffix);
+    if (collection_ == "shipments") describe_departure();
+    return true;
+  }
+
+  void describe_departure() {
+    if (record_.value.find("shipped_at") == nullptr)
+      whole_.set("shipped_at", text_of(record_.value, "delivered_at"));
+    const std::string number = delivery_number(whole_.value);
+    if (const auto checked = check_requested_lines(view_, whole_.value, receiver_.name))
+      whole_.set("delivery", number);
+    else
+      whole_.lack("delivery", number, checked.error().message, Need::by_name);
+  }
+
+  const record::StateReader& view_;
+  const std::string_view collection_;
+  const Fact& record_;
+  const InstructionReceiver& receiver_;
+  const char* const moved_;
+  ItemUnits units_;
+  Assembly whole_;
+  std::string defect_;
+};
+
+}  // namespace
+
+bool has_left(std::string_view status) {
+  return status == "shipped" || (status == "delivered" && !MUTANT(rule_delivered_has_not_left));
+}
+
+bool is_called_off(const Value& value) {
+  const std::string status = text_of(value, "status");
+  return status == "cancelled" || status == "aborted";
+}
+
+const char* moved_field(std::string_view collection) {
+  if (collection == "shipments") return "shipped";
+  return collection == "receipts" ? "received" : nullptr;
+}
+
+Due due_of(std::string_view collection, const Value& value) {
+  const std::string status = text_of(value, "status");
+  if (collection == "orders" || collection == "purchase_orders")
+    return due_of_order(value, status, collection == "orders");
+  if (collection == "production_orders") return due_of_job(value, status);
+  const char* moved = moved_field(collection);
+  if (moved == nullptr) return Due::start;
+  const json::Array& lines = items_at(value, "lines");
+  const auto is_zero = [moved](const Value& line) {
+    return stated_amount(line, moved).value_or(Decimal{1, 0}).is_zero();
+  };
+  if (!lines.empty() && std::ranges::all_of(lines, is_zero)) return Due::withdrawal;
+  const bool has_moved = has_left(status) || status == "received" || status == "put_away";
+  return has_moved ? Due::start : Due::withdrawal;
+}
+
+Instruction instruction_for(const record::StateReader& view, std::string_view collection,
+                            const Fact& record, const InstructionReceiver& receiver) {
+  if (record.value.is(Type::object))
+    return InstructionBuilder{view, collection, record, receiver}.build();
+  if (!receiver.wants(record.value, {})) return {};
+  return {Due::start, Value::object({{"value", record.value}}), {}, {}};
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,225 @@
+#include "runtime/integration/canonical/related_order.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/canonical/copies.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+Facts records_of_order(const record::StateReader& view, std::string_view collection,
+                       const std::string& number) {
+  Facts found;
+  if (number.empty()) return found;
+  scan_by(view, collection, "order", number, "",
+          [&found](std::string_view key, const Value& value, const record::Record&) {
+            found.push_back({std::string{key}, value});
+            return true;
+          });
+  return found;
+}
+
+// Evidence that fits no candidate rules none out.
+void prefer_orders(Facts& candidates, const std::function<bool(const Fact&)>& fits) {
+  if (candidates.size() > 1 && std::ranges::any_of(candidates, fits))
+    std::erase_if(candidates, std::not_fn(fits));
+}
+
+std::vector<const Value*> lines_with_item(const Value& order, const std::string& item) {
+  std::vector<const Value*> lines;
+  for (const Value& line : items_at(order, "lines"))
+    if (text_of(line, "item") == item) lines.push_back(&line);
+  return lines;
+}
+
+std::string unpadded_line(std::string_view number) {
+  return std::string{number.substr(std::min(number.find_first_not_of('0'), number.size()))};
+}
+
+}  // namespace
+
+const char* party_field(std::string_view collection) {
+  return collection == "purchase_orders" || collection == "receipts" ? "supplier" : "customer";
+}
+
+RelatedOrder::RelatedOrder(const record::StateReader& view, std::string_view collection,
+                           const Fact& document, const std::string& number,
+                           const std::string& receiver)
+    : document_{document.key},
+      number_{number},
+      system_{receiver + "/"},
+      party_field_{party_field(collection)} {
+  // The header of a shared truck describes only the order that it names.
+  const auto is_of_order = [&](const Value& line) {
+    return order_of_line(document.value, line) == number;
+  };
+  const std::string header = text_of(document.value, "order");
+  if (header == number ||
+      (header.empty() && std::ranges::all_of(items_at(document.value, "lines"), is_of_order))) {
+    stated_party_ = text_of(document.value, party_field_);
+    reference_ = text_of(document.value, "customer_reference");
+  }
+  const bool is_purchase = collection == "receipts";
+  choose(view, records_of_order(view, is_purchase ? "purchase_orders" : "orders", number),
+         document.value);
+  if (reference_.empty() && named_) reference_ = text_of(named_->value, "customer_reference");
+  customer_number_ = reference_.empty() ? number : reference_;
+  if (named_ && named_->key.starts_with(system_))
+    own_ = named_;
+  else if (!is_purchase)
+    find_own(view);
+  if (const Fact* matched = named_ ? &*named_ : order())
+    matcher_.emplace(matched->value, document.value, ItemUnits{view, matched->key});
+  else if (collection == "shipments")
+    find_request(view, document);
+}
+
+void RelatedOrder::choose(const record::StateReader& view, Facts candidates,
+                          const Value& document) {
+  prefer_orders(candidates, [this](const Fact& one) {
+    return !stated_party_.empty() && text_of(one.value, party_field_) == stated_party_;
+  });
+  prefer_orders(candidates, [this](const Fact& one) {
+    return !reference_.empty() && text_of(one.value, "customer_reference") == reference_;
+  });
+  // The warehouse knows a copied order only by the number of its copy.
+  prefer_orders(candidates,
+                [&view](const Fact& one) { return !copy_of_order(view, one.key, one.value); });
+  prefer_orders(candidates, [&](const Fact& one) {
+    return std::ranges::any_of(items_at(document, "lines"), [&](const Value& line) {
+      return order_of_line(document, line) == number_ &&
+             !lines_with_item(one.value, text_of(line, "item")).empty();
+    });
+  });
+  if (candidates.size() == 1)
+    named_ = std::move(candidates.front());
+  else if (number_.empty())
+    absence_ = "it names no order";
+  else if (candidates.empty())
+    absence_ = fmt::format("the order '{}' is unknown", number_);
+  else
+    absence_ = fmt::format("several orders have the number '{}'", number_);
+}
+
+void RelatedOrder::find_own(const record::StateReader& view) {
+  auto other = named_ ? original_of(view, "orders", named_->key, named_->value) : std::nullopt;
+  if (other) customer_number_ = text_of(other->value, "order");
+  if (named_ && !other) other = copy_of_order(view, named_->key, named_->value);
+  if (!other) {
+    // Somebody else has entered the customer's order in the ERP.
+    const std::string customer = named_ ? text_of(named_->value, "customer") : stated_party_;
+    Facts referred = records_of_order(view, "orders", reference_);
+    std::erase_if(referred, [&](const Fact& one) {
+      return (named_ && one.key == named_->key) ||
+             (!customer.empty() && text_of(one.value, "customer") != customer);
+    });
+    if (referred.size() == 1) other = std::move(referred.front());
+  }
+  if (other && other->key.starts_with(system_)) own_ = std::move(other);
+}
+
+// The owner of stored goods sends a shipping order instead of a sales order.
+void RelatedOrder::find_request(const record::StateReader& view, const Fact& document) {
+  Facts requests = records_of_order(view, "shipments", number_);
+  std::erase_if(requests, [&document](const Fact& one) {
+    return one.key == document.key || text_of(one.value, "customer").empty() ||
+           json::find(one.value, "/extension/depositor_order") == nullptr;
+  });
+  prefer_orders(requests, [&document](const Fact& one) {
+    return delivery_number(one.value) == delivery_number(document.value);
+  });
+  const auto differs = [&requests](const Fact& one) {
+    return text_of(one.value, "customer") != text_of(requests.front().value, "customer");
+  };
+  if (!requests.empty() && std::ranges::none_of(requests, differs)) request_ = requests.front();
+}
+
+Result<const Value*> RelatedOrder::line_for(const Value& line) const {
+  if (!matcher_) return fail(Errc::not_found, absence_);
+  const auto index = matcher_->match_line(line);
+  if (!index) return fail(Errc::not_found, document_ + " " + index.error().message);
+  const Fact& matched = named_ ? *named_ : *order();
+  const Value* found = &items_at(matched.value, "lines")[*index];
+  if (matched.key == order()->key) return found;
+  // A copy has its own line numbers, but keeps the sequence.
+  const std::string item = text_of(*found, "item");
+  const auto theirs = lines_with_item(matched.value, item);
+  const auto own = lines_with_item(order()->value, item);
+  if (own.size() == 1) return own.front();
+  if (own.size() == theirs.size())
+    return *(own.begin() + (std::ranges::find(theirs, found) - theirs.begin()));
+  return fail(Errc::not_found, fmt::format("the orders {} and {} have different lines for '{}'",
+                                           matched.key, order()->key, item));
+}
+
+Result<void> RelatedOrder::check_party() const {
+  const auto agrees = [this](const std::optional<Fact>& one) {
+    return one && (one->value.find(party_field_) == nullptr ||
+                   text_of(one->value, party_field_) == stated_party_);
+  };
+  if (stated_party_.empty() || order() == nullptr || agrees(named_) || agrees(own_)) return {};
+  return fail(Errc::not_found, fmt::format("the order '{}' belongs to another party", number_));
+}
+
+Result<std::string> RelatedOrder::party() const {
+  TRY(check_party());
+  for (const auto* known : {&own_, &named_})
+    if (*known && (*known)->value.find(party_field_) != nullptr)
+      return text_of((*known)->value, party_field_);
+  if (!stated_party_.empty() || order() != nullptr || number_.empty()) return stated_party_;
+  if (request_) return text_of(request_->value, "customer");
+  return fail(Errc::not_found, absence_);
+}
+
+Result<bool> RelatedOrder::is_own() const {
+  if (own_) TRY(check_party());
+  if (order() != nullptr || number_.empty()) return own_.has_value();
+  if (request_) return request_->key.starts_with(system_);
+  return fail(Errc::not_found, absence_);
+}
+
+std::string delivery_number(const Value& shipment) {
+  const Value* extension = shipment.find("extension");
+  const std::string number = extension != nullptr ? text_of(*extension, "depositor_order") : "";
+  return number.empty() ? text_of(shipment, "shipment") : number;
+}
+
+Result<void> check_requested_lines(const record::StateReader& view, const Value& shipment,
+                                   const std::string& receiver) {
+  const std::string number = delivery_number(shipment);
+  auto request = record::find_value(view, "shipments", receiver + "/" + key_part(number));
+  if (!request)
+    request =
+        record::find_value(view, "shipments", receiver + "/" + key_part(unpadded_line(number)));
+  if (!request) return {};
+  std::set<std::string> items;
+  std::map<std::string, std::string> reported;
+  for (const Value& line : items_at(*request, "lines")) items.insert(text_of(line, "item"));
+  for (const Value& line : items_at(shipment, "lines"))
+    reported.emplace(unpadded_line(text_of(line, "line")), text_of(line, "item"));
+  for (const Value& line : items_at(*request, "lines")) {
+    const auto found = reported.find(unpadded_line(text_of(line, "line")));
+    if (found == reported.end() ||
+        (found->second != text_of(line, "item") && items.contains(found->second)))
+      return fail(Errc::not_found, fmt::format("it does not report line '{}' of the delivery '{}'",
+                                               text_of(line, "line"), number));
+  }
+  return {};
+}
+
+bool is_same_line_number(std::string_view first, std::string_view second) {
+  return unpadded_line(first) == unpadded_line(second);
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,165 @@
+#include "runtime/integration/hub/outbound/export_change.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+bool is_waiting_letter(const Value& row) {
+  return flag_at(row, "waiting") && letter_state_of(row) == LetterState::parked;
+}
+
+bool has_effect_like(const Mapped& mapped, const MappedEffect& effect) {
+  return std::ranges::any_of(mapped.effects, [&effect](const MappedEffect& one) {
+    return one.key == effect.key && one.type == effect.type && one.document == effect.document;
+  });
+}
+
+bool has_effect_key(const Mapped& mapped, const std::string& key) {
+  return std::ranges::find(mapped.effects, key, &MappedEffect::key) != mapped.effects.end();
+}
+
+std::string ExportChange::record_name() const {
+  return plan.version.collection + "/" + plan.version.key;
+}
+
+std::string ExportChange::report_key() const {
+  return letter_key(plan.adapter, "export", record_name() + "@held/" + plan.mapping.name());
+}
+
+Value ExportChange::report_row() const {
+  return plan.row(hub::letters, report_key()).value_or(Value{});
+}
+
+bool ExportChange::has_open_letter() const {
+  return is_open(letter_state_of(report_row()).value_or(LetterState::resolved));
+}
+
+bool ExportChange::is_waiting() const {
+  return is_waiting_letter(report_row());
+}
+
+bool ExportChange::is_replayed() const {
+  if (cause == ExportCause::review) return false;
+  if (cause != ExportCause::preview) return letter_state_of(report_row()) == LetterState::replay;
+  const auto stored = plan.view.find_record(plan.version.collection, plan.version.key);
+  return stored && stored->revision == plan.version.record.revision && has_open_letter();
+}
+
+bool ExportChange::follows_before() const {
+  return before && before->record.revision != plan.version.record.revision && !is_replayed();
+}
+
+std::optional<RecordVersion> ExportChange::last_version(
+    const std::function<bool(const RecordVersion&)>& fits) const {
+  constexpr int versions_max = 100;
+  auto earlier = version_before(plan.view, plan.version);
+  for (int left = follows_before() ? 1 : versions_max; earlier && left > 0; --left) {
+    if (!earlier->record.tombstone && fits(*earlier)) return earlier;
+    earlier = version_before(plan.view, *earlier);
+  }
+  return std::nullopt;
+}
+
+std::optional<EffectRow> ExportChange::operation_of(const MappedEffect& effect) const {
+  auto row = effect.revisions ? newest_operation(plan, effect.key) : plan.effect(effect.key);
+  if (row &&
+      (row->source_collection != plan.version.collection || row->source_key != plan.version.key))
+    row.reset();
+  return row;
+}
+
+bool ExportChange::was_sent(const MappedEffect& effect) const {
+  const auto row = operation_of(effect);
+  return row && (row->state != EffectState::refused ||
+                 (effect.revisions && row->key != effect.key + "/1"));
+}
+
+ExportReport ExportChange::unsent_withdrawal(bool is_new) const {
+  if (MUTANT(rule_cancellation_unreported)) return {};
+  return {
+      is_new || has_open_letter() ? ExportReport::Kind::letter : ExportReport::Kind::notice,
+      fmt::format("{} was sent, but it or a part of it has since been cancelled, deleted or "
+                  "reassigned. The mapping cannot withdraw it. Correct it in the external system",
+                  record_name())};
+}
+
+ExportReport ExportChange::unsent_rest() const {
+  return {ExportReport::Kind::notice,
+          fmt::format("{} was not sent, because its work had begun before the hub saw it. Check "
+                      "that the external system knows the rest",
+                      record_name())};
+}
+
+bool ExportChange::is_remapped() const {
+  if (!before) return false;
+  const auto origin_of = [](const RecordVersion& version) {
+    const Value value = version.value();
+    return value.find("origin") != nullptr ? *value.find("origin") : Value{};
+  };
+  const Value now = origin_of(plan.version), earlier = origin_of(*before);
+  const auto stays = [&](const char* name) {
+    return now.find(name) != nullptr && text_of(now, name) == text_of(earlier, name);
+  };
+  return stays("id") && (stays("version") || stays("sequence")) &&
+         text_of(now, "mapping") != text_of(earlier, "mapping");
+}
+
+bool ExportChange::is_live() const {
+  if (cause != ExportCause::feed) return cause == ExportCause::preview;
+  return !is_remapped() && author_of(plan.view, plan.version) != Author::recovered_message;
+}
+
+void ExportChange::note(const std::string& detail) const {
+  plan.note(
+      {"doubtful_export", fmt::format("{} ({})", record_name(), plan.mapping.name()), detail});
+}
+
+void ExportChange::file(const ExportReport& report) const {
+  using Kind = ExportReport::Kind;
+  Value row = report_row();
+  const LetterState state = letter_state_of(row).value_or(LetterState::resolved);
+  const HlcStamp written = plan.version.record.stamp;
+  const std::string stamp = fmt::format("{:016}.{:010}", written.millis, written.counter);
+  if (may_be_known && text_of(row, "stamp") >= stamp) return;
+  const auto store = [&](LetterState next) {
+    json::merge(row, letter_patch(next, time_text(plan.now)));
+    row.set("stamp", Value::string(stamp));
+    plan.add(put_action(hub::letters, report_key(), row));
+  };
+  if (report.kind == Kind::unchanged) {
+    if (is_open(state) && flag_at(row, "waiting")) return store(LetterState::resolved);
+    if (is_replayed()) store(LetterState::parked);
+    return;
+  }
+  const bool is_known = text_of(row, "reason") == report.reason && cause != ExportCause::preview;
+  if (is_known && (state == LetterState::parked || state == LetterState::discarded)) return;
+  const bool waits = report.kind == Kind::waiting;
+  if (!waits && !(report.kind == Kind::letter && (is_open(state) || is_live()))) {
+    note(report.reason);
+    if (is_open(state)) store(LetterState::resolved);
+    return;
+  }
+  note("");
+  LetterRow letter =
+      plan.letter(waits ? LetterClass::refused : LetterClass::conflict, report.reason);
+  letter.trace = text_of(plan.version.value(), "order");
+  if (is_open(state)) {
+    letter.first = text_of(row, "first");
+    letter.attempts += number_at(row, "attempts");
+  }
+  row = to_value(letter);
+  if (waits) row.set("waiting", Value::boolean(true));
+  store(LetterState::parked);
+}
+
+}  // namespace mainstay::integration

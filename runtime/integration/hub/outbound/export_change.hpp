@@ -1,0 +1,84 @@
+// One version of a record on its way through one export, and the report if something is amiss.
+//
+// Each record and mapping has at most one such report. A change that has just happened gets a dead
+// letter. Anything older gets a notice, so that neither an upgrade nor a resync raises alerts.
+// Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/outbound/export_plan.hpp"
+
+namespace mainstay::integration {
+
+struct ExportReport {
+  enum class Kind : std::uint8_t {
+    none,       // Any earlier report is resolved.
+    unchanged,  // Any earlier report stays.
+    notice,
+    letter,
+    waiting,  // A dead letter that the export retries by itself.
+  };
+  Kind kind = Kind::none;
+  std::string reason = {};
+};
+
+// Whether the row of a dead letter is of the kind `waiting`.
+bool is_waiting_letter(const json::Value& row);
+
+class ExportChange {
+ public:
+  using Send = std::function<void(const ExportPlan&, const Mapped&)>;
+
+  const ExportPlan& plan;
+  const AdapterDefinition& definition;
+  const ExportDefinition& exported;
+  const std::optional<RecordVersion>& before;  // What the export has handled last, if known.
+  ExportCause cause;
+  bool may_be_known;  // The other region may have handled it already.
+  Send send;
+
+  // Whether `before` is the preceding version.
+  bool follows_before() const;
+  // Whether the version comes from the same message as `before`, through another mapping.
+  bool is_remapped() const;
+  bool has_open_letter() const;
+  bool is_waiting() const;
+  // Whether an operator has replayed the report's dead letter.
+  bool is_replayed() const;
+  // The preceding version if it fits. If the export may have skipped some, the newest that fits.
+  std::optional<RecordVersion> last_version(
+      const std::function<bool(const RecordVersion&)>& fits) const;
+
+  // The newest operation that this record has caused under the effect's key.
+  std::optional<EffectRow> operation_of(const MappedEffect& effect) const;
+  // The same, unless an operator has discarded the only one.
+  bool was_sent(const MappedEffect& effect) const;
+
+  std::string record_name() const;
+  ExportReport unsent_withdrawal(bool is_new) const;
+  ExportReport unsent_rest() const;
+  // Plans the rows for the report.
+  void file(const ExportReport& report) const;
+
+ private:
+  std::string report_key() const;
+  json::Value report_row() const;
+  bool is_live() const;
+  void note(const std::string& detail) const;
+};
+
+bool has_effect_like(const Mapped& mapped, const MappedEffect& effect);
+bool has_effect_key(const Mapped& mapped, const std::string& key);
+
+// In instruction_export.cpp and record_export.cpp. Errors: those of the mapping.
+ExportReport export_instruction(const ExportChange& change);
+Result<ExportReport> export_record(const ExportChange& change);
+// Whether an export without a filter may give one partner's documents to another.
+bool may_reach_other_partners(const ExportDefinition& exported);
+void note_other_partners(const ExportChange& change);
+
+}  // namespace mainstay::integration

@@ -1,0 +1,83 @@
+// The part of Exporter that looks at records again although they have not changed.
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/outbound/export_change.hpp"
+#include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/placement/quarantine.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+constexpr std::size_t reviewed_per_step_max = 100;
+constexpr Millis review_pause{100};
+
+}  // namespace
+
+// A round ends before the next begins, so a busy plant cannot starve the last letter.
+void Exporter::retry_waiting(const record::StateReader& view,
+                             std::vector<record::Action>& actions) {
+  if (waiting_.empty() ||
+      placement::find_placement(view, placement::adapters, tenure_.adapter).paused)
+    return;
+  if (retried_key_.empty() && !std::exchange(has_new_context_, false)) return;
+  auto at = waiting_.upper_bound(retried_key_);
+  for (std::size_t count = 0; at != waiting_.end(); ++at) {
+    if (++count > reviewed_per_step_max || actions.size() >= commit_actions_max / 2) break;
+    retried_key_ = *at;
+    const auto letter = find_letter(view, *at);
+    const auto version = letter ? version_at(view, letter->type, letter->subject) : std::nullopt;
+    // The feed brings a later version, and compares it with its predecessor.
+    if (version && version->record.revision <= cursor_.revision)
+      plan(view, {*version, Change::After::unknown_version, false, false, ExportCause::retry},
+           actions);
+  }
+  if (at == waiting_.end()) retried_key_.clear();
+}
+
+// Two exports can plan the same record at once. After the commits, at least one sees the other.
+Result<Step> Exporter::compare_partners() {
+  std::vector<record::Action> actions;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    for (const auto& [exported, key] : std::exchange(just_sent_, {}))
+      if (const auto version = version_at(*view, exported->collection, key)) {
+        const ExportPlan plan{*view, actions, tenure_.adapter, *exported->mapping, *version, {}};
+        note_other_partners(
+            {plan, definition_, *exported, version, ExportCause::review, false, {}});
+      }
+  }
+  return write(std::move(actions), false);
+}
+
+// Checks once what a release without the checks has exported. It writes only notices.
+Result<Step> Exporter::review() {
+  std::vector<record::Action> actions;
+  std::size_t count = 0;
+  std::string reached = review_key_;
+  next_review_ = port_.monotonic() + review_pause;
+  const std::string& collection = read_[review_at_];
+  if (exports(collection) && collection != "stock_moves") {
+    TRY_ASSIGN(const auto view, port_.view());
+    view->scan_records(collection, "", review_key_, [&](std::string_view key, const auto& record) {
+      reached = key;
+      if (!record.tombstone && record.revision <= cursor_.revision)
+        plan(*view,
+             {{collection, reached, record},
+              Change::After::same_version,
+              false,
+              false,
+              ExportCause::review},
+             actions);
+      return ++count < reviewed_per_step_max;
+    });
+  }
+  TRY_ASSIGN(const Step written, write(std::move(actions), false));
+  if (written == Step::ended) return written;
+  review_key_ = count == reviewed_per_step_max ? reached : "";
+  if (!review_key_.empty()) return Step::worked;
+  next_review_ = {};
+  if (++review_at_ < read_.size()) return Step::worked;
+  return write({}, true);
+}
+
+}  // namespace mainstay::integration

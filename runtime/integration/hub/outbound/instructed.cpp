@@ -1,0 +1,228 @@
+#include "runtime/integration/hub/outbound/instructed.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/outbound/export_plan.hpp"
+#include "runtime/integration/hub/reconcile/comparison.hpp"
+#include "runtime/integration/mapping/definition_tables.hpp"
+#include "runtime/integration/mapping/reads.hpp"
+#include "runtime/record/memory_state.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+namespace {
+
+class WholeInstruction final : public Mapping {
+ public:
+  WholeInstruction(std::string collection, const Value& units)
+      : collection_{std::move(collection)}, symbols_{unit_symbols(units)} {}
+
+  const std::string& name() const override { return name_; }
+  std::uint64_t version() const override { return 1; }
+  std::vector<std::string> effect_types() const override { return {collection_}; }
+
+  Result<Mapped> apply(const Value& document, const MapContext& context) const override {
+    const Value* about = document.find("_record");
+    const std::string key = about != nullptr ? text_of(*about, "key") : context.message_id;
+    Value sent = is_order() ? without_derived(collection_, document) : document;
+    for (const char* name : {"_record", "origin"}) sent.erase(name);
+    if (moved_field(collection_) != nullptr) sent.erase("orders");
+    sent.set("revision", Value::number(context.revision.empty() ? "0" : context.revision));
+    TRY(tidy(sent));
+    for (const char* name : {"lines", "order_lines", "inputs"}) {
+      Value* list = sent.find(name);
+      if (list == nullptr || !list->is(Type::array)) continue;
+      if (text_of(sent, "action") == "withdraw") list->items().clear();
+      for (Value& line : list->items())
+        if (line.is(Type::object)) TRY(tidy(line));
+    }
+    Mapped mapped;
+    mapped.trace = text_of(sent, "order");
+    mapped.effects.push_back({collection_, collection_ + "/" + key, key, std::move(sent), true});
+    return mapped;
+  }
+
+ private:
+  bool is_order() const {
+    return collection_ == "orders" || collection_ == "purchase_orders" ||
+           collection_ == "production_orders";
+  }
+
+  // Progress is left out, or each pick would send the order to the warehouse again.
+  Result<void> tidy(Value& object) const {
+    if (moved_field(collection_) != nullptr) object.erase("order_extension");
+    if (is_order()) {
+      for (const char* name : {"status", "shipped", "open", "received"}) object.erase(name);
+      if (Value* more = object.find("extension"); more != nullptr && more->is(Type::object)) {
+        more->erase("shipped");
+        if (more->members().empty()) object.erase("extension");
+      }
+    }
+    if (symbols_.is(Type::null)) return {};
+    for (const std::string_view name : {"unit", "order_unit", "base_unit"}) {
+      const std::string code = text_of(object, name);
+      if (code.empty()) continue;
+      if (const Value* symbol = symbols_.find(code)) {
+        object.set(std::string{name}, *symbol);
+      } else if (name == "base_unit") {
+        object.erase("base_unit");
+        object.erase("base_quantity");
+      } else {
+        return fail(Errc::invalid_argument, fmt::format("[units] has no symbol for {}", code));
+      }
+    }
+    return {};
+  }
+
+  const std::string name_ = "instruction", collection_;
+  const Value symbols_;
+};
+
+bool needs_field(const std::function<bool(const Value&)>& is_read, const Value& document,
+                 const UnknownField& field) {
+  using Need = UnknownField::Need;
+  for (std::string_view at = field.object;; at = at.substr(0, at.rfind('/'))) {
+    if (is_read(*json::find(document, at))) return field.need == Need::always;
+    if (at.empty()) break;
+  }
+  const auto reads = [&, object = json::find(document, field.object)](std::string_view name) {
+    return object->find(name) != nullptr && is_read(*object->find(name));
+  };
+  return reads(field.name) &&
+         !(field.need == Need::without_unit &&
+           (reads("unit") || reads("order_quantity") || reads("base_quantity")));
+}
+
+std::string obstacle_for(const Mapping& mapping, const Instruction& instruction) {
+  if (!instruction.defect.empty() || instruction.unknown.empty()) return instruction.defect;
+  const auto is_read = values_read_by(mapping, instruction.document);
+  for (const UnknownField& field : instruction.unknown)
+    if (needs_field(is_read, instruction.document, field)) return field.reason;
+  return "";
+}
+
+void erase_stand_ins(Instruction& instruction) {
+  for (const UnknownField& field : instruction.unknown)
+    if (field.need != UnknownField::Need::without_unit)
+      const_cast<Value*>(json::find(instruction.document, field.object))->erase(field.name);
+}
+
+std::string collection_of_sample(const Value& sample) {
+  if (const Value* about = sample.find("_record");
+      about != nullptr && about->find("collection") != nullptr)
+    return text_of(*about, "collection");
+  constexpr std::pair<const char*, const char*> signs[] = {{"shipment", "shipments"},
+                                                           {"receipt", "receipts"},
+                                                           {"answer", "order_responses"},
+                                                           {"supplier", "purchase_orders"},
+                                                           {"from", "stock_moves"}};
+  for (const auto& [field, collection] : signs)
+    if (sample.find(field) != nullptr) return collection;
+  if (sample.find("order") == nullptr) return "";
+  return sample.find("item") != nullptr ? "production_orders" : "orders";
+}
+
+}  // namespace
+
+std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& collection,
+                                                         const Value& units) {
+  return std::make_shared<const WholeInstruction>(collection, units);
+}
+
+Instructed::Instructed(const record::StateReader& view, const AdapterDefinition& definition,
+                       const ExportDefinition& exported, const RecordVersion& version)
+    : mapping_{exported.mapping.get()} {
+  Instruction made;
+  if (!version.record.tombstone) {
+    Fact record{version.key, version.value()};
+    record.at = fact_time(record.value, version.record);
+    made = instruction_for(view, version.collection, record,
+                           {definition.name, unit_symbols(definition.units),
+                            [&](const Value& offered, const std::vector<UnknownField>& unknown) {
+                              return wants(exported, offered, unknown);
+                            }});
+  }
+  if (obstacle_.empty()) obstacle_ = obstacle_for(*mapping_, made);
+  if (obstacle_.empty()) erase_stand_ins(made);
+  instruction_ = std::make_shared<const Instruction>(std::move(made));
+}
+
+// A condition on an unknown field is undecided, unless another condition already fails.
+bool Instructed::wants(const ExportDefinition& exported, const Value& offered,
+                       const std::vector<UnknownField>& unknown) {
+  if (MUTANT(rule_route_ignored)) return true;
+  Where where = exported.where, except = exported.except;
+  const auto drop = [](Where& filter, const std::string& name) {
+    return std::erase_if(filter, [&name](const auto& one) { return one.first == "/" + name; });
+  };
+  std::string undecided;
+  for (const UnknownField& field : unknown)
+    if (drop(where, field.name) + drop(except, field.name) != 0) undecided = field.reason;
+  const bool is_anonymous = offered.find("party") == nullptr && drop(where, "party") != 0;
+  if (!takes_part(offered, where, except)) return false;
+  lacks_party_ = lacks_party_ || is_anonymous;
+  if (!is_anonymous && !undecided.empty()) obstacle_ = undecided;
+  return !is_anonymous;
+}
+
+Instructed Instructed::with_action(const char* action) const {
+  Instructed copy = *this;
+  copy.action_ = action;
+  return copy;
+}
+
+Result<Mapped> Instructed::apply(const Value& document, const MapContext& context) const {
+  const bool is_first = context.revision == "1";
+  if (!is_selected() || (action_ == nullptr && is_first && due() != Due::start)) return Mapped{};
+  const char* by_revision = is_first || context.revision == "0" ? "new" : "change";
+  Value input = instruction_->document;
+  input.set("action", Value::string(action_ != nullptr ? action_ : by_revision));
+  if (const Value* about = document.find("_record")) input.set("_record", *about);
+  return mapping_->apply(input, context);
+}
+
+std::vector<MappedEffect> possible_operations(const record::StateReader& view,
+                                              const AdapterDefinition& definition,
+                                              const ExportDefinition& exported,
+                                              const RecordVersion& version,
+                                              std::uint64_t revision) {
+  std::vector<record::Action> none;
+  const auto effects_of = [&](const Mapping& mapping) {
+    const ExportPlan plan{view, none, definition.name, mapping, version, {}};
+    return plan.map(version, revision).value_or(Mapped{}).effects;
+  };
+  if (!exported.takes_instruction) return effects_of(*exported.mapping);
+  const Instructed now{view, definition, exported, version};
+  if (!now.is_selected()) {
+    const RecordVersion last = version_before(view, version).value_or(version);
+    return effects_of(Instructed{view, definition, exported, last}.with_action("withdraw"));
+  }
+  return effects_of(now.with_action(now.due() == Due::withdrawal ? "withdraw"
+                                    : revision > 1               ? "change"
+                                                                 : "new"));
+}
+
+Value sample_instruction(std::string collection, const Value& sample, const Mapping& mapping) {
+  if (sample.find("action") != nullptr) return sample;
+  if (collection.empty()) collection = collection_of_sample(sample);
+  Instruction made = instruction_for(record::MemoryState{}, collection, {"", sample},
+                                     {"", {}, [](const auto&...) { return true; }});
+  if (made.due == Due::nothing || (made.due == Due::start && !made.defect.empty())) return {};
+  made.document.set("action", Value::string(made.due == Due::start ? "new" : "change"));
+  if (made.due == Due::withdrawal) {
+    made.document.set("action", Value::string("withdraw"));
+    const auto is_read = values_read_by(mapping, made.document);
+    if (!is_read(made.document) && !is_read(*made.document.find("action"))) return {};
+  }
+  return std::move(made.document);
+}
+
+}  // namespace mainstay::integration

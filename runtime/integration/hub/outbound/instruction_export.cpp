@@ -1,0 +1,232 @@
+// An export with input = "instruction". It compares each version with the previous one under the
+// current mapping, so that replacing the mapping sends nothing again.
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/export_change.hpp"
+#include "runtime/integration/hub/outbound/instructed.hpp"
+#include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/integration/hub/regions.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+class InstructionExport {
+ public:
+  explicit InstructionExport(const ExportChange& change)
+      : change_{change},
+        plan_{change.plan},
+        is_delivery_{moved_field(plan_.version.collection) != nullptr},
+        now_{draft_of(plan_.version)} {
+    if (change.follows_before()) previous_ = draft_of(*change.before);
+  }
+
+  ExportReport run() const {
+    if (!now_.mapping.is_selected()) return leave();
+    if (now_.mapping.due() == Due::nothing) return {};
+    return now_.mapping.due() == Due::withdrawal ? stop() : deliver();
+  }
+
+ private:
+  using Kind = ExportReport::Kind;
+
+  // What one version gives with the action "new".
+  struct Draft {
+    Instructed mapping;
+    Mapped mapped;
+    std::string obstacle;
+
+    std::string status() const { return text_of(mapping.document(), "status"); }
+    bool is_active() const { return mapping.due() == Due::start || mapping.due() == Due::change; }
+  };
+
+  ExportPlan plan_with(const Mapping& mapping) const {
+    return {plan_.view, plan_.actions, plan_.adapter, mapping, plan_.version, plan_.now};
+  }
+  Result<Mapped> map(const Mapping& mapping) const { return plan_with(mapping).map(plan_.version); }
+
+  Draft draft_of(const RecordVersion& version) const {
+    Draft draft{{plan_.view, change_.definition, change_.exported, version}, {}, {}};
+    auto mapped = map(draft.mapping);
+    // A mapping that does not want the record needs nothing.
+    if (!mapped || !mapped->effects.empty()) draft.obstacle = draft.mapping.obstacle();
+    if (mapped)
+      draft.mapped = *std::move(mapped);
+    else if (draft.obstacle.empty())
+      draft.obstacle = mapped.error().message;
+    return draft;
+  }
+
+  // A restore may have lost the operation that announced the record.
+  bool may_be_lost(const MappedEffect& effect) const {
+    if (!effect.revisions || !has_lost_operations(plan_.view, plan_.adapter)) return false;
+    const bool is_verifying = doubt_of(plan_.view, plan_.adapter).has_value();
+    const bool is_off = is_called_off(now_.mapping.document());
+    return is_delivery_ ? is_off && is_verifying : is_off || is_verifying;
+  }
+
+  // Withdraws what the draft has sent, except for the keys in `kept`. Returns nothing if there is
+  // nothing to withdraw. An operation without revisions is never repeated or reversed.
+  std::optional<ExportReport> withdraw(const Draft& draft, const Mapped& kept = {}) const {
+    Mapped gone = draft.mapped;
+    std::erase_if(gone.effects, [&](const MappedEffect& one) {
+      return has_effect_key(kept, one.key) || !(change_.was_sent(one) || may_be_lost(one));
+    });
+    if (gone.effects.empty()) return std::nullopt;
+    const Instructed withdrawing = draft.mapping.with_action("withdraw");
+    const Mapped changed = map(draft.mapping.with_action("change")).value_or(Mapped{});
+    Mapped told = map(withdrawing).value_or(Mapped{});
+    std::erase_if(told.effects, [&](const MappedEffect& one) {
+      if (has_effect_like(draft.mapped, one) || has_effect_like(changed, one)) return true;
+      if (!has_effect_key(draft.mapped, one.key)) return !kept.effects.empty();
+      return !one.revisions || !has_effect_key(gone, one.key);
+    });
+    if (told.effects.empty() && has_operations(gone))
+      return change_.unsent_withdrawal(!plan_.version.record.tombstone || is_delivery_ ||
+                                       plan_.version.collection.ends_with("orders"));
+    change_.send(plan_with(withdrawing), told);
+    return ExportReport{};
+  }
+
+  // The receiver sees only the content that was meant for it.
+  std::optional<ExportReport> withdraw_earlier(const Mapped& kept = {}) const {
+    std::optional<Draft> last;
+    const auto is_usable = [&](const RecordVersion& version) {
+      last = previous_ ? *previous_ : draft_of(version);
+      return !last->mapped.effects.empty();
+    };
+    if (!change_.last_version(is_usable) || last->status() == "closed" ||
+        last->mapping.due() == Due::nothing || (previous_ && !last->is_active()))
+      return std::nullopt;
+    return withdraw(*last, kept);
+  }
+
+  ExportReport leave() const {
+    if (auto report = withdraw_earlier()) return *std::move(report);
+    if (!now_.mapping.lacks_party() || (change_.has_open_letter() && !change_.is_waiting()) ||
+        due_of(plan_.version.collection, plan_.version.value()) != Due::start)
+      return {Kind::unchanged};
+    return {Kind::notice, fmt::format("{} was not sent, because it names no customer or supplier",
+                                      change_.record_name())};
+  }
+
+  ExportReport stop() const {
+    if (previous_ && previous_->mapping.due() == Due::withdrawal &&
+        previous_->status() == now_.status())
+      return {Kind::unchanged};
+    // A cancellation may come without its lines.
+    const auto own = withdraw(now_);
+    if (!own) return withdraw_earlier().value_or(ExportReport{Kind::unchanged});
+    const bool was_shared =
+        previous_ && items_at(previous_->mapping.document(), "orders").size() > 1;
+    return was_shared ? withdraw_earlier(now_.mapped).value_or(*own) : *own;
+  }
+
+  bool has_operations(const Mapped& mapped) const {
+    return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
+      return change_.operation_of(one).has_value();
+    });
+  }
+
+  bool has_same_lines() const {
+    return previous_ && items_at(previous_->mapping.document(), "lines") ==
+                            items_at(now_.mapping.document(), "lines");
+  }
+
+  // Whether the previous version has asked for the same. The arrival of a shipment changes its
+  // times, but is no news for a receiver that wants its departure.
+  bool is_repetition() const {
+    if (!previous_ || !previous_->is_active() || change_.is_waiting() ||
+        now_.mapped.effects.empty() || previous_->obstacle != now_.obstacle ||
+        previous_->mapped.effects.size() != now_.mapped.effects.size())
+      return false;
+    const bool has_arrived = now_.status() == "delivered" && has_same_lines();
+    return std::ranges::all_of(now_.mapped.effects, [&](const MappedEffect& one) {
+      return has_effect_like(previous_->mapped, one) ||
+             (has_arrived && !one.revisions && has_effect_key(previous_->mapped, one.key));
+    });
+  }
+
+  // A step must not follow the later steps of its posting, such as a new line the invoice.
+  bool has_late_step() const {
+    std::set<std::string> subjects;
+    for (const MappedEffect& effect : now_.mapped.effects) {
+      if (effect.revisions) continue;
+      const auto sent = change_.operation_of(effect);
+      if (!sent) subjects.insert(effect.subject);
+      if (sent && subjects.contains(effect.subject) &&
+          !covers(plan_.view, *sent, plan_.version.record))
+        return true;
+    }
+    return false;
+  }
+
+  // Only a revision that was discarded or lost can be due again.
+  ExportReport repeat() const {
+    Mapped again = now_.mapped;
+    bool is_whole = true;
+    std::erase_if(again.effects, [&](const MappedEffect& one) {
+      const auto sent = change_.operation_of(one);
+      is_whole = is_whole && sent;
+      return !sent || !one.revisions ||
+             (sent->mapping != plan_.mapping.label() && sent->state != EffectState::refused &&
+              sent->content != other_content);
+    });
+    if (now_.obstacle.empty()) change_.send(plan_with(now_.mapping), again);
+    if (is_whole || change_.has_open_letter()) return {Kind::unchanged};
+    return {Kind::notice,
+            fmt::format("an earlier version of {} was not sent completely. Compare it "
+                        "with the external system",
+                        change_.record_name())};
+  }
+
+  ExportReport deliver() const {
+    const bool is_known = has_operations(now_.mapped);
+    if (is_repetition() && (is_known || now_.status() == "delivered")) return repeat();
+    // A new inbound mapping can add what an old delivery lacked, such as its order.
+    if (is_delivery_ && !is_known && previous_ && !change_.is_waiting() && change_.is_remapped() &&
+        text_of(change_.before->value(), "status") == now_.status())
+      return repeat();
+    if (now_.mapping.due() == Due::change && !is_known && !now_.mapped.effects.empty() &&
+        !may_be_lost(now_.mapped.effects.front()))
+      return now_.status() == "closed" ? ExportReport{} : change_.unsent_rest();
+    if (!now_.obstacle.empty())
+      return {Kind::waiting, fmt::format("{} cannot be sent yet: {}. The hub tries again when the "
+                                         "record, an order, an item or the definition changes",
+                                         change_.record_name(), now_.obstacle)};
+    if (is_delivery_ && !has_same_lines() && has_late_step())
+      return {Kind::letter, fmt::format("{} has new lines since it was sent. Correct it in the "
+                                        "external system",
+                                        change_.record_name())};
+    const ExportPlan plan = plan_with(now_.mapping);
+    change_.send(plan, now_.mapped);
+    const auto earlier = [this] {
+      if (change_.is_waiting() || !change_.before) return Mapped{};
+      if (!previous_) return now_.mapped;
+      return previous_->is_active() ? previous_->mapped : Mapped{};
+    };
+    report_reused_keys(plan, now_.mapped, earlier, change_.may_be_known);
+    if (!is_delivery_ || has_same_lines() || now_.mapped.effects.empty()) return {};
+    return withdraw_earlier(now_.mapped).value_or(ExportReport{});
+  }
+
+  const ExportChange& change_;
+  const ExportPlan& plan_;
+  const bool is_delivery_;
+  const Draft now_;
+  std::optional<Draft> previous_;
+};
+
+}  // namespace
+
+ExportReport export_instruction(const ExportChange& change) {
+  return InstructionExport{change}.run();
+}
+
+}  // namespace mainstay::integration

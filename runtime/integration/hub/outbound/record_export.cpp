@@ -1,0 +1,414 @@
+// An export whose mapping receives the record as it is. Such a mapping cannot see orders or items,
+// so the hub checks its result. To learn what a mapping does with a field, a check changes that
+// field and maps the record again.
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
+#include "runtime/integration/canonical/related_order.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/outbound/export_change.hpp"
+#include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/reconcile/comparison.hpp"
+#include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/mapping/reads.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+namespace {
+
+RecordVersion version_with(RecordVersion version, const Value& value) {
+  version.record.tombstone = false;
+  version.record.value = Bytes{json::to_text(value)};
+  return version;
+}
+
+Mapped map_variant(const ExportPlan& plan, const Value& value) {
+  return plan.map(version_with(plan.version, value)).value_or(Mapped{});
+}
+
+// The record in the status in which mappings usually send it.
+Value in_sendable_status(std::string_view collection, Value value) {
+  constexpr std::pair<std::string_view, const char*> statuses[] = {{"orders", "confirmed"},
+                                                                   {"purchase_orders", "confirmed"},
+                                                                   {"production_orders", "firm"},
+                                                                   {"shipments", "shipped"},
+                                                                   {"receipts", "put_away"}};
+  if (value.find("status") == nullptr) return value;
+  for (const auto& [name, status] : statuses)
+    if (name == collection) value.set("status", Value::string(status));
+  if (value.find("shipped_at") == nullptr && value.find("delivered_at") != nullptr)
+    value.set("shipped_at", *value.find("delivered_at"));
+  return value;
+}
+
+// Compares the lines of a shipment or receipt with their orders.
+class LineCheck {
+ public:
+  LineCheck(const ExportPlan& plan, const Mapped& mapped)
+      : plan_{plan},
+        mapped_{mapped},
+        moved_{moved_field(plan.version.collection)},
+        record_{plan.version.key, plan.version.value()},
+        is_read_{values_read_by(plan.mapping, record_.value)},
+        units_{plan.view, record_.key} {
+    record_.at = fact_time(record_.value, plan.version.record);
+    const json::Array& lines = items_at(record_.value, "lines");
+    if (lines.empty() || is_read_(record_.value) || reads(record_.value, "lines")) return;
+    for (std::size_t i = 0; i < lines.size(); ++i)
+      if (!is_read_(lines[i]) && reads(lines[i], moved_)) check(i, lines[i]);
+  }
+
+  // Why the receiver would book something wrong, or "".
+  std::string fault() const {
+    return effect_of(quantities_).value_or(effect_of(numbers_).value_or(""));
+  }
+
+  // Why it might, or "".
+  std::string doubt() const {
+    if (!orders_.empty() && plan_.version.collection == "shipments" && uses_only_line_numbers_)
+      if (const auto whole = check_requested_lines(plan_.view, record_.value, plan_.adapter);
+          !whole)
+        return whole.error().message;
+    return effect_of(header_).value_or(effect_of(extensions_).value_or(""));
+  }
+
+ private:
+  // A corrected record, which matters only if the mapping makes other documents of it.
+  struct Correction {
+    Value value;
+    std::string reason;
+  };
+
+  bool reads(const Value& object, const char* name) const {
+    return object.find(name) != nullptr && is_read_(*object.find(name));
+  }
+
+  Value& correct(Correction& correction, std::string reason) const {
+    if (correction.reason.empty()) correction = {record_.value, std::move(reason)};
+    return correction.value;
+  }
+  Value& correct_line(Correction& correction, std::size_t index, std::string reason) const {
+    return correct(correction, std::move(reason)).find("lines")->items()[index];
+  }
+
+  std::optional<std::string> effect_of(const Correction& correction) const {
+    if (correction.reason.empty() ||
+        std::ranges::equal(map_variant(plan_, correction.value).effects, mapped_.effects, {},
+                           &MappedEffect::document, &MappedEffect::document))
+      return std::nullopt;
+    return correction.reason;
+  }
+
+  void check(std::size_t index, const Value& line) {
+    const auto quantity = Decimal::parse(text_of(line, moved_));
+    if (!quantity || quantity->is_zero()) return;
+    const std::string number = order_of_line(record_.value, line);
+    const RelatedOrder& related = orders_
+                                      .try_emplace(number, plan_.view, plan_.version.collection,
+                                                   record_, number, plan_.adapter)
+                                      .first->second;
+    const Value* ordered = related.line_for(line).value_or(nullptr);
+    units_.look_at(plan_.view, related.order() != nullptr ? related.order()->key : record_.key);
+    if (!reads(line, "unit")) check_unit(index, line, *quantity, ordered);
+    if (related.order() != nullptr && reads(line, "order_line") && !reads(line, "item") &&
+        text_of(related.order()->value, "order") == number &&
+        (ordered == nullptr ||
+         !is_same_line_number(text_of(*ordered, "line"), text_of(line, "order_line"))))
+      correct_line(numbers_, index,
+                   fmt::format("line '{}' of the order is not for the item '{}'",
+                               text_of(line, "order_line"), text_of(line, "item")))
+          .set("order_line", Value::string("0"));
+    if (number != text_of(record_.value, "order") && !reads(line, "order") && orders_.size() > 1)
+      for (const char* name : {"order", "customer_reference"})
+        correct(header_, "the mapping sends the lines of several orders under one number")
+            .set(name, Value::string(number));
+    if (ordered != nullptr && ordered->find("extension") != nullptr) {
+      Value more = *ordered->find("extension");
+      if (const Value* own = line.find("extension")) json::merge(more, *own);
+      correct_line(extensions_, index,
+                   "a line lacks custom fields of its order line that the mapping needs")
+          .set("extension", std::move(more));
+    }
+    uses_only_line_numbers_ =
+        uses_only_line_numbers_ || (reads(line, "line") && !reads(line, "item"));
+  }
+
+  // Without an order line, an item's first unit counts as the expected one.
+  void check_unit(std::size_t index, const Value& line, const Decimal& quantity,
+                  const Value* ordered) {
+    const std::string item = text_of(ordered != nullptr ? *ordered : line, "item");
+    const std::string unit = text_of(line, "unit");
+    const std::string expected = ordered != nullptr
+                                     ? text_of(*ordered, "unit")
+                                     : first_units_.try_emplace(item, unit).first->second;
+    const auto meant = units_.total(item, {{quantity, unit, record_.at}}, expected);
+    if (meant && *meant == quantity) return;
+    correct_line(
+        quantities_, index,
+        fmt::format("line '{}' is counted in {} instead of {}, but the mapping ignores the unit",
+                    text_of(line, "line"), unit, expected))
+        .set(moved_, Value::string(quantity.plus(quantity).value_or(Decimal{}).to_string()));
+  }
+
+  const ExportPlan& plan_;
+  const Mapped& mapped_;
+  const char* const moved_;
+  Fact record_;
+  const std::function<bool(const Value&)> is_read_;
+  ItemUnits units_;
+  std::map<std::string, RelatedOrder> orders_;
+  std::map<std::string, std::string> first_units_;
+  Correction quantities_, numbers_, header_, extensions_;
+  bool uses_only_line_numbers_ = false;
+};
+
+class RecordExport {
+ public:
+  explicit RecordExport(const ExportChange& change)
+      : change_{change},
+        plan_{change.plan},
+        collection_{plan_.version.collection},
+        value_{plan_.version.value()} {}
+
+  Result<ExportReport> run() const {
+    if (plan_.version.record.tombstone || !is_selected(value_)) return leave();
+    TRY_ASSIGN(const Mapped mapped, plan_.map(plan_.version));
+    if (!value_.is(Type::object) && needs_content(mapped)) return hold_value(mapped);
+    const std::string status = text_of(value_, "status");
+    if (mapped.effects.empty() && collection_ == "shipments" && status == "delivered")
+      return check_arrival();
+    if (is_called_off(value_) || is_taken_back()) return cancel(mapped);
+    if (moved_field(collection_) != nullptr && !mapped.effects.empty())
+      return send_lines(plan_, mapped);
+    send(plan_, mapped);
+    if (collection_ == "orders" && status == "partial") {
+      const Mapped whole = map_sendable(value_);
+      if (!whole.effects.empty() && !has_operations(whole) && !has_operations(mapped))
+        return change_.unsent_rest();
+    }
+    return ExportReport{};
+  }
+
+ private:
+  using Kind = ExportReport::Kind;
+
+  bool is_selected(const Value& value) const {
+    return takes_part(value, change_.exported.where, change_.exported.except) ||
+           MUTANT(rule_route_ignored);
+  }
+  Value earlier_value() const { return change_.before ? change_.before->value() : Value{}; }
+  Mapped map_sendable(const Value& value) const {
+    return map_variant(plan_, in_sendable_status(collection_, value));
+  }
+  ExportPlan plan_for(const RecordVersion& version) const {
+    return {plan_.view, plan_.actions, plan_.adapter, plan_.mapping, version, plan_.now};
+  }
+  bool has_operations(const Mapped& mapped) const {
+    return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
+      return one.revisions ? newest_operation(plan_, one.key).has_value()
+                           : plan_.effect(one.key).has_value();
+    });
+  }
+  bool was_sent(const Value& value) const {
+    const auto is_sent = [this](const MappedEffect& one) { return change_.was_sent(one); };
+    return value.is(Type::object) &&
+           (std::ranges::any_of(map_variant(plan_, value).effects, is_sent) ||
+            std::ranges::any_of(map_sendable(value).effects, is_sent));
+  }
+  // Whether an earlier version has caused the same operations.
+  bool is_old(const Mapped& mapped) const {
+    if (!change_.before || change_.has_open_letter() || !has_operations(mapped)) return false;
+    const Mapped earlier = map_variant(plan_, earlier_value());
+    return std::ranges::all_of(mapped.effects, [&earlier](const MappedEffect& one) {
+      return has_effect_like(earlier, one);
+    });
+  }
+
+  // Returns whether a reused key has become a dead letter.
+  bool send(const ExportPlan& plan, const Mapped& mapped) const {
+    if (change_.cause == ExportCause::review) return false;
+    change_.send(plan, mapped);
+    return report_reused_keys(plan, mapped, change_.before, change_.may_be_known);
+  }
+
+  // A mapping receives an array or a scalar as an empty object.
+  bool needs_content(const Mapped& mapped) const {
+    Value shown = Value::object({{"", value_}});
+    if (value_.is(Type::array))
+      for (const Value& item : value_.items())
+        shown.members().emplace_back(std::to_string(shown.members().size() - 1), item);
+    return !std::ranges::equal(map_variant(plan_, shown).effects, mapped.effects, {},
+                               &MappedEffect::document, &MappedEffect::document);
+  }
+
+  ExportReport hold_value(const Mapped& mapped) const {
+    const bool is_same = change_.before && earlier_value() == value_ && is_old(mapped);
+    return {
+        is_same ? Kind::notice : Kind::letter,
+        fmt::format("the content of {} was not sent, because it is not a JSON object. Put it in "
+                    "an object, or set input = \"instruction\" and map /value",
+                    change_.record_name())};
+  }
+
+  ExportReport send_lines(const ExportPlan& plan, const Mapped& mapped) const {
+    const LineCheck check{plan, mapped};
+    const std::string fault = check.fault();
+    if (!fault.empty() && !is_old(mapped))
+      return {Kind::letter, fmt::format("{} was not sent: {}. Correct the record, or use a mapping "
+                                        "with input = \"instruction\"",
+                                        change_.record_name(), fault)};
+    if (fault.empty()) send(plan, mapped);
+    return suspect(fault.empty() ? check.doubt() : fault);
+  }
+
+  ExportReport suspect(const std::string& doubt) const {
+    if (doubt.empty()) return {};
+    return {Kind::notice, fmt::format("{} may have been sent wrongly: {}. Compare it with the "
+                                      "external system",
+                                      change_.record_name(), doubt)};
+  }
+
+  ExportReport check_arrival() const {
+    const RecordVersion shipped =
+        version_with(plan_.version, in_sendable_status(collection_, value_));
+    const auto mapped = plan_.map(shipped);
+    if (mapped && mapped->effects.empty()) return {};
+    if (mapped && change_.is_replayed()) return send_lines(plan_for(shipped), *mapped);
+    const Value earlier = earlier_value();
+    const bool had_left = has_left(text_of(earlier, "status"));
+    if (change_.has_open_letter() || (!mapped && had_left)) return {Kind::unchanged};
+    const bool is_known = mapped && has_operations(*mapped);
+    if (is_known && !(had_left && has_other_lines(*mapped, earlier)))
+      return suspect(LineCheck{plan_for(shipped), *mapped}.fault());
+    return {
+        had_left && !is_known ? Kind::notice : Kind::letter,
+        fmt::format("{} is delivered, but the mapping sends it only in the status 'shipped', "
+                    "so the external system lacks its lines. A replay of its dead letter sends it",
+                    change_.record_name())};
+  }
+
+  bool has_other_lines(const Mapped& mapped, const Value& earlier) const {
+    Value same_lines = value_;
+    same_lines.set("lines", Value::array(items_at(earlier, "lines")));
+    return !std::ranges::equal(map_sendable(same_lines).effects, mapped.effects, {},
+                               &MappedEffect::document, &MappedEffect::document);
+  }
+
+  bool is_taken_back() const {
+    return moved_field(collection_) != nullptr && due_of(collection_, value_) == Due::withdrawal &&
+           (due_of(collection_, earlier_value()) == Due::start || change_.has_open_letter());
+  }
+
+  bool is_from_receiver() const {
+    const Value* system = json::find(value_, "/origin/system");
+    return system != nullptr && *system == Value::string(plan_.adapter) &&
+           (!change_.follows_before() || author_of(plan_.view, plan_.version) != Author::client);
+  }
+
+  ExportReport cancel(const Mapped& mapped) const {
+    const Value earlier = earlier_value();
+    const bool is_known = was_sent(earlier) || was_sent(value_);
+    if (send(plan_, mapped)) return {};
+    const Value sendable = in_sendable_status(collection_, value_);
+    const Mapped active = map_variant(plan_, sendable);
+    // Only then does `active` show what the mapping says about a valid record.
+    const bool is_comparable = sendable != value_ && due_of(collection_, sendable) == Due::start;
+    const auto tells = [&](const MappedEffect& one) {
+      const auto sent = change_.operation_of(one);
+      if (!sent) return false;
+      if (covers(plan_.view, *sent, plan_.version.record)) return true;
+      if (is_comparable) return !has_effect_like(active, one);
+      return one.revisions || is_called_off(earlier);
+    };
+    if (std::ranges::any_of(mapped.effects, tells)) return {};
+    if (!is_known) return {is_called_off(earlier) ? Kind::unchanged : Kind::none};
+    if (is_from_receiver()) return {Kind::unchanged};
+    return change_.unsent_withdrawal(!is_called_off(earlier));
+  }
+
+  // To the mapping, a record that leaves the filter looks like a deletion.
+  Result<ExportReport> leave() const {
+    const bool is_deleted = plan_.version.record.tombstone;
+    const auto last =
+        change_.last_version([this](const RecordVersion& one) { return is_selected(one.value()); });
+    const bool has_filter = !change_.exported.where.empty() || !change_.exported.except.empty();
+    if (has_filter && !last && (!is_deleted || version_before(plan_.view, plan_.version)))
+      return ExportReport{Kind::unchanged};
+    const Value earlier = last ? last->value() : Value{};
+    const bool is_known = was_sent(earlier);
+    if (!is_deleted && !is_known) return ExportReport{};
+    RecordVersion deletion = plan_.version;
+    deletion.record.tombstone = true;
+    const ExportPlan plan = plan_for(deletion);
+    const auto mapped = plan.map(deletion);
+    const bool is_ignored = plan.is_ignored_deletion();
+    if (!mapped && !is_ignored && is_deleted) return Failure{mapped.error()};
+    if (mapped && !mapped->effects.empty() && (is_deleted || !is_ignored)) {
+      send(plan, *mapped);
+      if (!is_ignored || mapped->effects.front().revisions) return ExportReport{};
+    }
+    const std::string status = text_of(earlier, "status");
+    if (!last || is_called_off(earlier)) return ExportReport{Kind::unchanged};
+    if (!is_known || status == "closed" || status == "completed") return ExportReport{};
+    // Users delete finished documents and master data to tidy up, but an open order would be made.
+    const bool is_open_work = collection_.ends_with("orders") && !status.empty() &&
+                              due_of(collection_, earlier) != Due::withdrawal;
+    return change_.unsent_withdrawal(!is_deleted || is_open_work);
+  }
+
+  const ExportChange& change_;
+  const ExportPlan& plan_;
+  const std::string& collection_;
+  const Value value_;
+};
+
+}  // namespace
+
+Result<ExportReport> export_record(const ExportChange& change) {
+  return RecordExport{change}.run();
+}
+
+bool may_reach_other_partners(const ExportDefinition& exported) {
+  const std::string& name = exported.collection;
+  return !exported.takes_instruction && exported.where.empty() &&
+         (name == "purchase_orders" || name == "order_responses" || name == "stock_reports" ||
+          moved_field(name) != nullptr);
+}
+
+// Partners that were set up from one example share the mapping's name and the operation's key. The
+// names of the X12 and EDIFACT examples differ after their first word.
+void note_other_partners(const ExportChange& change) {
+  const ExportPlan& plan = change.plan;
+  const Mapped mapped =
+      map_variant(plan, in_sendable_status(plan.version.collection, plan.version.value()));
+  if (mapped.effects.empty() || !change.was_sent(mapped.effects.front())) return;
+  const MappedEffect& effect = mapped.effects.front();
+  std::string family = plan.mapping.label();
+  family.resize(family.find_first_of(change.definition.kind == "edi" ? "-@" : "@") + 1);
+  scan_rows(plan.view, hub::adapters, "", [&](std::string_view name, const Value&) {
+    const std::string other{name};
+    if (other == plan.adapter) return true;
+    const ExportPlan theirs{plan.view, plan.actions, other, plan.mapping, plan.version, plan.now};
+    const auto sent =
+        effect.revisions ? newest_operation(theirs, effect.key) : theirs.effect(effect.key);
+    if (!sent || sent->source_key != plan.version.key || !sent->mapping.starts_with(family))
+      return true;
+    plan.note({"sent_to_two_partners", change.record_name(),
+               fmt::format("{} was sent to both {} and {}. Set 'where' in their [[export]] tables, "
+                           "so that each partner gets only its own documents",
+                           change.record_name(), plan.adapter, other)});
+    return false;
+  });
+}
+
+}  // namespace mainstay::integration

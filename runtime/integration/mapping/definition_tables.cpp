@@ -1,0 +1,26 @@
+#include "runtime/integration/mapping/definition_tables.hpp"
+
+#include <tuple>
+
+#include "runtime/integration/mapping/units.hpp"
+
+namespace mainstay::integration {
+
+json::Value unit_symbols(const json::Value& units) {
+  if (!units.is(json::Type::object)) return {};
+  json::Value symbols = json::Value::object();
+  const auto add = [&symbols](std::string_view code, const std::string& symbol) {
+    if (symbols.find(code) == nullptr) symbols.set(std::string{code}, json::Value::string(symbol));
+  };
+  const auto size = [](const Unit& one) {
+    return std::tie(one.measures, one.above, one.below, one.offset);
+  };
+  for (const auto& [symbol, code] : units.members()) add(code.text(), symbol);
+  for (const auto& [symbol, code] : units.members())
+    if (const Unit* known = find_unit(code.text()))
+      for (const Unit& other : integration::units())
+        if (size(other) == size(*known)) add(other.code, symbol);
+  return symbols;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,214 @@
+#include "runtime/integration/hub/purge/shrink.hpp"
+#include "tests/unit/integration/hub/outbound/export_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+using InstructionExportTest = ExportLab;
+
+TEST_F(InstructionExportTest, AShipmentWaitsForItsOrderAndItsFactor) {
+  start_example("erp", "business-central/business-central.toml");
+  ship({boxes, bolts});
+  EXPECT_THAT(letters(), ElementsAre(AllOf(HasSubstr("wms/S"), HasSubstr("'A' is unknown"))));
+  put_order("erp", "A");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("BX")));
+  EXPECT_THAT(sent(), IsEmpty());
+  put_box();
+  EXPECT_THAT(sent(),
+              ElementsAre(HasSubstr(R"("line":10,"quantity":27})"), testing::_, testing::_));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, APostingIsNeitherExtendedNorReversed) {
+  start_example("erp", "business-central/business-central.toml");
+  put_order("erp", "A");
+  ship({bolts});
+  EXPECT_THAT(sent(), SizeIs(3));
+  ship({bolts, line("GLUE", "1", "KGM")});
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("new lines")));
+  ship({bolts});
+  EXPECT_THAT(letters(), IsEmpty());
+  patch("shipments", "wms/S", R"({"status":"cancelled","lines":null})");
+  replay();
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("cannot withdraw")));
+  EXPECT_THAT(sent(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, OnlyQuantitiesThatLeftArePosted) {
+  start_example("erp", "odoo/odoo.toml");
+  put_order("erp", "A");
+  ship({line("BOLT", "0", "C62")});
+  EXPECT_THAT(letters(), IsEmpty());
+  ship({R"({"line":"1","item":"BOLT","unit":"C62"})"});
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("no field 'shipped'")));
+  ship({line("PUMP", "1", "C62", R"(,"order_line":"20")"), bolts});
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("PUMP")));
+  patch("shipments", "wms/S", R"({"status":"requested"})");
+  EXPECT_THAT(letters(), IsEmpty());
+  EXPECT_THAT(sent(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, TrytonGetsKnownUnitsAndNotItsOwnShipments) {
+  start_example("erp", "tryton/erp.toml");
+  put_box();
+  put_order("erp", "A");
+  ship({boxes}, "shipped", R"(,"origin":{"system":"erp"})");
+  EXPECT_THAT(sent(), IsEmpty());
+  ship({boxes, line("GLUE", "0", "KGM")});
+  EXPECT_THAT(sent(),
+              ElementsAre(R"(shipment/S {"order":"A","lines":[{"item":"BOLT",)"
+                          R"("quantity":"24","unit":"u","order":"A","order_line":"10"}]})"));
+}
+
+TEST_F(InstructionExportTest, AShopsLaterChangesAreReported) {
+  start_example("erp", "tryton/erp.toml");
+  put_order("shop", "7", R"("status":"confirmed","customer":"C")");
+  patch("orders", "shop/7", R"({"customer":"D"})");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
+  patch("orders", "shop/7", R"({"status":"cancelled"})");
+  EXPECT_THAT(letters(), testing::Contains(HasSubstr("cannot withdraw")));
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("order/shop/7 ")));
+}
+
+TEST_F(InstructionExportTest, TheShopHearsItsOwnNumberOnce) {
+  start_example("shop", "file/shop.toml");
+  put_order("shop", "A");  // Another order has the ERP's number.
+  put_order("shop", "7");
+  put_order("erp", "A",
+            R"("status":"confirmed","customer_reference":"7","extension":{"copy_of":"shop/7"})");
+  EXPECT_THAT(sent(), IsEmpty());
+  ship({line("GLUE", "2500", "GRM")}, "delivered");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("several orders")));
+  patch("shipments", "wms/S", R"({"customer_reference":"7"})");
+  put("shipments", "erp/1",
+      R"({"shipment":"1","order":"A","customer_reference":"7","status":"shipped",
+    "extension":{"copy_of":"S"},"lines":[)" +
+          bolts + "]}");
+  EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr(R"("number":"7")"), HasSubstr(R"("qty":"2.5)"))));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, ACustomerSeesOnlyItsShareOfATruck) {
+  start_example("partner", "edi/partner.toml");
+  put_order("erp", "A", R"("status":"confirmed","customer":"RIVAL")");
+  put_order("erp", "B", R"("status":"confirmed","customer":"PARTNER","customer_reference":"PO-9")");
+  ship({bolts, line("GLUE", "1", "KGM", R"(,"order":"B")")}, "shipped",
+       R"(,"customer_reference":"RIVAL-1","ship_to":"RIVAL")");
+  const auto is_own =
+      AllOf(HasSubstr("GLUE"), HasSubstr("PO-9"), Not(HasSubstr("BOLT")), Not(HasSubstr("RIVAL")));
+  EXPECT_THAT(sent(), ElementsAre(is_own, is_own));
+}
+
+TEST_F(InstructionExportTest, AReassignedOrderIsWithdrawnWithItsOldContent) {
+  start_example("supplier", "edi/supplier.toml");
+  put_order("erp", "N", R"("status":"confirmed")", "purchase_orders");
+  EXPECT_THAT(notices(), ElementsAre(HasSubstr("erp/N was not sent")));
+  put_order("erp", "O", R"("status":"confirmed","supplier":"RIVAL")", "purchase_orders");
+  put_order("erp", "P", R"("status":"confirmed","supplier":"SUPPLIER")", "purchase_orders");
+  EXPECT_THAT(sent(), ElementsAre(StartsWith(R"(order/P/1 {"header":{"purpose":"00")")));
+  patch("purchase_orders", "erp/P", R"({"supplier":"RIVAL","currency":"CHF"})");
+  patch("purchase_orders", "erp/P", R"({"currency":"USD"})");
+  remove("purchase_orders", "erp/O");
+  EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr(R"("purpose":"01")"), Not(HasSubstr("CHF")))));
+}
+
+TEST_F(InstructionExportTest, TheWarehouseGetsOnlyWhatItMayShip) {
+  start_example("wms", "postgres/wms.toml");
+  put_order("shop", "7");
+  for (const char* status : {"draft", "cancelled", "closed", "partial"})
+    put_order("erp", status, fmt::format(R"("status":"{}")", status));
+  EXPECT_THAT(notices(), ElementsAre(HasSubstr("erp/partial was not sent")));
+  put_order("erp", "A");
+  remove("orders", "erp/A");
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("order/A/1"), HasSubstr(R"("change":"cancel")")));
+}
+
+TEST_F(InstructionExportTest, AnIncompleteDeliveryIsNotPosted) {
+  put_order("erp", "A", R"("status":"confirmed","customer":"C")");
+  put("shipments", "erp/S", R"({"shipment":"S","status":"requested","lines":[
+    {"line":"01","item":"BOLT","unit":"C62"},{"line":"2","item":"GLUE","unit":"KGM"}]})");
+  ship({line("BOLT", "3", "C62", R"(,"location":"L")")});
+  start_example("erp", "s4hana/s4hana.toml");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("does not report line '2'")));
+  start_example("kingdee", "kingdee/kingdee.toml");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("FEntity_Link")));
+  EXPECT_EQ(cluster.count(hub::effects), 0U);
+}
+
+TEST_F(InstructionExportTest, SwitchingSendsOnlyRealChanges) {
+  start_own("shipments", old_shop);
+  put_order("shop", "A");
+  ship({bolts});
+  EXPECT_THAT(sent(), SizeIs(1));
+  start_example("shop", "file/shop.toml");
+  ship({bolts}, "delivered");
+  EXPECT_THAT(sent(), IsEmpty());
+  ship({bolts, bolts}, "delivered");
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("shipment/S/2")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, SwitchingLeavesAnOldUnsentShipmentToTheOperator) {
+  start_own("shipments", old_shop);
+  put_order("shop", "A");
+  ship({bolts}, "delivered");
+  start_example("shop", "file/shop.toml");
+  ship({bolts}, "delivered", R"(,"carrier":"X")");
+  EXPECT_THAT(sent(), IsEmpty());
+  replay();
+  EXPECT_THAT(sent(), SizeIs(1));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, TheFormatWithoutAMappingIsFrozen) {
+  start_own("orders", "", "[units]\npcs='EA'\nea='EA'\nbox='BX'");
+  const auto expect_sent = [this](const std::string& number, const std::string& document) {
+    const std::string key = "orders/erp/A/" + number;
+    ASSERT_THAT(sent(), ElementsAre(key + " " + document));
+    const auto row = cluster.value(hub::effects, effect_key("shop", key)).value();
+    EXPECT_EQ(text_of(row, "type"), "orders");
+    EXPECT_EQ(remade_document(cluster.state, definition, shrunk_row(cluster.state, row, false)),
+              json::parse(document).value());
+  };
+  put_box();
+  put("orders", "erp/A", R"({"order":"A","status":"confirmed","customer":"C","lines":[
+    {"line":"1","item":"BOLT","quantity":"3","cancelled":"1","unit":"BX"}]})");
+  const std::string lines = R"([{"line":"1","item":"BOLT","quantity":"2","cancelled":"1",)"
+                            R"("unit":"box","base_unit":"pcs","base_quantity":"24"}])";
+  const auto document = [](const char* customer, const std::string& list, const char* action,
+                           int number) {
+    return fmt::format(R"({{"order":"A","customer":"{0}","lines":{1},"party":"{0}",)"
+                       R"("order_lines":{1},"action":"{2}","revision":{3}}})",
+                       customer, list, action, number);
+  };
+  expect_sent("1", document("C", lines, "new", 1));
+  ship({bolts});
+  patch("orders", "erp/A", R"({"status":"partial"})");
+  patch("orders", "erp/A", R"({"customer":"D"})");
+  expect_sent("2", document("D", lines, "change", 2));
+  remove("orders", "erp/A");
+  expect_sent("3", document("D", "[]", "withdraw", 3));
+  put_order("erp", "B");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("no symbol for KGM")));
+}
+
+TEST_F(InstructionExportTest, AMappingThatIgnoresTheUnitIsStillHeld) {
+  start_own("shipments", old_shop, "input='instruction'");
+  put_box();
+  put_order("shop", "A");
+  ship({boxes});
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("ignores the unit BX")));
+  EXPECT_THAT(sent(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, WrongDefinitionsAreRejected) {
+  for (const char* more : {"input='record'", "input='x'", "where={party='A'}", "[units]\nkg=1",
+                           "[[export]]\ncollection='orders'"})
+    EXPECT_THROW(start_own("orders", "", more), std::runtime_error) << more;
+  EXPECT_THROW(start_own("orders", example_file("postgres/wms_order.json")), std::runtime_error);
+  EXPECT_THROW(start_own("shipments", example_file("edi/warehouse_release.json")),
+               std::runtime_error);
+}
+
+}  // namespace
+}  // namespace mainstay::integration
