@@ -33,7 +33,7 @@ class Odoo:
     def __init__(self):
         self.picking = {"id": 3, "sale_id.name": "S00017", "picking_type_code": "outgoing", "state": "assigned",
                         "carrier_tracking_ref": False}
-        self.move = {"id": 4, "sale_line_id": 41, "state": "assigned"}
+        self.move = {"id": 4, "sale_line_id": 41, "product_uom.name": "Units", "state": "assigned"}
         self.validated = 0
         order = sample("odoo/odoo_order.json")
         self.lists = {"sale.order": [order, {**order, "id": 18, "name": "S00018", "client_order_ref": "PO-7"}],
@@ -161,6 +161,7 @@ class ErpMocksTest(unittest.TestCase):
         self.assertEqual(self.order("odoo/S00018")["customer_reference"], "PO-7")
 
     def test_odoo_validates_a_transfer_once_although_the_response_is_lost(self):
+        self.order("odoo/S00017")
         self.node.put("shipments", "wms/s-1", sample("odoo/odoo_shipped.json"))
         self.wait(lambda: [effect["state"] for effect in self.node.hub.effects("odoo").values()] == ["acknowledged"] * 3, "three steps")
         self.assertEqual((self.odoo.validated, self.odoo.picking["carrier_tracking_ref"], self.odoo.move["quantity"]), (1, "s-1", 8))

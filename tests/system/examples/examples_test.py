@@ -59,9 +59,12 @@ class Mappings(unittest.TestCase):
         # Folders with samples as counterparts send them are tested with their adapters: tests/actor/adapters/edi.
         for mapping in (one for one in mappings() if not (one.parent / "samples").exists()):
             sample = sample_of(mapping)
+            exporters = [path for path in definitions() if any(
+                table["mapping"] == mapping.name for table in tomllib.loads(path.read_text(encoding="utf-8")).get("export", []))]
             with self.subTest(str(mapping)):
                 made = subprocess.run([pathlib.Path(OPTIONS.build) / "bin" / "mainstay", "map", "test", mapping, sample, "--adapter",
-                                       mapping.name.split("_")[0], "--id", "message-1", "--message-version", "1"], capture_output=True,
+                                       mapping.name.split("_")[0], "--id", "message-1", "--message-version", "1",
+                                       *(["--definition", exporters[0]] if exporters else [])], capture_output=True,
                                       text=True, timeout=30, check=False)
                 expected = sample.with_suffix(".expected")
                 if OPTIONS.rewrite:
@@ -207,10 +210,10 @@ class ThroughTheHub(unittest.TestCase):
         path.rename(path.with_suffix(""))
         order = self.node.wait_record("orders/shop/4711")
         self.assertEqual([line["quantity"] for line in order["lines"]], ["1200.5", "2"])
-        self.ship("S-1", "SO-9", customer_reference="4711")
+        self.ship("S-1", "SO-9", customer_reference="4711", lines=[{"line": "1", "item": "VALVE-1", "shipped": "8000", "unit": "GRM"}])
         out = self.shop / "out" / "shipment_4711_shipment_S-1_1.json"
         wait_until(out.exists, 20, lambda: f"{out.name} written: {self.node.story()}")
-        self.assertEqual(json.loads(out.read_text(encoding="utf-8"))["lines"][0], {"sku": "VALVE-1", "qty": "8"})
+        self.assertEqual(json.loads(out.read_text(encoding="utf-8"))["lines"][0], {"sku": "VALVE-1", "qty": "8", "unit": "kg"})
 
     def ship(self, number, order, **more):
         shipment = json.loads((SAMPLES / "file" / "shop_shipment.json").read_text(encoding="utf-8"))

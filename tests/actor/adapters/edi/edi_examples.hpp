@@ -9,7 +9,7 @@
 #include "actors/adapters/edi/edi_adapter.hpp"
 #include "runtime/integration/canonical/collections.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
-#include "tests/actor/adapters/adapter_fixture.hpp"
+#include "tests/actor/adapters/example_export.hpp"
 
 namespace mainstay::adapters {
 
@@ -31,6 +31,7 @@ class EdiExamples : public FolderTest {
     const auto page = definition.adapter->fetch("", 10).value();
     std::string records;
     for (const auto& message : page.messages) {
+      if (message.type == "AK9" || message.type == "UCI") continue;  // See rejections_test.cpp.
       const auto documents = definition.adapter->decode(message);
       const auto type = definition.table.at_path("source.types")[message.type].value<std::string>();
       EXPECT_TRUE(documents && type) << message.type << to_string(documents.error());
@@ -60,8 +61,7 @@ class EdiExamples : public FolderTest {
       const toml::table& exported = *one.as_table();
       if (exported["collection"].value<std::string>() != collection) continue;
       const std::string file = *exported["mapping"].value<std::string>();
-      const auto mapped = mapping(file)->apply(
-          json_of(record), {"edi", collection + "/k", "1", "2026-11-28T07:15:00Z", "1"});
+      const auto mapped = example_export("edi/" + name + ".toml", file, collection, record);
       EXPECT_TRUE(mapped) << file << ": " << mapped.error().message;
       if (!mapped) continue;
       for (const integration::MappedEffect& effect : mapped->effects) {

@@ -4,7 +4,7 @@
 #include "actors/adapters/file/file_adapter.hpp"
 #include "runtime/integration/canonical/collections.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
-#include "tests/actor/adapters/adapter_fixture.hpp"
+#include "tests/actor/adapters/example_export.hpp"
 #include "tests/unit/integration/edi/samples.hpp"
 
 namespace mainstay::adapters {
@@ -104,11 +104,10 @@ TEST_F(SapExamplesTest, FillersAreNothing) {
 }
 
 TEST_F(SapExamplesTest, WhatLeftIsConfirmed) {
-  const auto mapped = mapping("sap_confirmation.json")
-                          ->apply(json_of(R"({"shipment":"BOL-7","order":"12345","status":"shipped",
+  const auto mapped = example_export("sap/sap.toml", "sap_confirmation.json", "shipments",
+                                     R"({"shipment":"BOL-7","order":"12345","status":"shipped",
     "shipped_at":"2026-12-09T23:30:00Z","extension":{"depositor_order":"80001234"},
-    "lines":[{"line":"10","item":"4711","lot":"L-55","unit":"C62","shipped":"48"}]})"),
-                                  {"erp", "shipments/k", "1", "2026-11-28T07:15:00Z"});
+    "lines":[{"line":"10","item":"4711","lot":"L-55","unit":"C62","shipped":"48"}]})");
   ASSERT_TRUE(mapped) << mapped.error().message;
   const integration::MappedEffect& effect = mapped->effects.at(0);
   const auto done = open()->apply({effect.key, effect.type, effect.subject, effect.document});

@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "runtime/integration/mapping/mapping.hpp"
+#include "tests/actor/adapters/example_export.hpp"
 #include "tests/actor/adapters/http/http_fixture.hpp"
 
 namespace mainstay::adapters {
@@ -199,7 +200,9 @@ TEST_F(KingdeeTest, StockIsTheSumOfItsLots) {
 
 TEST_F(KingdeeTest, ADeliveryIsSavedSubmittedAndApprovedOnce) {
   const auto erp = adapter();
-  const auto shipped = mapped("kingdee_delivery.json", sample("kingdee_delivery.json"));
+  const auto shipped = example_export("kingdee/kingdee.toml", "kingdee_delivery.json", "shipments",
+                                      sample("kingdee_delivery.json"))
+                           .value();
   ASSERT_THAT(shipped.effects, SizeIs(3));
   const char* const states[] = {"A", "B", "C"};
   for (std::size_t i = 0; i < 3; ++i) {

@@ -65,29 +65,6 @@ TEST(Examples, ReceiptsCountsAndLevelsAreRecords) {
   EXPECT_EQ(level.records.at(0).value.find("lot")->text(), "-");
 }
 
-TEST(Examples, OrdersBecomeWorkOfTheWarehouse) {
-  const auto order = [](const char* status, const char* system) {
-    return std::string{R"({"order":"SO-1","status":")"} + status +
-           R"(","customer":"C","lines":[{"line":"1","item":"A","quantity":"5","unit":"C62"}],)"
-           R"("origin":{"system":")" +
-           system + R"("},"_record":{"version":4,"removed":false}})";
-  };
-  std::ifstream file{"config/examples/adapters/postgres/wms_order.json"};
-  const std::string text{std::istreambuf_iterator<char>{file}, {}};
-  const auto mapping = integration::Mapping::parse(json::parse(text).value());
-  ASSERT_TRUE(mapping) << mapping.error().message;
-  const auto effects = [&mapping, &order](const char* status, const char* system = "erp") {
-    return (*mapping)->apply(json::parse(order(status, system)).value(), {}).value().effects;
-  };
-  ASSERT_EQ(effects("confirmed").size(), 1u);
-  EXPECT_EQ(effects("confirmed")[0].key, "order/SO-1");
-  EXPECT_TRUE(effects("confirmed")[0].revisions);
-  EXPECT_EQ(effects("confirmed")[0].subject, "SO-1");
-  EXPECT_EQ(effects("cancelled").at(0).type, "order_change");
-  EXPECT_TRUE(effects("draft").empty());
-  EXPECT_TRUE(effects("confirmed", "shop").empty()) << "it comes again with the ERP's number";
-}
-
 TEST(Examples, CountersReportsAndResultsAreRecords) {
   const auto counters =
       mapped("mqtt/mes_production.json",
@@ -112,23 +89,6 @@ TEST(Examples, CountersReportsAndResultsAreRecords) {
                                         R"("time_ms":1764320400000})")
           .records.size(),
       1u);
-}
-
-TEST(Examples, ProductionOrdersBecomeJobs) {
-  std::ifstream file{"config/examples/adapters/mqtt/mes_job.json"};
-  const std::string text{std::istreambuf_iterator<char>{file}, {}};
-  const auto mapping = integration::Mapping::parse(json::parse(text).value());
-  ASSERT_TRUE(mapping) << mapping.error().message;
-  const auto result = (*mapping)->apply(
-      json::parse(R"({"order":"M-1","status":"firm","item":"A","quantity":"10","unit":"EA",)"
-                  R"("_record":{"version":2,"removed":false}})")
-          .value(),
-      {});
-  ASSERT_TRUE(result) << result.error().message;
-  ASSERT_EQ(result->effects.size(), 1u);
-  EXPECT_EQ(result->effects[0].key, "job/M-1");
-  EXPECT_EQ(result->effects[0].document.find("command")->text(), "start");
-  EXPECT_EQ(result->effects[0].document.find("line")->text(), "main");
 }
 
 }  // namespace

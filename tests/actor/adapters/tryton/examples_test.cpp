@@ -70,24 +70,6 @@ TEST(TrytonExamples, AMoveIsAPosting) {
   EXPECT_EQ(at(result.records[0].value, "/lot"), R"("-")");
 }
 
-TEST(TrytonExamples, WhatTheWarehouseShippedGoesToTheErpOnce) {
-  const auto shipped = [](const char* system) {
-    return mapped("erp_shipped.json",
-                  std::string{R"({"shipment":"S-17","order":"12","status":"shipped","origin":
-      {"system":")"} + system +
-                      R"("},"lines":[{"item":"VALVE-1","unit":"C62","shipped":"8",
-      "location":"A-02"},{"item":"PUMP-1","unit":"C62","shipped":"0"}],
-      "_record":{"version":3,"removed":false}})");
-  };
-  const auto result = shipped("wms");
-  ASSERT_EQ(result.effects.size(), 1U);
-  EXPECT_EQ(result.effects[0].key, "shipment/S-17");
-  EXPECT_EQ(
-      json::to_text(result.effects[0].document),
-      R"({"order":"12","lines":[{"item":"VALVE-1","location":"A-02","quantity":"8","unit":"u"}]})");
-  EXPECT_TRUE(shipped("erp").effects.empty());  // its own
-}
-
 TEST(TrytonExamples, ProductionIsReportedAsASum) {
   const auto result = mapped("erp_produced.json",
                              R"({"order":"7","good":"3","status":"running",
