@@ -46,6 +46,13 @@ std::string shape_key(const std::string& adapter, const std::string& type) {
   return adapter + "/" + key_part(type);
 }
 
+// A merge that has all lines of a document replaces that document.
+MappedRecord without_value(const MappedRecord& mapped) {
+  const bool is_whole = mapped.lists.empty() && mapped.value.find("lines") != nullptr;
+  return {is_whole ? MappedRecord::Operation::put : mapped.operation, mapped.collection, mapped.key,
+          Value{}, mapped.sequence};
+}
+
 bool is_letter_of(const LetterRow& letter, const InboxRow& message) {
   return letter.id == message.id && letter.version == message.version &&
          is_same_channel(identity_of(letter), message);
@@ -228,7 +235,9 @@ bool Intake::fits_shape(const Incoming& incoming, const Mapping& mapping, const 
                  fmt::format("this is the first message of type '{}' without {}. If the mapping "
                              "needs such a field, mark it as required",
                              type, fmt::join(effect.missing, ", "))});
-  if (effect.parks) {
+  // The columns of a table do not vary from one document to the next.
+  if (effect.parks ||
+      (!effect.missing.empty() && incoming.message.content_type.starts_with("text/csv"))) {
     park(incoming, LetterClass::drift,
          "the message has a different structure than earlier messages of type '" + type +
              "': " + changes() + ". To accept the new structure, replay this dead letter",
@@ -298,8 +307,7 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
         return refuse(
             fmt::format("the message produces the record '{}' twice in the collection '{}'",
                         record.key, record.collection));
-      const MappedRecord name{record.operation, record.collection, record.key,
-                              Value{},          record.sequence,   record.lists};
+      const MappedRecord name = without_value(record);
       const std::size_t skipped = plan.stale;
       if (!plan_record(view, incoming, mapping, std::move(record), plan)) return;
       if (plan.stale == skipped) plan.named.try_emplace({name.collection, name.key}, name);

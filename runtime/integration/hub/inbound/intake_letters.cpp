@@ -27,13 +27,10 @@ bool arrived_after(const record::StateReader& view, const Incoming& incoming,
   return !row || json::flag_at(*row, read_again_member, true);
 }
 
-bool replaces_record(const MappedRecord& later, const MappedRecord& parked, bool has_same_id) {
-  using Operation = MappedRecord::Operation;
-  if (compare_sequences(later.sequence, parked.sequence) < 0) return false;
-  if (later.operation != Operation::merge && parked.operation != Operation::merge) return true;
-  // Two changes to one record may be about different lines.
-  return has_same_id && later.operation == parked.operation && later.lists.empty() &&
-         parked.lists.empty();
+// A parked change of single lines may be waiting for the later message to create its record.
+bool replaces_record(const MappedRecord& later, const MappedRecord& parked) {
+  return later.operation != MappedRecord::Operation::merge && parked.lists.empty() &&
+         compare_sequences(later.sequence, parked.sequence) >= 0;
 }
 
 }  // namespace
@@ -46,7 +43,15 @@ Mapped Intake::names_of(RawMessage message, const std::string& at) {
   Mapped all;
   bool is_readable = true;
   for (const Value& document : adapter_.decode(message).value_or(std::vector<Value>{})) {
-    Mapped one = names_in(*type->second, document, context_of(tenure_.adapter, message, at));
+    MapContext context = context_of(tenure_.adapter, message, at);
+    Mapped one = names_in(*type->second, document, context);
+    // A key that is made of the row's number identifies no document.
+    if (const std::string file = file_in(message.id); file != message.id) {
+      context.message_id = file + "#0";
+      if (!std::ranges::equal(one.records, names_in(*type->second, document, context).records, {},
+                              &MappedRecord::key, &MappedRecord::key))
+        one.records.clear();
+    }
     if (all.trace.empty()) all.trace = std::move(one.trace);
     is_readable = is_readable && !one.records.empty();
     std::ranges::move(one.records, std::back_inserter(all.records));
@@ -79,7 +84,7 @@ bool Intake::is_superseded(const record::StateReader& view, const Incoming& inco
     return row.id == id && supersedes(plan.inbox, row);
   const auto is_replaced = [&](const MappedRecord& parked) {
     const auto later = plan.named.find({parked.collection, parked.key});
-    return later != plan.named.end() && replaces_record(later->second, parked, row.id == id);
+    return later != plan.named.end() && replaces_record(later->second, parked);
   };
   return row.type == plan.inbox.type && !plan.was_read && !letter.records.empty() &&
          std::ranges::all_of(letter.records, is_replaced) && arrived_after(view, incoming, row);

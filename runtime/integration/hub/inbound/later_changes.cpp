@@ -131,8 +131,8 @@ bool overwrites_later_change(const record::StateReader& view, const RereadUpdate
   if (!letter || !current) return false;
   const LaterChanges later{view, update, letter->created_revision};
   return later.are_in_history(current) ||
-         (update.mapped.operation == Operation::put &&
-          !has_higher_sequence(update, current->value()) && later.are_in_inbox());
+         (update.mapped.lists.empty() && !has_higher_sequence(update, current->value()) &&
+          later.are_in_inbox());
 }
 
 }  // namespace mainstay::integration

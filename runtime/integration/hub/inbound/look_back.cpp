@@ -22,7 +22,7 @@ using json::Value;
 namespace {
 
 constexpr Millis look_back_default{24 * 3'600'000};
-constexpr std::size_t look_back_notices_max = 10'000;  // of each kind
+constexpr std::size_t look_back_notices_max = 10'000;  // of each kind and collection
 constexpr std::size_t vanished_searched_max = 2'000;   // records in one step
 
 constexpr const char* missed_text =
@@ -205,11 +205,13 @@ bool LookBack::holds(const record::StateReader& view, const RawMessage& message)
   return compare(view, message).has_value();
 }
 
-void LookBack::note(Notice notice) {
-  std::vector<Notice>& notices = run_.notices[notice.kind];
-  if (notices.size() == look_back_notices_max)
-    notice = {notice.kind, "*", "the look-back found more such items than it can list"};
-  if (notices.size() <= look_back_notices_max) notices.push_back(std::move(notice));
+// Archived moves must not crowd out a deleted order.
+void LookBack::note(Notice notice, const std::string& collection) {
+  const std::size_t before = run_.noted[notice.kind + collection]++;
+  if (before == look_back_notices_max)
+    notice = {notice.kind, collection + "*",
+              "the look-back found more such items than it can list"};
+  if (before <= look_back_notices_max) run_.notices[notice.kind].push_back(std::move(notice));
 }
 
 Result<Step> LookBack::settle(std::vector<RawMessage> held) {
@@ -251,13 +253,14 @@ bool LookBack::has_vanished(const std::string& collection, std::string_view key,
 void LookBack::find_vanished(const record::StateReader& view) {
   const std::string collection = *run_.collections.begin();
   std::size_t searched = 0;
-  view.scan_records(collection, "", std::exchange(run_.searched_to, {}),
-                    [&](std::string_view key, const record::Record& stored) {
-                      if (has_vanished(collection, key, stored))
-                        note({"vanished", collection + "/" + std::string{key}, vanished_text});
-                      if (++searched == vanished_searched_max) run_.searched_to = key;
-                      return run_.searched_to.empty();
-                    });
+  view.scan_records(
+      collection, "", std::exchange(run_.searched_to, {}),
+      [&](std::string_view key, const record::Record& stored) {
+        if (has_vanished(collection, key, stored))
+          note({"vanished", collection + "/" + std::string{key}, vanished_text}, collection);
+        if (++searched == vanished_searched_max) run_.searched_to = key;
+        return run_.searched_to.empty();
+      });
   if (run_.searched_to.empty()) run_.collections.erase(collection);
 }
 

@@ -33,6 +33,7 @@ class LookBack final : public Review {
     std::set<std::string> collections;       // Those still to be searched for vanished items.
     std::string searched_to;
     std::map<std::string, std::vector<Notice>> notices;  // by kind
+    std::map<std::string, std::size_t> noted;            // by kind and collection
   };
 
   std::deque<Range> begin(const record::StateReader& view) override;
@@ -49,7 +50,7 @@ class LookBack final : public Review {
   bool has_vanished(const std::string& collection, std::string_view key,
                     const record::Record& stored) const;
   void find_vanished(const record::StateReader& view);
-  void note(Notice notice);
+  void note(Notice notice, const std::string& collection = {});
 
   Run run_;
 };

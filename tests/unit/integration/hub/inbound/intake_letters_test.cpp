@@ -73,6 +73,19 @@ TEST_F(LetterIdentityTest, APartialOrOlderMessageIsNoCorrection) {
   EXPECT_EQ(letter("a@3").state, LetterState::parked);
 }
 
+TEST_F(LetterIdentityTest, AMergeWithAllLinesIsACorrectionUnlessItsKeyIsTheRowNumber) {
+  for (const std::string key : {R"("/ids/0")", R"({"$context":"id"})"}) {
+    definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"records":[
+        {"collection":"orders","operation":"merge","value":{"lines":[{"$decimal":"/state"}]},"key":)" +
+                                                    key + "}]}");
+    send("a#1", "1", "odd");
+    send("a#1", "1", "5");
+    run();
+  }
+  EXPECT_EQ(letter("a#1@1").state, LetterState::resolved);
+  EXPECT_EQ(letter("a#1@3").state, LetterState::parked);
+}
+
 TEST_F(LetterIdentityTest, OnlyTheReplayOfOneLetterConfirmsOverwritingALaterArrival) {
   definition.kind = "lab";
   send("a", "1", "odd");

@@ -130,11 +130,13 @@ TEST_F(IntakeTest, OnlyDriftThatCanChangeTheRecordParks) {
   send("bare", R"({"lot":"L","to":{"id":1}})");
   send("read", R"({"lot":"L","to":"1"})");
   send("renamed", R"({"batch":"L","to":{"id":1}})");
+  send("column", R"({"to":{"id":1}})");
+  counterpart.messages.back().content_type = "text/csv";
   send("optional", R"({"to":{"id":1}})");
   send("again", R"({"to":{"id":1}})");
   run();
   EXPECT_EQ(letter("read", "/class") + letter("renamed", "/class"), "driftdrift");
-  EXPECT_EQ(cluster.count(hub::letters), 2u);
+  EXPECT_EQ(cluster.count(hub::letters), 3u);
   EXPECT_EQ(noticed(), "missing_field optional;");
 }
 
