@@ -57,7 +57,8 @@ void offset(Flows& debits, Flows& credits, const Label& label) {
 void net_moves(Flows& moves, Flows& corrections) {
   offset(moves, by(&Flow::key), corrections, by(&Flow::reverses));
   offset(moves, corrections, by(&Flow::document));
-  offset(moves, corrections, by(&Flow::order));
+  offset(moves, without(&Flow::document, by(&Flow::order)), corrections, by(&Flow::order));
+  offset(moves, by(&Flow::order), corrections, without(&Flow::document, by(&Flow::order)));
   offset(moves, without(&Flow::document, without(&Flow::order)), corrections, by(&Flow::item));
 }
 
@@ -104,9 +105,9 @@ Flows ProductionBook::uses() {
   const std::set<std::string> reporting = documents_of(reported);
   std::erase_if(planned, [&](const Flow& flow) { return reporting.contains(flow.document); });
   append(finished, planned);
-  Flows listed = merged(
-      merged(merged(std::move(reported), Merge::sum, &Flow::key), Merge::largest, &Flow::counter),
-      Merge::sum, &Flow::document);
+  Flows listed = merged(std::move(reported), Merge::sum, &Flow::key);
+  listed = merged(std::move(listed), Merge::largest, &Flow::counter);
+  listed = merged(std::move(listed), Merge::sum, &Flow::step);
   append(listed, merged(std::move(finished), Merge::sum, &Flow::key));
   listed = merged(std::move(listed), Merge::largest, &Flow::document);
   Flows credits = listed;

@@ -17,6 +17,7 @@ struct Flow {
   std::string order, customer, status, time;
   std::string from, to, reverses;  // Of a move. `to` is empty at a customer's location.
   std::string counter;             // Flows of one document and counter repeat a running total.
+  std::string step;                // Each step of a job may report the same material again.
   std::optional<Decimal> stated;
   std::string stated_unit;
   std::string unit;      // All flows of an item have the same one, unless a factor is missing.

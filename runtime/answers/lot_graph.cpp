@@ -76,6 +76,9 @@ void LotGraph::add_job(std::string_view key, Raw order) {
   const std::string status = order["status"].text();
   if (status == "running" || status == "completed" || status == "closed") known.has_started = true;
   insert(known.items, order["item"].text());
+  int steps = 0;
+  order["segments"].items([&steps](Raw) { ++steps; });
+  if (steps > 1) known.has_steps = true;
   if (const std::string made = named_lot(order["lot"].text()); !made.empty()) {
     insert(known.lots, made);
     insert(lot(made).items, order["item"].text());
@@ -140,6 +143,8 @@ void LotGraph::add_output(const LotMove& move, const Move& entry) {
   Job& known = job(move.job);
   known.has_started = true;
   const std::string& name = is_undone ? move.from.lot : move.to.lot;
+  if (name.empty() && move.reason == "production" && move.to.side != Side::loss)
+    known.has_output_without_lot = !is_undone;
   if (name.empty()) return insert(known.items, entry.dimension("to", "item"));
   const auto [at, is_new] =
       (move.reason == "production" ? known.made : known.moved_out).try_emplace(name);

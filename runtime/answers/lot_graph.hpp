@@ -49,7 +49,7 @@ class LotGraph {
     std::set<std::string> items, lots;
     // The net quantity of each lot that came from production, for that reason or for another one.
     std::map<std::string, Decimal> made, moved_out;
-    bool has_started = false;
+    bool has_started = false, has_steps = false, has_output_without_lot = false;
   };
   enum Collection : char { jobs, reports, moves };
   static constexpr const char* collections[] = {"production_orders", "production_reports",

@@ -115,6 +115,9 @@ void LotTrace::read_uses(const std::string& lot, const std::string& key,
   if (document["cumulative"].source() == "true")
     flow.counter = document["machine"].text() + '\0' + document["session"].text() + '\0' +
                    document["segment"].text();
+  flow.step = document["segment"].text();
+  if (flow.step.empty() && graph_.job(flow.document).has_steps)
+    flow.step = document["machine"].text();
   Flows* uses = graph_.job(flow.document).has_started ? &production_.planned : &unstarted_;
   if (const std::string status = document["status"].text();
       status == "completed" || status == "closed")
@@ -207,15 +210,17 @@ void LotTrace::balance_production(const std::string& lot) {
   for (const Flow& use : uses) {
     trace_.has_issues = true;
     std::set<std::string> outputs;
+    bool is_lost = false;
     if (!use.document.empty()) {
       const LotGraph::Job& job = graph_.job(use.document);
       trace_.jobs.insert(use.document);
       trace_.items.insert(job.items.begin(), job.items.end());
       outputs = graph_.outputs_of(use.document);
+      is_lost = job.has_output_without_lot && job.lots.empty();
       if (!job.lots.contains(lot)) outputs.erase(lot);
     }
     for (const std::string& output : outputs) reach(output);
-    if (outputs.empty()) add_remainder(untraced_gap, lot, use);
+    if (is_lost || outputs.empty()) add_remainder(untraced_gap, lot, use);
   }
 }
 

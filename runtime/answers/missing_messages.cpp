@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/time_parts.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
@@ -22,6 +23,22 @@ bool receives_nothing(const integration::AdapterHealth& health) {
            return path.row.path == integration::source_path &&
                   (path.is_overdue || path.row.waiting || !path.row.trouble.empty());
          });
+}
+
+// Quantities, line numbers and times would match short document numbers such as 12.
+void append_words(std::string& text, const std::string& name, const json::Value& value) {
+  constexpr std::string_view figures[] = {"line",   "order_line", "quantity", "qty",
+                                          "picked", "shipped",    "price",    "amount",
+                                          "good",   "scrap",      "revision", "version"};
+  if (value.is(json::Type::object))
+    for (const auto& [field, inner] : value.members()) append_words(text, lower(field), inner);
+  if (value.is(json::Type::array))
+    for (const json::Value& inner : value.items()) append_words(text, name, inner);
+  if (!value.is(json::Type::string) && !value.is(json::Type::number)) return;
+  const std::string& word = value.text();
+  const bool is_time = word.find(':') != std::string::npos && time_parts_of(word);
+  if (!word.empty() && !is_time && std::ranges::count(figures, name) == 0)
+    text.append(name).append("\n").append(word).append("\n");
 }
 
 }  // namespace
@@ -65,9 +82,9 @@ bool Subjects::begins_with_one(std::string_view text) const {
 }
 
 bool Subjects::are_named_by(Raw letter) const {
+  if (words_.empty()) return false;
   std::string text = letter["body"].text();
-  if (text.find('\\') != std::string::npos)
-    if (const auto document = json::parse(text)) text = json::to_text(*document);
+  if (const auto document = json::parse(text)) append_words(text.erase(), "", *document);
   // The subject defaults to the message's ID, which may be a file's name and a row number.
   if (const std::string subject = letter["subject"].text(); subject != letter["id"].text())
     text += '\n' + subject;

@@ -96,7 +96,8 @@ void Question::then_scan_letters(std::function<void(const std::string& key, Raw 
 
 // A token that may not read the hub's rows learns only which of its own collections are affected.
 void Question::then_check_sources(std::vector<std::string> collections,
-                                  const std::set<std::string>& subjects) {
+                                  const std::set<std::string>& subjects,
+                                  const std::set<std::string>& unless) {
   std::erase_if(collections, [this](const std::string& name) { return !asker_.may_see(name); });
   then([this, collections] {
     for (const std::string& adapter : stopped_sources(view(), asker_.now))
@@ -106,18 +107,19 @@ void Question::then_check_sources(std::vector<std::string> collections,
     return true;
   });
   if (MUTANT(rule_letters_leave_no_gap)) return;
-  then_scan_letters(
-      [this, collections, words = Subjects{subjects}](const std::string& key, Raw letter) {
-        const std::string adapter = letter["adapter"].text(), type = letter["type"].text();
-        const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
-          return may_write(asker_.adapters.get(), adapter, type, name);
-        });
-        if (affected == collections.end() || !words.may_concern(letter)) return;
-        if (asker_.may_see(integration::hub::letters))
-          add_gap(letters_gap, key, letter["trace"].text());
-        else
-          add_gap(letters_gap, *affected);
-      });
+  then_scan_letters([this, collections, words = Subjects{subjects}, others = Subjects{unless}](
+                        const std::string& key, Raw letter) {
+    const std::string adapter = letter["adapter"].text(), type = letter["type"].text();
+    const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
+      return may_write(asker_.adapters.get(), adapter, type, name);
+    });
+    if (affected == collections.end() || !words.may_concern(letter) || others.are_named_by(letter))
+      return;
+    if (asker_.may_see(integration::hub::letters))
+      add_gap(letters_gap, key, letter["trace"].text());
+    else
+      add_gap(letters_gap, *affected);
+  });
 }
 
 bool Question::spend(std::size_t cost) {

@@ -85,9 +85,11 @@ class Question {
   // Visits the open dead letters of inbound messages, whatever the asker's rights.
   void then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit);
   // Makes the answer partial if a source of these collections has stopped, or has a dead letter
-  // that may concern one of the subjects. Without subjects, each of their letters counts.
+  // that may concern one of the subjects. Without subjects, each of their letters counts. A letter
+  // with a word of `unless` does not.
   void then_check_sources(std::vector<std::string> collections,
-                          const std::set<std::string>& subjects);
+                          const std::set<std::string>& subjects,
+                          const std::set<std::string>& unless = {});
 
   // The remaining functions are for the steps.
   const record::StateReader& view() const { return *view_; }

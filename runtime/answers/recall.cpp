@@ -137,7 +137,8 @@ class Recall final : public LotTrace {
                 number);
   }
 
-  // The lines of the ERP's copy count only where they know lots that the original lacks.
+  // The lines of the ERP's copy count only if they show a delivery of the lot that neither the
+  // original nor the ledger knows.
   void take_possible_copy(const std::string& key) {
     const auto stored = view().find_record("shipments", key);
     if (!stored || stored->tombstone) return;
@@ -155,14 +156,18 @@ class Recall final : public LotTrace {
     const std::string number = text_of(original->value, "shipment");
     originals_[key.substr(0, key.find('/') + 1) + text_of(copy.value, "shipment")] = number;
     keep(key.size() + number.size());
+    const bool agrees = integration::copy_agrees("shipments", *original, copy, units());
+    const bool has_left = integration::has_left(text_of(original->value, "status"));
     std::set<std::string> counted;
     for (const Value& line : items_at(original->value, "lines")) {
       const std::string lot = named_lot(text_of(line, "lot")), item = text_of(line, "item");
-      has_lot = has_lot || trace().books.contains(lot);
-      if (!lot.empty() || graph().has_lot_for(number, item)) counted.insert(item);
+      const bool is_reached = trace().books.contains(lot);
+      has_lot = has_lot || is_reached;
+      if ((agrees ? !lot.empty() : is_reached && has_left) || graph().has_lot_for(number, item))
+        counted.insert(item);
     }
     if (!has_lot) return;
-    if (!integration::copy_agrees("shipments", *original, copy, units()))
+    if (!agrees)
       add_gap({"differing_copies", "These documents differ from their copies in the ERP"},
               original->key, key);
     take_shipment(key, *stored, counted);
@@ -273,6 +278,8 @@ class Recall final : public LotTrace {
     jobs.merge(trace().jobs);
     then_check_sources({"production_orders", "production_reports", "stock_moves"}, jobs);
     then_check_sources({"shipments"}, shipments);
+    // A rejected shipment without any lot may have any lot of its items.
+    if (!trace().items.empty()) then_check_sources({"shipments"}, trace().items, {"lot", "batch"});
   }
 
   void count(const Entry& entry, const Decimal& amount) {
@@ -341,6 +348,7 @@ class Recall final : public LotTrace {
       const auto& [item, lot, unit] = goods;
       Value& row = totals.emplace_back(totals_row(item, unit, sums));
       row.set("lot", string_value(lot));
+      if (!trace().has_moves) continue;  // A zero would claim that nothing is left.
       row.set("in_transit", sum_value(sums.in_transit));
       row.set("on_hand", sum_value(sums.on_hand));
     }

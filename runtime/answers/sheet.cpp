@@ -92,7 +92,7 @@ std::string sheet_line(const std::vector<std::string>& cells) {
   for (const std::string& cell : cells) {
     if (&cell != cells.data()) line += ',';
     if (cell.empty() && cells.size() > 1) continue;
-    const std::size_t other = cell.find_first_of(";\t");
+    const std::size_t other = std::min(cell.find_first_of(";\t"), cell.find(" ="));
     line += text::table_line({cell}, other == std::string::npos ? ',' : cell[other], "");
   }
   return line;

@@ -31,6 +31,7 @@ class Recalls(Plant):
         self.move("A", "PRODUCTION", 100, reason="consumption")
         for number, used in (("R1", 30), ("R2", 50)):
             self.report(number, "J1", "P1", used, cumulative=True)
+        self.report("R0", "J1", "P1", 50, segment="20")
         line = {"item": "F-02", "quantity": "50", "unit": "EA"}
         self.put("production_orders", "J4", order="J4", status="planned", lot="P4", inputs=[{**line, "lot": "L1"}], **line)
         self.assertEqual(self.remainders(), [("untraced_lots", "", "50")])
@@ -96,6 +97,8 @@ class Recalls(Plant):
                      lines=[{"line": "1", "item": "F-02", "lot": "L1", "unit": "EA", "shipped": quantity}])
             answer = self.client.recall("L1")
             self.assertEqual((cells(answer, "key", "quantity"), gaps(answer)), ([("wms/S1", 10)], expected))
+        self.ship("S1", "1", 10, "cancelled", line={"lot": "L1"})
+        self.assertEqual(cells(self.client.recall("L1"), "key", "customer"), [("erp/7", "C-1")])
 
     def test_a_purge_affects_only_its_own_lots_and_its_customer(self):
         self.cluster.run_tool("collection", "declare", "parties", "--standard")
@@ -155,8 +158,12 @@ class Recalls(Plant):
         clerk = self.client_with(self.send("POST", "tokens", {"name": "clerk", "role": "reader", "collections": ["shipments"]})["token"])
         answer = clerk.search("S-9")
         self.assertEqual((answer.rows, gaps(answer)), ([], {"dead_letters": ["shipments"], "stopped_sources": ["shipments"]}))
-        (folder / "in/torn.ndjson").write_text('{"shipment": \n')
+        self.move("SUPPLIER", "A", 1, lot="5")
+        self.assertNotIn("dead_letters", gaps(self.client.recall("5")))
+        (folder / "in/no-lot.ndjson").write_text('{"shipment": "S-8", "lines": [{"item": "F-02"}]}\n')
         self.cluster.run_tool("flow", "resume", "wms")
+        self.until(lambda: "dead_letters" in gaps(self.client.recall("5")))
+        (folder / "in/torn.ndjson").write_text('{"shipment": \n')
         self.until(lambda: list(gaps(self.client.recall("批1"))) == ["dead_letters"])
 
 
