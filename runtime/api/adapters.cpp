@@ -78,16 +78,24 @@ void add_notices(Value& value, const record::StateReader& view, const std::strin
   const auto notices = integration::notices_of(view, adapter, counted_max);
   if (notices.empty()) return;
   json::Array first;
-  for (std::size_t i = 0; i < std::min(notices.size(), shown_max); ++i)
-    first.push_back(to_value(notices[i]));
+  // Each kind comes once before any comes twice. The character after '/' skips a kind's other IDs.
+  for (std::string after = "/"; !after.empty() && first.size() < shown_max;)
+    integration::scan_notices(view, adapter, std::exchange(after, ""),
+                              [&](std::string_view id, const integration::Notice& notice) {
+                                first.push_back(to_value(notice));
+                                after = std::string{id.substr(0, id.find('/'))} + "0";
+                                return false;
+                              });
+  for (std::size_t i = 1; i < notices.size() && first.size() < shown_max; ++i)
+    if (notices[i].kind == notices[i - 1].kind) first.push_back(to_value(notices[i]));
   value.set("notices", Value::object({{"count", number(notices.size())},
                                       {"complete", Value::boolean(notices.size() < counted_max)},
                                       {"first", Value::array(std::move(first))}}));
 }
 
 Value adapter_value(const record::StateReader& view, const std::string& adapter,
-                    const integration::AdapterHealth& health, bool counted,
-                    const Context& context) {
+                    const integration::AdapterHealth& health, bool counted, const Context& context,
+                    bool with_notices) {
   Value value = Value::object({{"adapter", text(adapter)}, {"kind", text(health.kind)}});
   value.set("state", text(to_string(health.state)));
   record::set_if_any(value, "detail", health.detail);
@@ -117,31 +125,38 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
   add_backlog(*value.find("out"),
               outbound_backlog(view, adapter, health,
                                definition_named(*adapter_definitions(context), adapter)));
-  add_notices(value, view, adapter);
+  if (with_notices) add_notices(value, view, adapter);
   if (counted) value.set("complete", Value::boolean(complete));
   return value;
 }
 
+// Like dead letters, they name the records of any collection.
+bool sees_notices(const Call& call) {
+  return need_flows(call.principal, {hub::letters}).has_value();
+}
+
 void list_adapters(const CallPtr& call) {
-  read_asked(call, placed_list_of(*call, placement::adapters),
-             [context = call->context](const record::StateReader& view, const ListRequest& list) {
-               Page page{"adapters", list.limit};
-               std::string last;
-               const auto all = adapter_health_in(*context, view);
-               for (auto at = all.upper_bound(list.after); at != all.end() && page.take_row();
-                    ++at) {
-                 last = at->first;
-                 json::append_text(page.begin_item(),
-                                   adapter_value(view, last, at->second, false, *context));
-               }
-               return std::move(page).finish(json_string(last));
-             });
+  read_asked(
+      call, placed_list_of(*call, placement::adapters),
+      [context = call->context, with_notices = sees_notices(*call)](const record::StateReader& view,
+                                                                    const ListRequest& list) {
+        Page page{"adapters", list.limit};
+        std::string last;
+        const auto all = adapter_health_in(*context, view);
+        for (auto at = all.upper_bound(list.after); at != all.end() && page.take_row(); ++at) {
+          last = at->first;
+          json::append_text(page.begin_item(),
+                            adapter_value(view, last, at->second, false, *context, with_notices));
+        }
+        return std::move(page).finish(json_string(last));
+      });
 }
 
 void show_adapter(const CallPtr& call) {
-  read_adapter(call, [context = call->context](const record::StateReader& view,
-                                               const std::string& adapter) {
-    return adapter_value(view, adapter, adapter_health_in(*context, view)[adapter], true, *context);
+  read_adapter(call, [context = call->context, with_notices = sees_notices(*call)](
+                         const record::StateReader& view, const std::string& adapter) {
+    return adapter_value(view, adapter, adapter_health_in(*context, view)[adapter], true, *context,
+                         with_notices);
   });
 }
 

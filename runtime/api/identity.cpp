@@ -29,6 +29,7 @@ const std::vector<GrantRule>& grant_rules() {
   static const std::vector<GrantRule> rules{
       {"/v1/adapters/{adapter}/letters/{letter}/preview", {hub::letters, hub::effects}},
       {"/v1/adapters/{adapter}/letter", {hub::letters}},
+      {"/v1/adapters/{adapter}/notices", {hub::adapters, hub::letters}},
       {"/v1/adapters/{adapter}/operations", {hub::effects}},
       {"/v1/adapters/{adapter}/reconciliations", {hub::reconciliations}},
       {"/v1/adapters/{adapter}/discrepancies", {hub::discrepancies}},

@@ -1,7 +1,10 @@
 // The part of Writer that replaces an earlier revision of a header and its lines.
 #include <fmt/format.h>
 
+#include "actors/adapters/odbc/exact_cell.hpp"
 #include "actors/adapters/odbc/writer.hpp"
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
 
 namespace mainstay::adapters::odbc {
 
@@ -19,6 +22,44 @@ Result<Filter> Writer::filter_for(const Relation& table, const Values& key) {
   return filter;
 }
 
+// A further marker remembers whose header this is, because the external system may archive a
+// finished order, and two documents may have the same number.
+Result<void> Writer::claim_header(const Values& key, bool exists) {
+  std::string name = "(row) " + write_.table;
+  for (const Cell& cell : key.cells) json::append_string(name, cell.value_or(""));
+  const std::string marker = hex_of(xxh3_128(name));
+  // Without an ordering key, each revision is its own subject.
+  const std::string owner = hex_of(xxh3_128(effect_.subject == effect_.key ? "" : effect_.subject));
+  TRY_ASSIGN(const Relation markers, Relation::open(connection_, write_.marker_table));
+  TRY_ASSIGN(const Column id, markers.column("operation_id"));
+  TRY_ASSIGN(const Column hash, markers.column("content_hash"));
+  TRY_ASSIGN(const std::vector<Row> rows,
+             markers.first_rows({hash}, markers.filter().compare(id, "=", marker), {}, 1));
+  if (rows.empty()) {
+    TRY(insert(markers, {},
+               {{id.name, json::Value::string(marker)},
+                {"operation_key", json::Value::string("(row) " + write_.type)},
+                {hash.name, json::Value::string(owner)}}));
+    return {};
+  }
+  if (exists ? holds_value(hash, rows[0].at(0), owner) : write_.allow_no_rows == true) return {};
+  return fail(Errc::invalid_argument,
+              fmt::format("the row in table {} was removed, or belongs to another document with "
+                          "the same number. To write it anyway, run `delete from {} where "
+                          "operation_id = '{}'` and replay this dead letter",
+                          write_.table, write_.marker_table, marker));
+}
+
+// Writing the constants again could otherwise turn a finished order into a new one.
+Result<Filter> Writer::replaceable(const Relation& table, Filter filter) const {
+  if (!write_.replace_where.empty()) return filter.with(write_.replace_where);
+  for (const auto& [name, value] : write_.constants) {
+    TRY_ASSIGN(const Column column, table.column(name));
+    filter.one_of(column_for(column, value), {value.text()});
+  }
+  return filter;
+}
+
 // The header is updated in place, because the external system's own rows may refer to it.
 Result<bool> Writer::replace_header() {
   if (write_.replace.empty()) return false;
@@ -31,6 +72,7 @@ Result<bool> Writer::replace_header() {
   }
   // On MySQL, locking a row that does not exist would deadlock two new documents.
   TRY_ASSIGN(const std::vector<Row> rows, table.first_rows(selected, filter, {}, 2));
+  TRY(claim_header(key, !rows.empty()));
   if (rows.empty()) return false;
   for (std::size_t i = 0; i < key.columns.size(); ++i)
     if (rows.size() > 1 || !holds_value(key.columns[i], rows[0].at(i), key.cells[i]))
@@ -38,8 +80,8 @@ Result<bool> Writer::replace_header() {
                   fmt::format("the columns in the setting 'replace' match several rows of table "
                               "{}, or a row whose key is spelled differently",
                               write_.table));
-  TRY_ASSIGN(const std::vector<Row> locked,
-             table.locked_rows(selected, Filter{filter}.with(write_.replace_where)));
+  TRY_ASSIGN(const Filter unstarted, replaceable(table, filter));
+  TRY_ASSIGN(const std::vector<Row> locked, table.locked_rows(selected, unstarted));
   if (locked.empty())
     return fail(Errc::invalid_argument,
                 fmt::format("the row in table {} no longer meets the setting 'replace_where'. Make "
@@ -54,12 +96,18 @@ Result<bool> Writer::replace_header() {
   return not_replaced(table);
 }
 
-Result<void> Writer::delete_lines(const LineTable& lines) {
+Result<void> Writer::delete_lines(const LineTable& lines, bool has_header) {
   TRY_ASSIGN(const Relation table, open_lines(lines));
   TRY_ASSIGN(const Values key, values_of(table, lines.header, nullptr));
   TRY_ASSIGN(const Filter filter, filter_for(table, key));
   TRY_ASSIGN(std::vector<Row> rows, table.first_rows(key.columns, filter, {}, 1));
   if (rows.empty()) return {};
+  if (!has_header)
+    return fail(
+        Errc::invalid_argument,
+        fmt::format(
+            "table {} already has lines with this document's number, but they have no header",
+            lines.table));
   TRY(table.remove(filter));
   TRY_ASSIGN(rows, table.locked_rows(key.columns, filter));
   if (rows.empty()) return {};

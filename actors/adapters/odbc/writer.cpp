@@ -344,7 +344,7 @@ Result<void> Writer::insert_rows() {
   if (!is_replaced) TRY(insert_header());
   // A later table may refer to an earlier one.
   for (auto lines = write_.lines.rbegin(); lines != write_.lines.rend(); ++lines)
-    if (!lines->header.empty()) TRY(delete_lines(*lines));
+    if (!lines->header.empty()) TRY(delete_lines(*lines, is_replaced));
   for (const LineTable& lines : write_.lines) {
     const json::Value* items = json::find(effect_.document, lines.each);
     if (items == nullptr || !items->is(json::Type::array))

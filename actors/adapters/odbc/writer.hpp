@@ -74,7 +74,9 @@ class Writer {
   static Result<Filter> filter_for(const Relation& table, const Values& key);
   static Failure not_replaced(const Relation& table);
   Result<bool> replace_header();  // false: there is none
-  Result<void> delete_lines(const LineTable& lines);
+  Result<void> delete_lines(const LineTable& lines, bool has_header);
+  Result<void> claim_header(const Values& key, bool exists);
+  Result<Filter> replaceable(const Relation& table, Filter filter) const;
 
   const Write& write_;
   const integration::Effect& effect_;

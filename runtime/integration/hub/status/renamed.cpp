@@ -49,7 +49,8 @@ std::string target_of(const AdapterDefinition& definition) {
     if (const Value* value = definition.settings.find(name)) address.set(name, *value);
   // Any setting of a library's adapter may be its address.
   if (address.members().empty() || !definition.library.empty())
-    return hex_of(xxh3_128(definition.kind + json::canonical_text(definition.settings)));
+    return hex_of(
+        xxh3_128(definition.kind + json::canonical_text(without_secrets(definition.settings))));
   return hex_of(xxh3_128(json::canonical_text(definition_without_secrets(
       Value::object({{"kind", Value::string(definition.kind)}, {"settings", address}})))));
 }

@@ -324,5 +324,27 @@ TEST_P(OdbcWriteEach, FindsMissingTablesAndColumnsBeforeAnyOperation) {
   EXPECT_THAT(problem(), HasSubstr("has no column 'head'"));
 }
 
+TEST_F(OdbcWrite, ReplacesNoOrderThatIsForeignStartedOrArchived) {
+  const std::string target = R"(table = 'moves'
+      columns = {op = '/no'}
+      constants = {state = 'NEW'}
+      lines = [{table = 'book', each = '/lines', columns = {op = '/no', n = 'n'}}]
+      replace = 'op')";
+  const std::string order = R"({"no":"A","lines":[{"n":1}]})";
+  define(target, by_marker);
+  for (const char* key : {"A/1", "A/2"}) EXPECT_THAT(apply(key, order), done());
+  EXPECT_THAT(adapter_->apply({"shop/A/1", "move", "shop", json_of(order)}).detail,
+              HasSubstr("another document"));
+  database_.run("update moves set state = 'SHIPPED'");
+  EXPECT_THAT(apply("A/3", order), refused("replace_where"));
+  database_.run("delete from moves");
+  EXPECT_THAT(apply("A/3", order), refused("was removed"));
+  define(target, by_marker, "allow_no_rows = true");
+  EXPECT_THAT(apply("A/3", order), refused("they have no header"));
+  EXPECT_EQ(rows("moves") + rows("book"), "A|1;");
+  database_.run("delete from book");
+  EXPECT_THAT(apply("A/3", order), done());
+}
+
 }  // namespace
 }  // namespace mainstay::adapters::odbc

@@ -21,7 +21,7 @@ MISHAPS = """
 <!-- test: run mv adapters/warehouse.toml adapters/depot.toml -->
 <!-- test: wait mainstay doctor | grep "the removed adapter 'warehouse'" -->
 <!-- test: run mainstay flow status depot | grep -x 'out backlog: 1 changed record' -->
-<!-- test: run test "$(sudo mariadb warehouse -NBe 'select count(*) from mainstay_operations')" = 2 -->
+<!-- test: run test "$(sudo mariadb warehouse -NBe 'select count(*) from mainstay_operations')" = 3 -->
 
 <!-- test: run sudo mariadb warehouse -e 'drop table mainstay_operations'; mv adapters/depot.toml adapters/warehouse.toml -->
 <!-- test: run mainstay adapter check draft/warehouse.toml | grep '^error   tables for orders: .*mainstay_operations' -->

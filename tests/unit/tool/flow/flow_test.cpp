@@ -245,15 +245,17 @@ TEST_F(FlowTest, EveryDeadLetterIsListedWithItsDocument) {
 
 TEST_F(FlowTest, NoticesAreShownAndDismissed) {
   std::vector<integration::Notice> notices{{"quarantined", "a.csv", "unreadable"}};
-  for (int i = 0; i < 300; ++i) notices.push_back({"vanished", "erp/" + std::to_string(i), "gone"});
+  for (int i = 0; i < 300; ++i)
+    notices.push_back({"missed_change", "erp/" + std::to_string(i), "gone"});
   for (const record::Action& row : notice_changes(*node_.backend.state, "wms", notices))
     api::put_row(node_.backend, hub::states, row.key, json::parse(row.value.view()).value());
-  EXPECT_THAT(ok({"flow", "status", "wms"}), HasSubstr("notices: 301, such as a.csv: unreadable"));
+  EXPECT_THAT(ok({"flow", "status", "wms"}), HasSubstr("notices: 301, such as erp/0: gone"));
+  EXPECT_THAT(ok({"flow", "status", "wms", "--json"}), HasSubstr("a.csv")) << "each kind shows";
   EXPECT_EQ(ok({"flow", "notices", "wms", "--dismiss", "--dry-run"}),
             "would dismiss 301 notices\n");
   EXPECT_EQ(ok({"flow", "notices", "wms", "--dismiss", "--document", "erp/7"}),
             "dismissed 1 notice\n");
-  EXPECT_EQ(ok({"flow", "notices", "wms", "--dismiss", "--kind", "vanished"}),
+  EXPECT_EQ(ok({"flow", "notices", "wms", "--dismiss", "--kind", "missed_change"}),
             "dismissed 299 notices\n");
   EXPECT_EQ(ok({"flow", "notices", "wms", "--json"}), json::to_text(to_value(notices[0])) + "\n");
   EXPECT_EQ(tool({"flow", "notices", "none"}).code, 3);
