@@ -71,8 +71,7 @@ RelatedOrder::RelatedOrder(const record::StateReader& view, std::string_view col
     reference_ = text_of(document.value, "customer_reference");
   }
   const bool is_purchase = collection == "receipts";
-  choose(view, records_of_order(view, is_purchase ? "purchase_orders" : "orders", number),
-         document.value);
+  choose(view, records_of_order(view, is_purchase ? "purchase_orders" : "orders", number));
   if (reference_.empty() && named_) reference_ = text_of(named_->value, "customer_reference");
   customer_number_ = reference_.empty() ? number : reference_;
   if (named_ && named_->key.starts_with(system_))
@@ -85,8 +84,7 @@ RelatedOrder::RelatedOrder(const record::StateReader& view, std::string_view col
     find_request(view, document);
 }
 
-void RelatedOrder::choose(const record::StateReader& view, Facts candidates,
-                          const Value& document) {
+void RelatedOrder::choose(const record::StateReader& view, Facts candidates) {
   prefer_orders(candidates, [this](const Fact& one) {
     return !stated_party_.empty() && text_of(one.value, party_field_) == stated_party_;
   });
@@ -96,12 +94,6 @@ void RelatedOrder::choose(const record::StateReader& view, Facts candidates,
   // The warehouse knows a copied order only by the number of its copy.
   prefer_orders(candidates,
                 [&view](const Fact& one) { return !copy_of_order(view, one.key, one.value); });
-  prefer_orders(candidates, [&](const Fact& one) {
-    return std::ranges::any_of(items_at(document, "lines"), [&](const Value& line) {
-      return order_of_line(document, line) == number_ &&
-             !lines_with_item(one.value, text_of(line, "item")).empty();
-    });
-  });
   if (candidates.size() == 1)
     named_ = std::move(candidates.front());
   else if (number_.empty())
@@ -203,9 +195,12 @@ Result<void> check_requested_lines(const record::StateReader& view, const Value&
     request =
         record::find_value(view, "shipments", receiver + "/" + key_part(unpadded_line(number)));
   if (!request) return {};
-  std::set<std::string> items;
+  std::set<std::string> items, numbers;
   std::map<std::string, std::string> reported;
-  for (const Value& line : items_at(*request, "lines")) items.insert(text_of(line, "item"));
+  for (const Value& line : items_at(*request, "lines")) {
+    items.insert(text_of(line, "item"));
+    numbers.insert(unpadded_line(text_of(line, "line")));
+  }
   for (const Value& line : items_at(shipment, "lines"))
     reported.emplace(unpadded_line(text_of(line, "line")), text_of(line, "item"));
   for (const Value& line : items_at(*request, "lines")) {
@@ -215,6 +210,9 @@ Result<void> check_requested_lines(const record::StateReader& view, const Value&
       return fail(Errc::not_found, fmt::format("it does not report line '{}' of the delivery '{}'",
                                                text_of(line, "line"), number));
   }
+  for (const auto& [line, item] : reported)
+    if (!numbers.empty() && !numbers.contains(line))
+      return fail(Errc::not_found, fmt::format("the delivery '{}' has no line '{}'", number, line));
   return {};
 }
 

@@ -32,7 +32,7 @@ class RelatedOrder {
   const std::string& customer_number() const { return customer_number_; }
 
  private:
-  void choose(const record::StateReader& view, Facts candidates, const json::Value& document);
+  void choose(const record::StateReader& view, Facts candidates);
   void find_own(const record::StateReader& view);
   void find_request(const record::StateReader& view, const Fact& document);
   Result<void> check_party() const;
@@ -46,7 +46,7 @@ class RelatedOrder {
 
 // The number under which a shipment was requested.
 std::string delivery_number(const json::Value& shipment);
-// Errors: not_found, if the receiver has requested a line that the shipment does not report.
+// Errors: not_found, if the receiver has requested other lines than the shipment reports.
 Result<void> check_requested_lines(const record::StateReader& view, const json::Value& shipment,
                                    const std::string& receiver);
 // One system writes 10, and another 000010.

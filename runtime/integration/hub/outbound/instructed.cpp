@@ -143,7 +143,8 @@ Instructed::Instructed(const record::StateReader& view, const AdapterDefinition&
   Instruction made;
   if (!version.record.tombstone) {
     Fact record{version.key, version.value()};
-    record.at = fact_time(record.value, version.record);
+    if (!version.collection.ends_with("orders"))
+      record.at = fact_time(record.value, version.record);
     made = instruction_for(view, version.collection, record,
                            {definition.name, unit_symbols(definition.units),
                             [&](const Value& offered, const std::vector<UnknownField>& unknown) {

@@ -167,16 +167,17 @@ class InstructionExport {
     return false;
   }
 
-  // Only a revision that was discarded or lost can be due again.
+  // A revision is due again only if it was discarded or lost, or if a corrected factor or order has
+  // changed what a delivery means.
   ExportReport repeat() const {
     Mapped again = now_.mapped;
     bool is_whole = true;
     std::erase_if(again.effects, [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
       is_whole = is_whole && sent;
-      return !sent || !one.revisions ||
-             (sent->mapping != plan_.mapping.label() && sent->state != EffectState::refused &&
-              sent->content != other_content);
+      if (!sent || !one.revisions) return true;
+      if (sent->state == EffectState::refused || sent->content == other_content) return false;
+      return !is_delivery_ || sent->mapping != plan_.mapping.label();
     });
     if (now_.obstacle.empty()) change_.send(plan_with(now_.mapping), again);
     if (is_whole || change_.has_open_letter()) return {Kind::unchanged};

@@ -79,7 +79,9 @@ class LineCheck {
       if (const auto whole = check_requested_lines(plan_.view, record_.value, plan_.adapter);
           !whole)
         return whole.error().message;
-    return effect_of(header_).value_or(effect_of(extensions_).value_or(""));
+    for (const Correction* one : {&unordered_, &header_, &extensions_})
+      if (auto reason = effect_of(*one)) return *std::move(reason);
+    return "";
   }
 
  private:
@@ -152,9 +154,22 @@ class LineCheck {
                                      ? text_of(*ordered, "unit")
                                      : first_units_.try_emplace(item, unit).first->second;
     const auto meant = units_.total(item, {{quantity, unit, record_.at}}, expected);
-    if (meant && *meant == quantity) return;
+    if (meant && *meant == quantity) {
+      const std::string base = units_.base_unit(item);
+      if (ordered == nullptr &&
+          units_.total(item, {{quantity, unit, record_.at}}, base).value_or(Decimal{}) != quantity)
+        mistrust_quantity(unordered_, index, quantity, base);
+      return;
+    }
+    mistrust_quantity(quantities_, index, quantity, expected);
+  }
+
+  void mistrust_quantity(Correction& correction, std::size_t index, const Decimal& quantity,
+                         const std::string& expected) const {
+    const Value& line = items_at(record_.value, "lines")[index];
+    const std::string unit = text_of(line, "unit");
     correct_line(
-        quantities_, index,
+        correction, index,
         fmt::format("line '{}' is counted in {} instead of {}, but the mapping ignores the unit",
                     text_of(line, "line"), unit, expected))
         .set(moved_, Value::string(quantity.plus(quantity).value_or(Decimal{}).to_string()));
@@ -168,7 +183,7 @@ class LineCheck {
   ItemUnits units_;
   std::map<std::string, RelatedOrder> orders_;
   std::map<std::string, std::string> first_units_;
-  Correction quantities_, numbers_, header_, extensions_;
+  Correction quantities_, numbers_, unordered_, header_, extensions_;
   bool uses_only_line_numbers_ = false;
 };
 

@@ -27,6 +27,14 @@ TEST_F(RecordExportTest, AQuantityWithoutItsUnitIsHeld) {
   EXPECT_THAT(letters(), IsEmpty());
 }
 
+TEST_F(RecordExportTest, BoxesWithoutAnOrderAreSentWithANotice) {
+  start_own("shipments", old_shop);
+  put_box();
+  ship({boxes});
+  EXPECT_THAT(sent(), SizeIs(1));
+  EXPECT_THAT(notices(), ElementsAre(HasSubstr("BX instead of C62")));
+}
+
 TEST_F(RecordExportTest, AMappingThatSendsTheUnitOrNoQuantityIsNotHeld) {
   put_order("shop", "A");
   ship({boxes});

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
 
@@ -117,6 +118,20 @@ TEST_P(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
   order(north, "A", "c");
   work(north, 3);
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2", "ship/A/3"));
+}
+
+TEST_P(RevisionsTest, AChangeThatALookupMayMistakeForALostOneIsANotice) {
+  definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
+      {"type":"t","key":"/id","document":{"state":"/state"}}]})");
+  pair();
+  order(north, "A", "a");
+  work(north);
+  lose_north();
+  order(south, "A", "b");
+  work(south, 20);
+  EXPECT_THAT(counterpart.effects, ElementsAre("A"));
+  EXPECT_THAT(notices_of(south.state, "erp"),
+              ElementsAre(testing::Field(&Notice::kind, "reused_key")));
 }
 
 TEST_P(RevisionsTest, AKeyThatBothRegionsUsedForDifferentContentIsReported) {
