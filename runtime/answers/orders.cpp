@@ -229,6 +229,13 @@ class Orders final : public Question {
     });
   }
 
+  integration::Fact fact_of(std::string_view collection, const std::string& key,
+                            Value value) const {
+    const record::Record stored = view().find_record(collection, key).value_or(record::Record{});
+    const WallTime time = integration::fact_time(value, stored);
+    return {key, std::move(value), time, stored.created_revision};
+  }
+
   // The records that name the order, apart from the one with the key `except`.
   integration::Facts linked(const std::string& collection, const std::string& number,
                             const std::string& except = {}) {
@@ -247,7 +254,7 @@ class Orders final : public Question {
     for (const std::string& key : keys)
       if (Value value = read(collection, key);
           collection == "shipments" || text_of(value, "order") == number)
-        facts.push_back({key, std::move(value)});
+        facts.push_back(fact_of(collection, key, std::move(value)));
     return facts;
   }
 
@@ -271,8 +278,6 @@ class Orders final : public Question {
           progress.differing.push_back(original->key);
         continue;
       }
-      if (const auto stored = view().find_record("shipments", one.key))
-        one.at = integration::fact_time(one.value, *stored);
       progress.shipments.push_back(std::move(one));
     }
   }
@@ -282,8 +287,11 @@ class Orders final : public Question {
                     Progress& progress) {
     if (!copy_agrees("orders", original, copy, *units_)) progress.differing.push_back(original.key);
     const std::string number = text_of(original.value, "order");
-    if (!progress.shipments.empty() || !linked("orders", number, original.key).empty()) return;
+    if (!linked("orders", number, original.key).empty()) return;
     add_shipments(number, progress);
+    std::set<std::string> seen;
+    std::erase_if(progress.shipments,
+                  [&seen](const auto& one) { return !seen.insert(one.key).second; });
     const auto rename = [&](Value& part) {
       if (text_of(part, "order") == number)
         part.set("order", string_value(text_of(copy.value, "order")));
@@ -308,8 +316,9 @@ class Orders final : public Question {
       auto rivals = linked("orders", number, key);
       std::erase_if(rivals,
                     [this](const auto& one) { return !counted_as(one.key, one.value).empty(); });
-      progress.is_known = keep_own_facts(stored, rivals, progress.shipments) &&
-                          keep_own_facts(stored, rivals, responses);
+      const auto own = rivals.empty() ? integration::Fact{} : fact_of("orders", key, stored);
+      progress.is_known =
+          keep_own_facts(own, rivals, progress.shipments) && keep_own_facts(own, rivals, responses);
     }
     if (original) add_original(*original, {key, stored}, progress);
     const bool is_derived = flag_at(stored, "derived");

@@ -293,18 +293,26 @@ Result<std::size_t> LineMatcher::match_line(const Value& line) const {
                                                : "', but names none of the order's lines for it"));
 }
 
-bool keep_own_facts(const Value& order, const Facts& rivals, Facts& facts) {
+bool keep_own_facts(const Fact& order, const Facts& rivals, Facts& facts) {
   if (rivals.empty()) return true;
   bool is_clear = true;
   std::erase_if(facts, [&](const Fact& fact) {
-    const std::string customer = text_of(fact.value, "customer");
-    const bool is_ours = text_of(order, "customer") == customer;
-    const bool is_theirs = std::ranges::any_of(
-        rivals, [&](const Fact& rival) { return text_of(rival.value, "customer") == customer; });
-    // The customer of a shipment says nothing about its lines for other orders.
-    is_clear = is_clear && !customer.empty() && is_ours != is_theirs &&
-               text_of(fact.value, "order") == text_of(order, "order");
-    return !is_ours;
+    std::vector<const Fact*> owners{&order};
+    for (const Fact& rival : rivals) owners.push_back(&rival);
+    // The header of a shipment says nothing about its lines for other orders.
+    const bool is_named = text_of(fact.value, "order") == text_of(order.value, "order");
+    for (const char* field : {"customer", "customer_reference"}) {
+      const std::string stated = is_named ? text_of(fact.value, field) : "";
+      const auto differs = [&](const Fact* one) { return text_of(one->value, field) != stated; };
+      if (!stated.empty() && !std::ranges::all_of(owners, differs)) std::erase_if(owners, differs);
+    }
+    const auto is_later = [&fact](const Fact* one) { return one->created > fact.created; };
+    if (std::ranges::any_of(owners, [&](const Fact* one) {
+          return !is_later(one) && text_of(one->value, "status") == "closed";
+        }))
+      std::erase_if(owners, is_later);
+    is_clear = is_clear && (owners.size() == 1 || owners.front() != &order);
+    return owners.front() != &order;
   });
   return is_clear;
 }

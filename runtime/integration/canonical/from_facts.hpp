@@ -17,6 +17,7 @@ struct Fact {
   std::string key;
   json::Value value;
   WallTime at = WallTime::max();  // See fact_time().
+  record::Revision created = UINT64_MAX;
 };
 using Facts = std::vector<Fact>;
 using Uncounted = std::vector<std::string>;
@@ -40,9 +41,10 @@ class LineMatcher {
   bool shares_codes_ = false;
 };
 
-// `rivals` are the other orders with the same number. Removes the facts that name the customer of
-// one of them. Returns false if the order of some fact cannot be told.
-bool keep_own_facts(const json::Value& order, const Facts& rivals, Facts& facts);
+// `rivals` are the other orders with the same number. Removes the facts that belong to one of them,
+// by their customer or reference, or because only a closed order existed when they arrived. Returns
+// false if the order of some fact cannot be told.
+bool keep_own_facts(const Fact& order, const Facts& rivals, Facts& facts);
 
 // Of each line: shipped, open, status.
 bool fill_lines(json::Value& order, const Facts& shipments, ItemUnits& units, Uncounted& uncounted);

@@ -55,7 +55,7 @@ Facts facts_about(const record::StateReader& view, const Derivation& derivation,
   Facts facts;
   const auto take = [&](std::string_view key, const Value& value, const record::Record& stored) {
     if (derivation.facts != "shipments" || !original_of(view, derivation.facts, key, value))
-      facts.push_back({std::string{key}, value, fact_time(value, stored)});
+      facts.push_back({std::string{key}, value, fact_time(value, stored), stored.created_revision});
     return true;
   };
   scan_by(view, derivation.facts, derivation.by, subject, "", take);
@@ -80,15 +80,19 @@ void settle_number(const record::StateReader& view, std::string_view collection,
     return collection == "orders" && copy_of_order(view, at, value).has_value();
   };
   Facts rivals;
+  record::Revision created = UINT64_MAX;
   scan_by(view, collection, "order", text_of(order, "order"), "",
-          [&](std::string_view at, const Value& value, const record::Record&) {
-            if (at != key) rivals.push_back({std::string{at}, value});
+          [&](std::string_view at, const Value& value, const record::Record& stored) {
+            if (at == key)
+              created = stored.created_revision;
+            else
+              rivals.push_back({std::string{at}, value, {}, stored.created_revision});
             return true;
           });
   if (rivals.empty()) return;
   if (gives_way(key, order)) return facts.clear();
   std::erase_if(rivals, [&](const Fact& rival) { return gives_way(rival.key, rival.value); });
-  if (keep_own_facts(order, rivals, facts)) return;
+  if (keep_own_facts({std::string{key}, order, {}, created}, rivals, facts)) return;
   facts.clear();
   uncounted.push_back("the record " + rivals.front().key +
                       " has the same number, so their facts cannot be told apart");
@@ -117,6 +121,20 @@ bool is_only_reread(const record::StateReader& view, std::string_view collection
   return is_same;
 }
 
+bool is_only_remapped(const record::StateReader& view, std::string_view key,
+                      const record::Record& shipment) {
+  bool is_remapped = false;
+  view.scan_history("shipments", key, shipment.revision - 1, [&](const record::Record& before) {
+    const Value old = json::parse(before.value.view()).value_or(Value{});
+    const Value now = json::parse(shipment.value.view()).value_or(Value{});
+    const auto is_same = [&](const char* at) { return texts_at(old, at) == texts_at(now, at); };
+    is_remapped = !is_same("/origin/mapping") && is_same("/origin/id") &&
+                  is_same("/origin/sequence") && is_same("/status") && is_same("/lines/*/shipped");
+    return false;
+  });
+  return is_remapped;
+}
+
 // REQUIRES: both have the same number of lines.
 void keep_derived(const Value& stored, Value& record) {
   const auto keep = [](const Value& from, Value& to, std::initializer_list<const char*> names) {
@@ -135,9 +153,13 @@ void keep_shipped_at(const record::StateReader& view, std::string_view key, Valu
     set_if_any(shipment, "shipped_at", text_of(*stored, "shipped_at"));
 }
 
-bool is_left_alone(const record::Record& record) {
+enum class FillCause : std::uint8_t { news, catch_up, new_mapping };
+
+bool is_left_alone(const record::Record& record, FillCause cause) {
+  if (cause == FillCause::news) return false;
   const Value value = json::parse(record.value.view()).value_or(Value{});
-  return value.find(marker) != nullptr || text_of(value, "status") == "closed";
+  return (cause == FillCause::catch_up && value.find(marker) != nullptr) ||
+         text_of(value, "status") == "closed";
 }
 
 Result<Followers::Records> with_open_letters(cluster::Port& port, const Tenure& tenure) {
@@ -281,7 +303,7 @@ record::RecordCheck as_it_is(const record::StateReader& view, const Action& acti
 // Of the followers from `next` on, those that are not as the facts say: as many as one commit
 // takes.
 Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
-                                    const Followers::Records& followers, bool are_untouched,
+                                    const Followers::Records& followers, FillCause cause,
                                     Followers::Records::const_iterator& next) {
   record::Command command;
   // Whichever exporter comes first writes these, so its name would mislead.
@@ -294,12 +316,12 @@ Result<record::Command> next_writes(cluster::Port& port, const Tenure& tenure,
     const auto& [collection, key] = next->first;
     const auto record = view->find_record(collection, key);
     const bool live = record && !record->tombstone;
-    if (are_untouched && live && is_left_alone(*record)) continue;
+    if (live && is_left_alone(*record, cause)) continue;
     Uncounted uncounted;
     std::vector<Action> writes;
     if (auto action = correction(*view, tenure, *next, live ? &*record : nullptr, uncounted))
       writes.push_back(*std::move(action));
-    if (collection != hub::references && !are_untouched)
+    if (collection != hub::references && cause == FillCause::news)
       if (auto letter = letter_about(*view, tenure, collection, key, uncounted, now))
         writes.push_back(*std::move(letter));
     for (const Action& action : writes) bytes += bytes_of(action);
@@ -412,12 +434,14 @@ void add_followers(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const record::Record& record,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,
                    bool is_old) {
-  if (collection == "items" && !is_old) followers.has_new_items = true;
+  const bool is_remapped = collection == "shipments" && is_only_remapped(view, key, record);
+  if ((collection == "items" || is_remapped) && !is_old) followers.retries_letters = true;
   for (const Derivation& derivation : derivations) {
     if (collection != derivation.collection && collection != derivation.facts) continue;
     if (!wanted(derivation.collection)) continue;
-    Followers::Records& records =
-        derivation.has_number && is_old ? followers.untouched : followers.records;
+    Followers::Records& records = derivation.has_number && is_old ? followers.untouched
+                                  : is_remapped                   ? followers.remapped
+                                                                  : followers.records;
     if (collection == derivation.collection) {
       if (derivation.has_number && !is_old && is_only_reread(view, collection, key, record))
         continue;
@@ -445,15 +469,18 @@ void add_followers(const record::StateReader& view, std::string_view collection,
 Result<Step> write_followers(cluster::Port& port, const Tenure& tenure,
                              const Followers& followers) {
   Followers::Records retried;
-  if (followers.has_new_items) {
+  if (followers.retries_letters) {
     TRY_ASSIGN(retried, with_open_letters(port, tenure));
   }
   // By the references the facts of the others are found.
   for (const Followers::Records* records :
-       {&followers.references, &followers.records, &std::as_const(retried), &followers.untouched}) {
+       {&followers.references, &followers.records, &std::as_const(retried), &followers.untouched,
+        &followers.remapped}) {
+    const FillCause cause = records == &followers.untouched  ? FillCause::catch_up
+                            : records == &followers.remapped ? FillCause::new_mapping
+                                                             : FillCause::news;
     for (auto next = records->begin(); next != records->end();) {
-      TRY_ASSIGN(record::Command command,
-                 next_writes(port, tenure, *records, records == &followers.untouched, next));
+      TRY_ASSIGN(record::Command command, next_writes(port, tenure, *records, cause, next));
       TRY_ASSIGN(const Step step, write_what_fits(port, tenure, std::move(command)));
       if (step != Step::idle) return step;
     }

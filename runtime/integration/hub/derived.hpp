@@ -59,7 +59,10 @@ struct Followers {
   // Those that only an old change leads to. They get no dead letter, and are filled in only if they
   // are open and have never been filled in.
   Records untouched;
-  bool has_new_items = false;  // Facts that could not be counted may be countable now.
+  // Those whose shipments a newer mapping has read again. They get no dead letter either, and are
+  // filled in if they are open.
+  Records remapped;
+  bool retries_letters = false;  // Facts that could not be counted may be countable now.
 };
 
 // Adds those of the wanted collections that follow from this record, followed from it before it

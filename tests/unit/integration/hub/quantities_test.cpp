@@ -209,6 +209,16 @@ TEST_F(Quantities, EqualNumbersAreReportedUnlessTheCustomerDecides) {
   EXPECT_EQ(orders(), "erp/1 shipped 5 old/1 unshipped 0");
 }
 
+TEST_F(Quantities, ANewOrderLeavesAClosedOneItsShipments) {
+  order("BOLT 5 EA", R"("status":"closed")");
+  ship("BOLT 5 EA");
+  order("BOLT 5 EA", R"("customer_reference":"PO-7")", "shop/1");
+  ship("BOLT 2 EA", R"("customer_reference":"PO-7")", "wms/S-2");
+  EXPECT_EQ(shipped(), "5");
+  EXPECT_EQ(open_letters(), "");
+  EXPECT_EQ(orders(), "erp/1 closed 5 shop/1 partial 2");
+}
+
 TEST_F(Quantities, AReportBelongsToTheStepOfItsMachine) {
   job("saw", "press");
   EXPECT_EQ(make("1", R"("machine":"saw","cumulative":true,"state":"finished")"), "0");
@@ -275,6 +285,7 @@ TEST_F(Quantities, AnUntouchedOrderIsNotDerivedAgain) {
   put("items", "erp/OTHER", R"({"item":"OTHER","unit":"EA"})");
   fill_if_kept(cluster.state, "orders", "erp/1", read_again);
   put("orders", "erp/1", merged(json::to_text(read_again), R"("extension":{"new":1})"));
+  ship("OTHER 5 EA", R"("origin":{"system":"wms","mapping":"new@2"})");
   EXPECT_EQ(shipped(), "5");
   expire_history();
   EXPECT_EQ(shipped(), "5");
