@@ -19,14 +19,10 @@ bool is_column_among(const std::string& column, const std::vector<std::string>& 
   });
 }
 
-bool names_party(const std::string& column) {
-  return is_column_among(column, {"customer", "customer no", "customer id", "supplier", "vendor",
-                                  "kunde", "客户", "供应商"});
-}
-
 // An order has one customer or supplier and one order date, even if the file does not show it.
 bool names_order_data(const std::string& column) {
-  return names_party(column) || is_column_among(column, {"order date", "订单日期"});
+  return is_column_among(column, {"customer", "customer no", "customer id", "supplier", "vendor",
+                                  "kunde", "客户", "供应商", "order date", "订单日期"});
 }
 
 // Returns the first value of a column, and the first that contradicts it. Either may be null.
@@ -40,6 +36,22 @@ std::pair<const json::Value*, const json::Value*> contradiction_in(const json::A
     if (*cell != *first && lower(cell->text()) != lower(first->text())) return {first, cell};
   }
   return {first, nullptr};
+}
+
+// What the mapping makes of a group whose rows all have this cell. Returns null if it fails.
+json::Value mapped_with_cell(const integration::Mapping& mapping, json::Value document,
+                             const std::string& column, const json::Value& cell,
+                             bool only_parties) {
+  for (json::Value& row : document.find("rows")->items()) row.set(column, cell);
+  auto mapped = mapping.apply(document, {"file", "1", "1", "2026-01-01T00:00:00Z"});
+  if (!mapped) return {};
+  json::Array values;
+  for (integration::MappedRecord& record : mapped->records) {
+    for (const char* field : {"customer", "supplier", "ship_to", "currency"})
+      if (const json::Value* value = record.value.find(field)) values.push_back(*value);
+    if (!only_parties) values.push_back(std::move(record.value));
+  }
+  return json::Value::array(std::move(values));
 }
 
 }  // namespace
@@ -163,15 +175,22 @@ Result<void> check_group(const json::Value& document, const CsvForm& form,
                          const integration::Mapping* mapping) {
   const json::Array& rows = json::items_at(document, "rows");
   if (form.group_by.empty() || rows.size() < 2) return {};
+  const bool is_declared = form.group_columns.has_value();
+  std::function<bool(const json::Value&)> is_read;
   for (const auto& [column, unused] : rows.front().members()) {
     const auto [first, other] = contradiction_in(rows, column);
     if (other == nullptr) continue;
-    if (form.group_columns) {
-      if (!is_column_among(column, *form.group_columns)) continue;
-    } else {
-      if (mapping == nullptr || !names_party(column)) continue;
-      const auto is_read = integration::values_read_by(*mapping, document);
-      if (is_read(*first) == is_read(*other)) continue;
+    if (is_declared ? !is_column_among(column, *form.group_columns) : mapping == nullptr) continue;
+    if (mapping != nullptr) {
+      if (!is_read) is_read = integration::values_read_by(*mapping, document);
+      if (is_read(*other) || (!is_read(*first) && !is_declared)) continue;
+      // Two spellings of one date are no contradiction.
+      const json::Value result = mapped_with_cell(*mapping, document, column, *other, !is_declared);
+      const bool is_harmless =
+          result.is(json::Type::null)
+              ? !is_declared && !names_order_data(column)
+              : result == mapped_with_cell(*mapping, document, column, *first, !is_declared);
+      if (is_read(*first) && is_harmless) continue;
     }
     const std::string& key = form.group_by.front();
     return fail(

@@ -87,8 +87,9 @@ Result<bool> FolderDoubts::never_ends_lines(const std::string& type) {
     if (!content || !ends_within_line(*content)) return false;
     ++seen;
   }
-  if (seen > 0) open_ended_.insert(type);
-  return seen > 0;
+  // A single file may itself have been a broken upload.
+  if (seen > 1) open_ended_.insert(type);
+  return seen > 1;
 }
 
 Result<MonotonicTime> FolderDoubts::readable_at(const FolderEntry& entry,

@@ -83,6 +83,14 @@ bool is_own_refusal(const http::Reply& reply) {
          });
 }
 
+// Only a search for the operation's key is empty for no other reason than absence.
+bool shows_absence(const HttpOut& out, const Effect& effect, const http::Reply& reply) {
+  if (reply.status != 200) return is_not_found(reply);
+  return out.lookup_done.empty() &&
+         (out.lookup + json::to_text(out.lookup_body)).find("{key}") != std::string::npos &&
+         !was_applied(out, effect, reply.body).value_or(true);
+}
+
 bool was_declined(const Effect& effect, const LookupEvidence& evidence) {
   const auto call = evidence.failed.find(effect.key);
   return call != evidence.failed.end() && call->second.was_declined;
@@ -103,7 +111,7 @@ Result<void> check_not_removed(HttpCalls& calls, const HttpOut& out, const Effec
       TRY_ASSIGN(const http::Reply reply, calls.call(*call));
       if (reply.status >= 500 || (is_not_found(reply) && names_gateway(reply)))
         return fail(Errc::unavailable, name_of(*call) + ": " + status_text(reply));
-      evidence.removes = is_not_found(reply);
+      evidence.removes = shows_absence(out, *earlier, reply);
     }
   if (!evidence.removes || was_declined(effect, evidence)) return {};
   return fail(Errc::outcome_unknown,
@@ -178,13 +186,15 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
   bool is_declined = result.verdict == integration::Verdict::conflict;
   if (!evidence.find_applied || (!is_declined && result.verdict != integration::Verdict::unknown))
     return;
+  if (reply != nullptr && what_it_says(reply->body, out.answers) == Said::exists)
+    is_declined = false;
   if (reply != nullptr && is_own_refusal(*reply)) {
     is_declined = wait_asked_by(result).has_value();
     // An immediate lookup leaves no time to finish and remove the object.
     if (const auto call = lookup_call(out, effect); call && !is_declined) {
       const auto now = calls.call(*call);
-      is_declined =
-          now && is_not_found(*now) && form_of_reply(*now, effect) == evidence.absent_form;
+      is_declined = now && shows_absence(out, effect, *now) &&
+                    form_of_reply(*now, effect) == evidence.absent_form;
     }
   }
   if (evidence.failed.size() == failed_calls_max) evidence.failed.clear();
@@ -201,6 +211,8 @@ Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& o
   for (bool is_checked = false;; is_checked = true) {
     TRY_ASSIGN(http::Reply reply, calls.call(call));
     const Said said = what_it_says(reply.body, answers);
+    if (reply.status == 200 && said != Said::busy && shows_absence(out, effect, reply))
+      TRY(check_not_removed(calls, out, effect, evidence));
     if (!is_not_found(reply) || said == Said::busy) return std::optional{std::move(reply)};
     const json::Value body = json::parse(reply.body).value_or(json::Value{});
     if (is_checked || said == Said::missing ||

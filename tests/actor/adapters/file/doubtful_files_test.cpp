@@ -65,6 +65,9 @@ TEST_F(DoubtfulFilesTest, AnUnfinishedLineIsReportedAndNotOvertaken) {
 TEST_F(DoubtfulFilesTest, ASenderThatNeverEndsItsLastLineIsNotDelayed) {
   write("archive/a.0123456789abcdef.csv", "qty\n1");
   write("in/b.csv", "qty\n2");
+  EXPECT_EQ(messages_after(2), 0u) << "one file is no habit";
+  write("archive/c.0123456789abcdef.csv", "qty\n1");
+  restart();
   EXPECT_EQ(messages_after(2), 1u);
   EXPECT_THAT(board_.all, IsEmpty());
 }

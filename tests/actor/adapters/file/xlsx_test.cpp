@@ -134,12 +134,15 @@ TEST_F(XlsxTest, ANumberCellKeepsItsValueWhateverTheSeparators) {
 }
 
 TEST_F(XlsxTest, TwoCustomersDoNotShareAnOrder) {
-  const TestSheet sheet{{{"no", "customer"}, {"7", "A"}, {"8", "A"}, {"8", "a"}, {"7", "B"}}};
-  const auto held = ElementsAre(HasSubstr("'7' disagree in the column 'customer'"), HasSubstr("{"));
-  EXPECT_THAT(documents(sheet, grouped_ + R"(,"group_columns":["Customer"])"), held);
-  rules_ = R"("key":"/rows/0/no","value":{"customer":"/rows/0/customer"})";
+  const TestSheet sheet{{{"no", "client"}, {"7", "A"}, {"8", "A"}, {"8", "a"}, {"7", "B"}}};
+  const auto held = ElementsAre(HasSubstr("'7' disagree in the column 'client'"), HasSubstr("{"));
+  EXPECT_THAT(documents(sheet, grouped_ + R"(,"group_columns":["Client"])"), held);
+  rules_ = R"("key":"/rows/0/no","value":{"customer":"/rows/0/client"})";
   EXPECT_THAT(documents(sheet, grouped_), held);
-  rules_ = R"("key":"/rows/0/no","value":{"stops":{"$each":"/rows","value":"customer"}})";
+  rules_ = R"("key":"/rows/0/no","value":{"stops":{"$each":"/rows","value":"client"}})";
+  EXPECT_THAT(documents(sheet, grouped_ + R"(,"group_columns":["client"])"),
+              testing::Each(HasSubstr("{")));
+  rules_ = R"("key":"/rows/0/no","value":{"note":"/rows/0/client"})";
   EXPECT_THAT(documents(sheet, grouped_), testing::Each(HasSubstr("{")));
 }
 

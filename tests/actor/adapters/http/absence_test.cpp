@@ -163,5 +163,16 @@ TEST_F(HttpAdapterTest, WhereJobsAreRemovedOnlyADeclinedCallIsRepeated) {
   }
 }
 
+TEST_F(AbsenceTest, AnEmptyListIsNoProofIfAnEarlierOperationHasVanished) {
+  has_empty_lists_ = true;
+  const auto adapter = worker(search_, true);
+  EXPECT_FALSE(adapter->lookup(operation("next")).value());
+  dynamic_cast<integration::TestsLookups&>(*adapter).take_applied(
+      [](const integration::Effect&) -> Result<std::optional<integration::Effect>> {
+        return std::optional{operation("gone")};
+      });
+  EXPECT_EQ(adapter->lookup(operation("next")).error().code, Errc::outcome_unknown);
+}
+
 }  // namespace
 }  // namespace mainstay::adapters
