@@ -70,7 +70,7 @@ Result<void> Compiler::read_tables(const Value& tables) {
 void Compiler::extend_table(const std::string& name, const Value& rows) {
   const auto own = table(name);
   Table all = own != nullptr ? *own : Table{};
-  all.insert(rows.members().begin(), rows.members().end());
+  for (const auto& [key, value] : rows.members()) all.insert_or_assign(key, value);
   tables_[name] = std::make_shared<const Table>(std::move(all));
 }
 

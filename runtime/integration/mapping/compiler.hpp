@@ -32,7 +32,7 @@ class Compiler {
   // Errors of all: invalid_argument, with the place in the mapping and what is expected.
 
   Result<void> read_tables(const Value& tables);
-  // Adds the rows that the table lacks.
+  // Adds rows, which replace those with the same key.
   void extend_table(const std::string& name, const Value& rows);
 
   Result<RulePtr> rule(const Value& text, const std::string& place);

@@ -145,9 +145,8 @@ TEST_F(RecordExportTest, UnitsOfTheDefinitionExtendThoseOfTheMapping) {
   auto text =
       json::parse(sending(R"({"$each":".","value":{"$lookup":".","table":"units"}})")).value();
   text.find("effects")->items()[0].set("key", json::Value::string("/0"));
-  text.set("tables", json::parse(R"({"units":{"pc":"C62"}})").value());
-  const auto mapping =
-      parse_mapping(text, json::parse(R"({"pc":"EA","box":"BX"})").value()).value();
+  text.set("tables", json::parse(R"({"units":{"pc":"C62","box":"CS"}})").value());
+  const auto mapping = parse_mapping(text, json::parse(R"({"box":"BX"})").value()).value();
   const auto mapped = mapping->apply(json::parse(R"(["pc","box"])").value(), {}).value();
   EXPECT_EQ(json::to_text(mapped.effects.at(0).document), R"(["C62","BX"])");
 }
