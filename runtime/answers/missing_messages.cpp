@@ -16,7 +16,8 @@ namespace {
 bool receives_nothing(const integration::AdapterHealth& health) {
   using State = integration::AdapterState;
   const bool is_retired = health.kind.empty() && health.hosting.placed.paused;
-  if (is_retired) return false;
+  const bool is_new = health.state == State::no_node && health.hosting.placed.epoch == 0;
+  if (is_retired || is_new) return false;
   return health.state >= State::no_node || health.state == State::verifying ||
          health.hosting.state == placement::Health::State::stopped ||
          std::ranges::any_of(health.paths, [](const auto& path) {
