@@ -61,7 +61,7 @@ class ExamplePlant(unittest.TestCase):
             types = [table["type"] for kind in ("inbox", "write", "dispatch", "out") for table in example["settings"].get(kind, [])]
             tables += [f'[[settings.out]]\ntype = "{kind}"\npath = "/sent"\nform = "plain"\n'
                        for kind in (["order", "shipment"] if example["kind"] == "tryton" else types)]
-        text = re.sub(r"(?m)^(arrival|key_file|known_hosts|settle) = .*\n", "", "".join(tables)) + "[effects]\nlanes = 1\n"
+        text = re.sub(r"(?m)^(arrival|csrf_path|key_file|known_hosts|settle) = .*\n", "", "".join(tables)) + "[effects]\nlanes = 1\n"
         for old, new in ((r'https://[^/"]+', url), (r'_file = ".*"', '_file = "secret"'), (r'poll = ".*"', 'poll = "150ms"'),
                          (r'(url = "sftp:|directory = "/var/).*', f'directory = "{self.directory / name}"'),
                          (r"\[settings]\n", '[settings]\narrival = "rename"\n' if is_folder else "[settings]\nidempotent = true\n")):
@@ -104,5 +104,6 @@ class ExamplePlant(unittest.TestCase):
             found = look()
             return ({key: (expected.get(key), found.get(key)) for key in {*expected, *found} if expected.get(key) != found.get(key)},
                     [one["reason"] for one in self.hub.letters().values()],
+                    [one.get("detail") for one in self.hub.effects().values() if one["state"] != "acknowledged"],
                     [path["trouble"] for adapter in adapters for path in adapter["paths"] if path.get("trouble")])
-        wait_until(lambda: look() == expected, 60, lambda: f"{step}, expected and found: {troubles()}")
+        wait_until(lambda: look() == expected, 60, lambda: f"{step}, expected and found: {troubles()}", pause=0.1)
