@@ -1,5 +1,6 @@
 #include "runtime/answers/code_names.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "runtime/answers/raw.hpp"
@@ -14,7 +15,8 @@ namespace {
 // system. After many steps, it also skips the keys that cannot start with an adapter's name.
 std::vector<std::string> key_prefixes_of(const record::StateReader& view, const char* collection) {
   constexpr int single_steps_max = 32, steps_max = 1000;
-  std::vector<std::string> prefixes{""};
+  std::vector<std::string> prefixes;
+  bool has_keys = false;
   std::string after;
   for (int step = 0; step < steps_max; ++step) {
     view.scan_records(collection, "", std::exchange(after, {}),
@@ -23,6 +25,7 @@ std::vector<std::string> key_prefixes_of(const record::StateReader& view, const 
                         return false;
                       });
     if (after.empty()) break;
+    has_keys = true;
     const std::size_t foreign = after.find_first_not_of("abcdefghijklmnopqrstuvwxyz_-");
     const std::size_t slash = after.find('/');
     const bool skips = step > single_steps_max && (foreign == 0 || slash == std::string::npos);
@@ -32,6 +35,7 @@ std::vector<std::string> key_prefixes_of(const record::StateReader& view, const 
     if (!skips) prefixes.push_back(after);
     after += '\xff';  // No key contains this byte.
   }
+  if (has_keys) prefixes.emplace_back();
   return prefixes;
 }
 
@@ -45,10 +49,14 @@ CodeNames::Collection* CodeNames::collection_of(std::string_view field) {
 
 const std::string& CodeNames::name_of(const record::StateReader& view, Collection& collection,
                                       const std::string& code) {
+  static const std::string none;
+  if (!collection.key_prefixes)
+    collection.key_prefixes = may_see_(collection.name) ? key_prefixes_of(view, collection.name)
+                                                        : std::vector<std::string>{};
+  if (code.empty() || collection.key_prefixes->empty()) return none;
   const auto [at, is_new] = collection.names.try_emplace(code);
   std::string& name = at->second;
-  if (!is_new || code.empty() || !may_see_(collection.name)) return name;
-  if (!collection.key_prefixes) collection.key_prefixes = key_prefixes_of(view, collection.name);
+  if (!is_new) return name;
   for (const std::string& prefix : *collection.key_prefixes) {
     const std::string key = prefix.empty() ? code : prefix + integration::key_part(code);
     if (key.size() > limits::record_key_bytes_max) continue;
@@ -91,6 +99,7 @@ json::Value CodeNames::found() const {
     json::Object names;
     for (const auto& [code, name] : collection.names)
       if (!name.empty()) names.emplace_back(code, json::Value::string(name));
+    std::ranges::sort(names, {}, [](const auto& one) { return std::string_view{one.first}; });
     has_any = has_any || !names.empty();
     all.set(collection.name, json::Value::object(std::move(names)));
   }

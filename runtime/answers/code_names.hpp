@@ -3,10 +3,11 @@
 
 #include <array>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "runtime/base/json.hpp"
@@ -31,7 +32,7 @@ class CodeNames {
     const char* name;
     const char* field;
     std::optional<std::vector<std::string>> key_prefixes = {};
-    std::map<std::string, std::string> names = {};
+    std::unordered_map<std::string, std::string> names = {};
   };
   Collection* collection_of(std::string_view field);
   const std::string& name_of(const record::StateReader& view, Collection& collection,
