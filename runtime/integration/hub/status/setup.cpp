@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {
@@ -54,7 +55,7 @@ Result<Step> report_bare_collections(cluster::Port& port, const Tenure& tenure,
       if (!written.contains(standard.name)) continue;
       const auto declared =
           record::find_value(*view, record::system_collection::collections, standard.name);
-      if (declared && declared->find("schema") == nullptr)
+      if (declared && json::find(*declared, "schema", json::Type::object) == nullptr)
         notices.push_back({kind, standard.name,
                            "the collection has no schema, so invalid documents are stored. Run "
                            "`mainstay collection declare " +

@@ -72,10 +72,10 @@ class FirstConnectionTest(unittest.TestCase):
             inbox = [{{type = "order", table = "wms_in.orders"}}]""")
         for change, code, said in (
                 ("select 1", 0, "ok      wms_in.orders"),
-                ("alter table wms_out.moves alter id set cache 20", 1, "CACHE 1"),
-                ("alter table wms_out.moves alter id drop identity", 0, "ok      wms_out.moves"),
-                ("create sequence ids cache 5; alter table wms_out.moves alter id set default nextval('ids')", 1, "CACHE 1"),
-                ("alter sequence ids cache 1; alter table wms_out.moves disable trigger row_changed", 1, "misses edits"),
+                ("alter sequence wms_out.message_number cache 20", 1, "CACHE 1"),
+                ("drop sequence wms_out.message_number cascade", 0, "ok      wms_out.moves"),
+                ("alter table wms_out.moves alter id add generated always as identity (cache 5)", 1, "CACHE 1"),
+                ("alter table wms_out.moves alter id set cache 1, disable trigger row_changed", 1, "misses edits"),
                 ("drop trigger row_changed on wms_out.moves", 1, "misses edits"),
                 ("alter table wms_in.orders drop constraint orders_message_id_key", 7, "no unique or exclusion constraint"),
                 ("drop table wms_out.moves cascade", 7, "error   source of move")):
