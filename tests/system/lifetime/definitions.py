@@ -37,10 +37,12 @@ def shop(flags, directory, version):
     if "sequence" in flags:
         record["sequence"] = "/revision"
     form = 'format = "ndjson"\nsplit = "row"' if "shop-rows" in flags else 'format = "json"'
+    if "tidy" in flags:
+        form += '\nsubject = "/number"'
     return {"shop-order.json": json.dumps({"mapping": "shop-order", "version": version, "tables": {"units": {"pcs": "EA"}},
                                            "records": [record], "drop": ["/remark"], "trace": "/number"}),
             "shop.toml": f'kind = "file"\n{HEARTBEAT}[settings]\ndirectory = "{directory}"\narrival = "rename"\n'
-                         f'[[settings.in]]\ntype = "order"\npattern = "order-*.json"\n{form}\nsubject = "/number"\n'
+                         f'[[settings.in]]\ntype = "order"\npattern = "order-*.json"\n{form}\n'
                          f'[source]\n{POLL}\ntypes = {{order = "shop-order.json"}}\n'}
 
 
@@ -61,6 +63,18 @@ def depot(flags, receiver, exports):
 
 def report(name, directory):
     return {f"{name}.toml": _file_receiver(directory) + EFFECTS + _export("items")}
+
+
+def portal(port, depots):
+    record = {"collection": "call_offs", "key": "/id", "sequence": "/counter", "value": {"depot": "/depot", "quantity": "/quantity"}}
+    effect = {"type": "document", "key": "/_record/key", "revisions": True, "document": {**IDENTITY, "quantity": "/quantity"}}
+    return {"portal-call-off.json": json.dumps({"mapping": "portal-call-off", "version": 1, "records": [record], "trace": "/id"}),
+            "depot-call-off.json": json.dumps({"mapping": "depot-call-off", "version": 1, "effects": [effect]}),
+            "portal.toml": f'kind = "http"\n{HEARTBEAT}[settings]\nurl = "http://127.0.0.1:{port}"\n[[settings.poll]]\ntype = "call_off"\n'
+                           'path = "/call-offs"\nsince = "since"\nsince_field = "/counter"\n'
+                           f'[source]\n{POLL}\nlook_back = "5s"\ntypes = {{call_off = "portal-call-off.json"}}\n',
+            **{f"{name}.toml": _file_receiver(depot.directory) + EFFECTS + _export("call_offs", "depot-call-off.json")
+               + f'where = {{"/depot" = "{name}"}}\n' for name, depot in depots.items()}}
 
 
 def _export(collection, mapping="row.json"):

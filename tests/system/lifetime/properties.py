@@ -3,6 +3,7 @@ import functools
 import json
 
 from clients.demo.plant.reckoning import table
+from tests.system.flows.reports import named_by_letter, names_in
 
 from .partners import order_of
 from .sequence import holds, outages
@@ -36,16 +37,10 @@ def complaints(site):
     return [finding for finding in site.findings() if finding["severity"] != "note" and finding["code"] not in LAB_FINDINGS]
 
 
-def open_cases(world):
-    """Returns the text of each dead letter and undecided conflict, by its name."""
-    cases = {f"dead letter {key}": json.dumps(letter) for key, letter in world.site.letters().items()}
-    if world.pair:
-        cases.update({f"conflict {one['collection']}/{one['key']}": json.dumps(one) for one in world.site.undecided()})
-    return cases
-
-
 def is_reported(world, name):
-    return any(name in title + text for title, text in open_cases(world).items())
+    """Whether an open dead letter or an undecided conflict is about exactly this document, file or ledger."""
+    return (any(name in named_by_letter(letter) for letter in world.site.letters().values())
+            or any(name in names_in(one["collection"], one["key"]) for one in (world.site.undecided() if world.pair else ())))
 
 
 def shop_orders(site):
@@ -192,9 +187,10 @@ def a_recall_finds_every_shipment(world):
 @check(RECOVERS)
 def each_dead_letter_has_a_cause(world):
     """Without this check, a product that reports everything would pass."""
-    causes = [*world.model.bad_files.values(), *(number for number, record in world.model.orders.items() if record.disputed)]
+    causes = [*world.model.bad_files.values(), *(number for number, record in world.model.orders.items() if record.disputed),
+              *(world.portal.undone if world.portal else ())]
     for key, letter in world.site.letters().items():
-        if not any(cause in key + json.dumps(letter) for cause in causes):
+        if named_by_letter(letter).isdisjoint(causes):
             yield f"dead letter {key}", f"no faulty input, edit or disaster explains it: {letter['reason']}"
 
 

@@ -11,7 +11,7 @@ from collections.abc import Callable
 LAYOUTS = ("one-node", "three-nodes", "two-regions")
 # A set-up has one flag of each row.
 CHOICES = (LAYOUTS, ("sequence", "no-sequence"), ("revisions", "no-revisions"), ("shop-files", "shop-rows"),
-           ("depot-files", "depot-idempotent", "depot-lookup"), ("mes-files", "mes-http"))
+           ("depot-files", "depot-idempotent", "depot-lookup"), ("mes-files", "mes-http"), ("tidy", "untidy"))
 FROM_RELEASE = frozenset({"old-release", "old-version"})
 # The seeds of one block complement each other's pairs.
 SEEDS_PER_BLOCK = 30

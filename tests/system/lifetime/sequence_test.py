@@ -9,7 +9,7 @@ from .events import OFF
 from .properties import CHECKS
 from .sequence import CHOICES, KINDS, generate, parse, possible_pairs
 
-PLANT = "plant two-regions sequence revisions shop-files depot-files mes-files\n"
+PLANT = "plant two-regions sequence revisions shop-files depot-files mes-files tidy\n"
 
 
 class SequenceTest(unittest.TestCase):

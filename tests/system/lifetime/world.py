@@ -38,7 +38,7 @@ def release_of(build):
 
 
 class World(contextlib.ExitStack):
-    """Only the sample plant and the depot's server have threads of their own. `report(property, subject, text)` gets each violation."""
+    """Only the sample plant and the partners' servers have threads of their own. `report(property, subject, text)` gets each violation."""
 
     def __init__(self, directory, setup, build, released, patience, report):
         super().__init__()
@@ -47,6 +47,7 @@ class World(contextlib.ExitStack):
         self.token = f"mst_lifetime_{secrets.token_urlsafe(32)}"
         self.pair, self.sites = None, []  # The primary is the first site.
         self.reports = {}                 # The receivers of the adapters that were added later, by adapter.
+        self.portal, self.branches = None, {}  # The portal of an untidy plant, and the depots for its call-offs.
         self._report, self._reported = report, set()
 
     @property
@@ -144,7 +145,7 @@ class World(contextlib.ExitStack):
         began = time.monotonic()
         while True:
             is_last = time.monotonic() - began > seconds
-            for receiver in (self.depot, *self.reports.values()):
+            for receiver in (self.depot, *self.reports.values(), *self.branches.values()):
                 receiver.collect()
             yield
             if is_last:
@@ -246,12 +247,12 @@ class World(contextlib.ExitStack):
         self.wait(lambda: self.site.ask("/v1/recovery")["exposure"]["state"] == "protected"
                   and (self.site.ask("/v1/backups")["backups"][0].get("revision") or 0) >= revision, "the backup has all writes")
 
-    def send_order(self, number, order):
+    def send_order(self, number, order, name=None):
         record = self.model.orders[number]
         record.send(order)
         if not self.has("shop-paused"):
             record.read()
-        self.shop.deliver(f"order-{number}-r{record.revision:03}.json", self.shop.text(number, record.revision, order))
+        self.shop.deliver(name or f"order-{number}-r{record.revision:03}.json", self.shop.text(number, record.revision, order))
         return f"{number} {order}"
 
     def new_order_number(self):

@@ -2,8 +2,12 @@
 its cluster version applies. Events that need this release, or that read data which it may have written, exclude these flags."""
 import shutil
 
+from tests.system.flows.reports import noticeable
+
+from ..properties import STAYS, complaints, verify
 from ..sequence import event
 from ..world import Stuck, release_of
+from .operator import switch
 
 RELEASED_CLUSTER_VERSION = 4
 # The upgrade checklist asks for a healthy cluster.
@@ -58,10 +62,29 @@ def finalize(world, _):
     finalize_all(world, world.build)
 
 
-@event(f"finalized {HEALTHY}", sets="old-release old-version", clears="finalized", weight=2)
+@event(f"finalized !portal {HEALTHY}", sets="old-release old-version", clears="finalized", weight=2)
 def downgrade(world, _):
+    """The previous release would reject the settings of the portal and its depots."""
     if world.pair:  # The previous release cannot merge the changes of a newer cluster version.
         world.request("POST", "/v1/cluster/version", {"to": RELEASED_CLUSTER_VERSION})
     move(world, world.released, "downgrade")
     finalize_all(world, world.released)
     remove_new_release(world)
+
+
+@event(f"old-release !definitions-differ {HEALTHY}")
+def upgrade_at_rest(world, dice):
+    """Upgrading, resyncing and downgrading a resting plant adds no operation, dead letter or alert."""
+    def resync_all(*_):
+        for adapter in ("shop", "erp", "mes", "wms"):
+            switch(world, adapter, "sweep")
+        world.wait(lambda: all(one["state"] in ("done", "failed") for one in world.site.records("hub-commands").values()), "resyncs end")
+
+    def noticed():
+        return noticeable(world.site, complaints(world.site))
+    verify(world, audit=True)
+    before, = world.wait(lambda: not world.site.open()["effects"] and [noticed()], "all operations are sent")
+    for step in (upgrade, finalize, resync_all, downgrade):
+        step(world, dice)
+        if step is not upgrade:  # Doctor reminds the operator of an unfinished upgrade.
+            world.expect(STAYS, lambda: [(" ".join(map(str, one)), f"it is new after {step.__name__}") for one in noticed() - before])

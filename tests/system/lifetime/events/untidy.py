@@ -1,0 +1,66 @@
+"""What the partners of an untidy plant do: they reuse file names, have a past, and restore their databases."""
+import contextlib
+
+from tests.system.flows.reports import names_in
+
+from .. import definitions
+from ..partners import Depot
+from ..portal import DEPOTS, Portal
+from ..properties import AGREE, check, is_reported
+from ..sequence import event
+from .application import SAFE
+from .business import send_wrong_unit, some_order
+
+
+@event(f"untidy !old-version !shop-paused {SAFE}", sets="needs-repair")
+def reuse_file_name(world, dice):
+    """Another order arrives under the name of a rejected one, whose dead letter must stay open."""
+    number = world.new_order_number()
+    send_wrong_unit(world, dice)
+    name = world.model.bad_files[number]
+    world.wait(lambda: is_reported(world, number) and not (world.shop.directory / "in" / name).exists(), f"{name} is rejected")
+    return world.send_order(world.new_order_number(), some_order(dice), name)
+
+
+@event(f"untidy !portal !old-version {SAFE}", sets="portal", weight=4)
+def connect_portal(world, dice):
+    world.portal = world.enter_context(contextlib.closing(Portal()))
+    for _ in range(4):
+        call_off(world, dice)
+    world.branches = {name: world.enter_context(contextlib.closing(Depot(world.directory / name))) for name in DEPOTS}
+    world.request("PUT", "/v1/collections/call_offs", {})
+    world.define(definitions.portal(world.portal.port, world.branches))
+
+
+@event(f"portal {SAFE}")
+def call_off(world, dice):
+    world.portal.add(dice.randint(1, 999))
+    world.portal.change(dice.choice(list(world.portal.rows().values())), dice.randint(1, 999))
+
+
+@event(f"portal {SAFE}")
+def restore_portal(world, dice):
+    """The new call-off lies behind the hub's read position."""
+    world.portal.restore(dice.randint(2, 4))
+    world.portal.add(dice.randint(1, 999))
+
+
+@check(AGREE, "portal")
+def the_hub_has_each_call_off(world):
+    rows, records = world.portal.rows(), world.site.records("call_offs")
+    noticed = names_in(*(notice["document"] for notice in (world.site.ask("/v1/adapters/portal/notices") or {}).get("notices", ())))
+    for key in rows.keys() | records.keys():
+        there, here = (one.get(key, {}).get("quantity") for one in (rows, records))
+        if there != here and key not in noticed and not is_reported(world, key):
+            yield key, f"the portal has {there}, Mainstay has {here}, and nothing reports it"
+        if key in noticed and key not in world.portal.undone:
+            yield f"notice about {key}", "no restore explains it"
+
+
+@check(AGREE, "portal")
+def each_depot_has_only_its_call_offs(world):
+    records = world.site.records("call_offs")
+    for name, depot in world.branches.items():
+        found = {key: document["quantity"] for (_, key), document in depot.documents.items()}
+        if found != (expected := {key: record["quantity"] for key, record in records.items() if record["depot"] == name}):
+            yield f"depot {name}", f"it has {found} instead of {expected}"
