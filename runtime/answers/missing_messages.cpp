@@ -5,6 +5,7 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/time_parts.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
 
@@ -13,12 +14,12 @@ namespace mainstay::answers {
 namespace {
 
 // Trouble with outbound calls keeps no message from arriving.
-bool receives_nothing(const integration::AdapterHealth& health) {
+bool receives_nothing(const integration::AdapterHealth& health, bool is_recovering) {
   using State = integration::AdapterState;
   const bool is_retired = health.kind.empty() && health.hosting.placed.paused;
   const bool is_new = health.state == State::no_node && health.hosting.placed.epoch == 0;
   if (is_retired || is_new) return false;
-  return health.state >= State::no_node || health.state == State::verifying ||
+  return health.state >= State::no_node || is_recovering ||
          health.hosting.state == placement::Health::State::stopped ||
          std::ranges::any_of(health.paths, [](const auto& path) {
            return path.row.path == integration::source_path &&
@@ -48,7 +49,7 @@ std::vector<std::string> stopped_sources(const record::StateReader& view, WallTi
   std::vector<std::string> names;
   if (!view.find_collection(integration::hub::adapters)) return names;
   for (const auto& [name, health] : integration::adapter_health(view, now, {}))
-    if (receives_nothing(health)) names.push_back(name);
+    if (receives_nothing(health, integration::is_recovering(view, name))) names.push_back(name);
   return names;
 }
 
