@@ -55,8 +55,8 @@ TEST(DefinitionTest, MistakesAreNamedWithTheirPlace) {
   EXPECT_THAT(refusal(R"({"kind":"file","source":{"types":{"o":"none.json"}}})"),
               HasSubstr("there is no file 'none.json'"));
   EXPECT_THAT(refusal(R"({"kind":"file","source":{}})"), HasSubstr("types = {"));
-  EXPECT_THAT(refusal(R"({"kind":"file","export":[{"collection":"c"}]})"),
-              HasSubstr("export[0].mapping: is required"));
+  EXPECT_THAT(refusal(R"({"kind":"file","export":[{"collection":"c","input":"record"}]})"),
+              HasSubstr("together with a mapping"));
   EXPECT_THAT(refusal(R"({"kind":"file","export":[{"since":"now"}]})"),
               HasSubstr("since: expected a time"));
   for (const char* wrong : {R"("R1")", R"({"/site":1})", R"({"/site":["R1",1]})"})

@@ -38,7 +38,7 @@ TEST_F(HubRegionsTest, AClusterWithoutAPeerStoresNothingAboutRegions) {
   EXPECT_EQ(
       north.value(hub::effects, effect_key("erp", "ship/A/1"))->find("source")->members().size(),
       4u);
-  EXPECT_EQ(north.value(hub::positions, "erp/feed")->members().size(), 5u);
+  EXPECT_EQ(north.value(hub::positions, "erp/feed")->members().size(), 6u);
 }
 
 TEST_F(HubRegionsTest, EveryVersionIsSentOnceThroughAHandOverAndBack) {

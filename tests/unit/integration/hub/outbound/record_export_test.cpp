@@ -66,8 +66,8 @@ TEST_F(RecordExportTest, DoubtfulLinesAreSentWithANotice) {
   EXPECT_THAT(sent(), SizeIs(1));
   start_own("shipments", sending(R"({"$each":"/lines","value":["line","shipped"]})"), "", "sap");
   EXPECT_THAT(notices(), ElementsAre(HasSubstr("does not report line '2'")));
-  start_own("shipments", sending(R"({"$each":"/lines","value":["extension/id","shipped"]})"), "",
-            "k3");
+  start_own("shipments", sending(R"({"$each":"/lines","value":["extension/id","shipped"]})"),
+            "where={'/status'='shipped'}", "k3");
   EXPECT_THAT(notices(), ElementsAre(HasSubstr("custom fields")));
 }
 
