@@ -16,10 +16,9 @@ cp src/index.html src/icon.svg src/licenses.txt "$output"
 # The console has its own language switch, so the pages' links to each other's language are left out.
 copy_page() { sed '/^\[*English.* | \[*简体中文/d' "../../docs/$1.md" > "$output/manual-$2.txt"; }
 for page in disaster-recovery doctor integration/definition integration/reconciliation operations runbooks sites troubleshooting upgrade \
-  zones alerts backup; do
+  zones alerts backup integration/api; do
   copy_page "$page" "${page##*/}"
 done
-copy_page integration/api hub-api
 for page in alerts disaster-recovery operations sites upgrade; do
   copy_page "zh-CN/$page" "$page-zh"
 done

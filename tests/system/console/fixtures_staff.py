@@ -69,7 +69,8 @@ def fill_staff_plant(api):
         return json.loads(body)
 
     for path in pathlib.Path("schemas/records").glob("*.json"):
-        write("PUT", f"collections/{path.stem}", json.loads(path.read_text(encoding="utf-8")))
+        standard = json.loads(path.read_text(encoding="utf-8"))
+        write("PUT", f"collections/{path.stem}", {key: standard[key] for key in ("kind", "ledger", "schema", "indexes") if key in standard})
     write("PUT", "collections/tools", {"kind": "ledger", "ledger": {"dimensions": ["tool", "place"]}})
     for collection, records in staff_records().items():
         for record in records:

@@ -125,9 +125,10 @@ test('a replay overwrites a later change only after a confirmation', async () =>
 
 test('a paused adapter shows its backlog', async () => {
   await openShop();
+  await until(() => flowOf('depot').then(({ out }) => out.pending === 0 && !out.backlog));
   await lab.tool('flow', 'pause', 'depot');
   try {
-    await until(async () => (await read('v1/adapters/depot')).node === null);
+    await until(async () => (await flowOf('depot')).state === 'paused');
     await lab.call('shop_sends', 'backlog', [order('N-1'), order('N-2')]);
     const queue = await open('#/integration');
     await queue.getByRole('group', { name: 'From Mainstay to depot' }).getByRole('link', { name: '2 waiting' }).click();

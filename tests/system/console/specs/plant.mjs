@@ -1,6 +1,6 @@
 // A plant's daily questions, each answered within three clicks or one search.
 import assert from 'node:assert/strict';
-import { api, checkAccessibility, gone, open, see, test, until, visit } from '../harness.mjs';
+import { api, checkAccessibility, gone, lab, open, see, test, until, visit } from '../harness.mjs';
 import { download, expectRows } from '../tables.mjs';
 
 const link = (scope, name) => scope.getByRole('link', { name, exact: true });
@@ -131,6 +131,18 @@ test("plant: a customer's open orders have their progress and counts, and the do
   await visit(page, '#/orders?view=late');
   await see(page, 'The request is not valid');
   for (const index of shipped.keys()) await api('DELETE', `v1/collections/orders/records/T-${index}`);
+});
+
+test('plant: an order that was rejected is a gap, which leads to its dead letter', async () => {
+  const order = { number: 'SO-REJECTED', customer: 'C-7', lines: [{ no: '10', item: 'F-01', qty: '1', uom: 'heap' }] };
+  await lab.call('put_file', 'plant/erp/in/order-rejected.json', JSON.stringify(order));
+  const { letter } = await until(async () => (await api('GET', 'v1/adapters/erp/letters')).json.letters[0]);
+  const page = await open('#/orders?customer=C-7', { role: 'reader', language: 'zh' });
+  await see(page, '有消息未能处理');
+  await page.getByText('详情').click();
+  await page.getByRole('link', { name: '查看死信' }).click();
+  await see(page.getByRole('region', { name: '死信', exact: true }), 'SO-REJECTED · ');
+  await lab.tool('flow', 'discard', 'erp', letter);
 });
 
 test('plant: records take several filters, and their count and download cover the whole list', async () => {

@@ -227,6 +227,8 @@ export function letterPath({ adapter, letter }: LetterName, action = ''): string
 export const links = {
   adapter: (adapter: string) => href(['integration', 'adapters', adapter]),
   letters: (filter: { adapter?: string; group?: string; letter?: string } = {}) => href(['integration', 'letters'], filter),
+  /** A dead letter's key starts with its adapter. */
+  letter: (key: string) => href(['integration', 'letters'], { adapter: key.split('/')[0], letter: key.slice(key.indexOf('/') + 1) }),
   operations: (adapter?: string) => href(['integration', 'operations'], { adapter }),
   reconciliation: (adapter?: string) => href(['integration', 'reconciliation'], { adapter }),
   trace: (key: string) => href(['integration', 'trace', key]),

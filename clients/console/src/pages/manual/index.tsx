@@ -5,7 +5,7 @@ import { Markdown, sectionOf } from './markdown';
 
 /** The pages that build.sh copies. */
 const translated = ['alerts', 'disaster-recovery', 'operations', 'sites', 'upgrade'];
-const builtIn = [...translated, 'backup', 'definition', 'doctor', 'hub-api', 'reconciliation', 'runbooks', 'troubleshooting', 'zones'];
+const builtIn = [...translated, 'api', 'backup', 'definition', 'doctor', 'reconciliation', 'runbooks', 'troubleshooting', 'zones'];
 
 const useTexts = defineTexts(
   { title: 'Runbook', overview: 'Overview', language: '' },
@@ -15,7 +15,9 @@ const useTexts = defineTexts(
 /** Turns a reference such as `docs/runbooks.md#mainstaydown` into an address, if the console has that page. */
 export function manualAddress(target: string, current = ''): string | undefined {
   const [file = '', anchor] = target.split('#');
-  const page = file === '' ? current : file.replace('integration/api', 'hub-api').replace(/^.*\/|\.md$/g, '');
+  const page = file === '' ? current : file.replace(/^.*\/|\.md$/g, '');
+  // The manual has two pages of this name, and only the hub's is built in.
+  if (file.endsWith('api.md') && !file.includes('integration/')) return undefined;
   return builtIn.includes(page) ? href(['manual', page, ...(anchor ? [anchor] : [])]) : undefined;
 }
 

@@ -1,6 +1,9 @@
 // What the answers about stock, orders, lots and business numbers share. The node says what each answer lacks.
 import type { ReactNode } from 'react';
-import { LinkButton, type Loaded, Notice, type Parameters, Row, get, href, lookup, query, useLoad, useQuorum } from '../../kit';
+import {
+  Disclosure, LinkButton, type Loaded, Notice, type Parameters, Row, get, href, lookup, query, useLoad, useQuorum,
+} from '../../kit';
+import { links } from '../integration/api';
 import type { Names } from './fields';
 import { usePlantTexts } from './texts';
 
@@ -44,7 +47,21 @@ export function Gaps({ gaps, actions }: { gaps: Gap[]; actions?: ReactNode }) {
   const t = usePlantTexts();
   const textOf = useGapText();
   if (gaps.length === 0) return null;
-  return <Notice tone="warning" title={t.partial} actions={actions}>{gaps.map((gap) => <p key={gap.code}>{textOf(gap)}</p>)}</Notice>;
+  // The node's own sentence can add a detail to each name, such as the order behind a dead letter.
+  const detailed = gaps.filter(({ text, names }) => names.some((name) => text.includes(`${name} (`)));
+  // A token that may not see dead letters gets the names of collections instead.
+  const letters = gaps.find(({ code }) => code === 'dead_letters')?.names.filter((name) => name.includes('/')) ?? [];
+  return (
+    <Notice tone="warning" title={t.partial} actions={actions}>
+      {gaps.map((gap) => <p key={gap.code}>{textOf(gap)}</p>)}
+      {detailed.length + letters.length > 0 && (
+        <Disclosure summary={t.details}>
+          {detailed.map(({ code, text }) => <p key={code} lang="en">{text}</p>)}
+          {letters.map((key) => <a key={key} href={links.letter(key)}>{t.openLetter(key)}</a>)}
+        </Disclosure>
+      )}
+    </Notice>
+  );
 }
 
 /** Filters take codes, so this offers to look up what may be a name or a barcode. */

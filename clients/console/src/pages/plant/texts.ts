@@ -11,6 +11,8 @@ export const usePlantTexts = defineTexts(
     separator: ', ',
     andMore: ' and possibly more',
     partial: 'This answer is incomplete.',
+    details: 'Details',
+    openLetter: (key: string) => `Open the dead letter ${key}`,
     partialLine: (gap: string) => `INCOMPLETE: ${gap}`,
     gaps: {
       no_access: (names: string) => `You may not read these collections: ${names}. Ask an administrator for access.`,
@@ -62,6 +64,8 @@ export const usePlantTexts = defineTexts(
     separator: '、',
     andMore: ' 等',
     partial: '查询结果不完整。',
+    details: '详情',
+    openLetter: (key) => `查看死信 ${key}`,
     partialLine: (gap) => `结果不完整：${gap}`,
     gaps: {
       no_access: (names) => `你无权读取以下集合：${names}。请向管理员申请权限。`,

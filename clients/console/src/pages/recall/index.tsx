@@ -54,7 +54,7 @@ export default function RecallPage() {
   const { lot = '' } = useRoute().query;
   const trace = useMayTrace() && <LinkButton href={href(['integration', 'trace', lot])}>{t.trace}</LinkButton>;
   return (
-    <Page title={t.title} subtitle={t.subtitle} actions={lot && trace}>
+    <Page title={t.title} subtitle={<span className="wide-only">{t.subtitle}</span>} actions={lot && trace}>
       <LotForm key={lot} lot={lot} />
       {lot && <Result lot={lot} />}
     </Page>

@@ -60,7 +60,7 @@ function List<T>({ lot, recall, title, note, rows, fields, empty, file }: ListPr
   const columns = filled(fields, rows).map(columnOf);
   return (
     <Card title={title} note={note} actions={<Download name={`${lot}-${title}`} load={load} />}>
-      <Table label={title} rows={rows} pageSize={25} rowKey={(_, index) => index} columns={columns} empty={empty} />
+      <Table label={title} rows={rows} pageSize={10} rowKey={(_, index) => index} columns={columns} empty={empty} />
     </Card>
   );
 }
@@ -131,7 +131,7 @@ export function Remainders(props: Props) {
     { ...lot, phone: 'title' },
     { ...item, phone: 'line' },
     ...amount,
-    { title: t.missing, text: ({ code }) => lookup(t.remainderCodes, code) ?? code, phone: 'line' },
+    { title: t.missing, text: ({ code }) => lookup(t.remainderCodes, code) ?? code },
     { title: t.document, text: (row) => row.document, link: (row) => search(row.document) },
   ];
   return <List {...props} title={t.remainders} rows={props.recall.remainders ?? []} fields={fields} />;

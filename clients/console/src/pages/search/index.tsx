@@ -73,17 +73,12 @@ function TraceVerdict({ trace: { key, status, verdict } }: { trace: Trace }) {
 }
 
 const isRejected = ({ match }: Hit) => match === 'rejected';
-
-/** A dead letter's key starts with its adapter. */
-function addressOf(hit: Hit): string {
-  const [adapter, ...letter] = hit.key.split('/');
-  return isRejected(hit) ? links.letters({ adapter, letter: letter.join('/') }) : documentHref(hit);
-}
+const addressOf = (hit: Hit) => (isRejected(hit) ? links.letter(hit.key) : documentHref(hit));
 
 /** A master record has its own name, and a document is known by its customer or item. */
 function summaryOf({ value }: Hit, names: Names): string | undefined {
-  const { name, description, customer, supplier, item } = textsOf(value);
-  return name ?? description ?? nameOf(names, 'customer', customer ?? supplier) ?? nameOf(names, 'item', item);
+  const { name, description, customer, supplier, item, trace } = textsOf(value);
+  return name ?? description ?? trace ?? nameOf(names, 'customer', customer ?? supplier) ?? nameOf(names, 'item', item);
 }
 
 function Hits({ text, found }: { text: string; found: Loaded<Answer<Hit>> }) {
@@ -152,7 +147,7 @@ function Results({ text }: { text: string }) {
   const limited = useIdentity().collections !== null;
   // A document that is stuck on its way in has no record yet. Its trace stays open after the repair, to show the result.
   const [stuck, setStuck] = useState(false);
-  if (!stuck && found.data?.rows.every(isRejected) && trace?.status === 'blocked') setStuck(true);
+  if (!stuck && found.data?.rows.every(isRejected) && found.data.count <= 1 && trace?.status === 'blocked') setStuck(true);
   if (stuck) return <TracePage number={text} />;
   const traceButton = mayTrace && <LinkButton href={links.trace(text)}>{t.trace}</LinkButton>;
   return (

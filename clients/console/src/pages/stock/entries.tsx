@@ -9,7 +9,9 @@ import { recordHref } from '../records/api';
 import { type Authored, useAuthorColumn } from '../records/author';
 import { Preview } from '../records/list';
 import { type Scan, useScan } from '../records/scan';
-import { type BalancePage, type Filters, type Ledger, Quantity, apiFilters, balancesPath, useDimensionTitle, useFilters } from './ledger';
+import {
+  type BalancePage, type Filters, type Ledger, Quantity, apiFilters, balancesPath, useDimensionTitle, useFilters, useLedgerTitle,
+} from './ledger';
 import { useTexts } from './texts';
 
 type End = Record<string, string>;
@@ -118,7 +120,7 @@ export function Entries({ ledger }: { ledger: Ledger }) {
   const more = <Button small onClick={() => setWanted(4 * wanted)}>{t.loadMore}</Button>;
   const crumbs = [
     { label: t.title, href: href(['stock']) },
-    { label: ledger.name, href: href(['stock', ledger.name]) },
+    { label: useLedgerTitle()(ledger.name), href: href(['stock', ledger.name]) },
   ];
   return (
     <Page title={t.entriesBehind} crumbs={crumbs} actions={<Button onClick={refreshAll}>{t.refresh}</Button>}>

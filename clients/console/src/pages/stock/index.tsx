@@ -3,7 +3,7 @@ import { Card, Command, Empty, LinkButton, Load, Page, Tabs, href, useIdentity, 
 import { type Collection, useCollections } from '../records/api';
 import { Balances } from './balances';
 import { Entries } from './entries';
-import { type Ledger, standardLedger } from './ledger';
+import { type Ledger, standardLedger, useLedgerTitle } from './ledger';
 import { OnHand, holdsStock } from './on_hand';
 import './stock.css';
 import { useTexts } from './texts';
@@ -29,12 +29,13 @@ function NoLedger({ others }: { others: boolean }) {
 export default function StockPage() {
   const t = useTexts();
   const [wanted, view] = useRoute().parts;
+  const titleOf = useLedgerTitle();
   const collections = useCollections();
   const ledgers = ledgersIn(collections.data ?? []);
   const ledger = wanted ? ledgers.find(({ name }) => name === wanted) : ledgers[0];
   if (ledger && view === 'entries') return <Entries ledger={ledger} />;
   const View = ledger && holdsStock(ledger) ? OnHand : Balances;
-  const tabs = ledgers.map(({ name }) => ({ label: name, href: href(['stock', name]), current: name === ledger?.name }));
+  const tabs = ledgers.map(({ name }) => ({ label: titleOf(name), href: href(['stock', name]), current: name === ledger?.name }));
   return (
     <Page title={t.title} subtitle={<span className="wide-only">{t.subtitle}</span>}>
       <Load of={collections}>

@@ -2,6 +2,7 @@
 import { useMemo } from 'react';
 import { href, lookup, query, url, useRoute } from '../../kit';
 import { usePlantTexts } from '../plant/texts';
+import { useTexts } from './texts';
 
 export const standardLedger = 'stock_moves';
 
@@ -30,6 +31,11 @@ export const apiFilters = (filters: Filters) => Object.fromEntries(filters.map((
 
 /** The address of the stock of one item, lot or location in the standard ledger. */
 export const stockHref = (dimension: string, value: string) => href(['stock', standardLedger], addressFilters([[dimension, value]]));
+
+export function useLedgerTitle(): (name: string) => string {
+  const t = useTexts();
+  return (name) => (name === standardLedger ? t.standardLedger : name);
+}
 
 export function useDimensionTitle(): (dimension: string) => string {
   const { fields } = usePlantTexts();

@@ -6,7 +6,7 @@ import {
 import { type Answer, Gaps, SearchInstead, useAnswer, useGapLines } from '../plant/answer';
 import { type Field, type Names, columnOf, nameOf, quantityField, useStandardFields, withNames } from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
-import { type Balance, type Ledger, apiFilters } from './ledger';
+import { type Balance, type Ledger, apiFilters, useLedgerTitle } from './ledger';
 import { MomentForm, useMoment } from './moment';
 import { EntriesButton, type Selection, SelectionForm, addressOf, positionOf, useDimensionField, useSelection } from './selection';
 import { useTexts } from './texts';
@@ -74,6 +74,7 @@ function Details({ selection, row }: { selection: Selection; row: Balance }) {
 export function OnHand({ ledger }: { ledger: Ledger }) {
   const t = useTexts();
   const plant = usePlantTexts();
+  const size = t.ledgerSize(useLedgerTitle()(ledger.name), ledger.entries);
   const gapLines = useGapLines();
   const moment = useMoment();
   const { all: everywhere, units } = useRoute().query;
@@ -99,7 +100,7 @@ export function OnHand({ ledger }: { ledger: Ledger }) {
   return (
     <Card
       title={title}
-      note={<a className="wide-only" href={href(['stock', ledger.name, 'entries'])}>{t.ledgerSize(ledger.name, ledger.entries)}</a>}
+      note={<a className="wide-only" href={href(['stock', ledger.name, 'entries'])}>{size}</a>}
       of={stock}
       actions={<><Button small onClick={stock.refresh}>{plant.refresh}</Button>{stock.data && file(stock.data)}</>}
     >
