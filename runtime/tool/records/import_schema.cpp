@@ -4,7 +4,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/json_pointer.hpp"
-#include "runtime/integration/hub/inbound/violation.hpp"
+#include "runtime/integration/canonical/violation.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/state_machine.hpp"

@@ -9,6 +9,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/canonical/violation.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/drift.hpp"
@@ -17,7 +18,6 @@
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/inbound/rejections.hpp"
-#include "runtime/integration/hub/inbound/violation.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
@@ -413,11 +413,14 @@ Result<Step> Intake::settle(const Group& group, const record::Outcome& outcome) 
   if (!by_action || outcome.position >= group.action_owner.size() ||
       group.action_owner[outcome.position] >= group.plans.size())
     return fail(Errc::internal, "cannot save the incoming messages: " + outcome.detail);
+  // A broken bound names the last entry that lowers the balance, which need not be at fault.
+  group_max_ = std::clamp<std::size_t>(group.action_owner[outcome.position], 1,
+                                       (group.plans.size() + 1) / 2);
+  if (group.plans.size() > 1) return Step::worked;
   const Plan& owner = group.plans[group.action_owner[outcome.position]];
   if (refused_.contains(identity_hash(owner.inbox)))
     return fail(Errc::internal, "cannot save a failed message as a dead letter: " + outcome.detail);
   refused_.insert_or_assign(identity_hash(owner.inbox), Error{*outcome.refused, outcome.detail});
-  group_max_ = group.action_owner[outcome.position] + 1;
   return Step::worked;
 }
 
@@ -481,7 +484,7 @@ Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> wi
     if (made_way == Step::ended) return made_way;
     TRY_ASSIGN(const record::Outcome outcome, commit(group));
     if (outcome.refused) {
-      if (++replans > replans_max + messages.size())
+      if (++replans > replans_max + 3 * messages.size())
         return fail(Errc::busy, "cannot save the messages because of repeated write conflicts: " +
                                     outcome.detail);
       TRY_ASSIGN(const Step step, settle(group, outcome));

@@ -64,6 +64,15 @@ TEST_F(IntakeTest, OtherRejectionsDoNotRepeatTheWholePage) {
   EXPECT_LT(actions, 70u * 20);
 }
 
+TEST_F(IntakeTest, ABrokenBoundParksOnlyTheMessageThatBreaksIt) {
+  map_moves("", R"(,"never_below":"-5")");
+  send("large", invoice("large", 9));
+  send("small", invoice("small", 1));
+  run();
+  EXPECT_EQ(letter("large", "/class"), "conflict");
+  EXPECT_EQ(cluster.count("moves"), 1u);
+}
+
 TEST_F(IntakeTest, ALongInvoiceIsPostedOnceWhereverTheWorkerDies) {
   map_moves();
   std::size_t invoices = 0;

@@ -1,4 +1,4 @@
-#include "runtime/integration/hub/inbound/violation.hpp"
+#include "runtime/integration/canonical/violation.hpp"
 
 #include <fmt/format.h>
 
