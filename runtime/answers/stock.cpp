@@ -81,7 +81,7 @@ class Stock final : public Question {
   }
 
  private:
-  using Sum = std::pair<const std::string, Decimal>;
+  using Sum = std::pair<std::string, Decimal>;
   struct Dimension {
     std::string name, wanted;
     bool is_kept = false, is_location = false, is_item = false, is_unit = false;
@@ -103,14 +103,15 @@ class Stock final : public Question {
   }
 
   void plan_rows() {
+    sums_.reserve(order_.size());
     then_each(order_, [this](Holdings::value_type* one) { add_to_rows(one->first, one->second); });
     then([this] {
-      for (const Sum& sum : sums_)
-        if (!sum.second.is_zero()) sorted_.push_back(&sum);
-      std::ranges::sort(sorted_, [](const Sum* a, const Sum* b) { return a->first < b->first; });
+      add_up_rows();
       return true;
     });
-    then_each(sorted_, [this](const Sum* sum) { add_row(row_of(*sum)); });
+    then_each(sums_, [this](const Sum& sum) {
+      if (!sum.second.is_zero()) add_row(row_of(sum));
+    });
     std::set<std::string> subjects;
     for (const auto& [name, value] : query_.filters)
       if (name == "item" || name == "lot") subjects.insert(value);
@@ -344,16 +345,23 @@ class Stock final : public Question {
         const std::string_view value = one.is_unit ? part.unit : take_value(values);
         if (one.is_kept) group_.append(value).push_back('\0');
       }
-      Decimal& sum = sums_[group_];
-      if (const auto more = sum.plus(part.amount))
-        sum = *more;
-      else
-        give_up(more.error());
+      if (!part.amount.is_zero()) sums_.emplace_back(group_, part.amount);
     }
     if (is_doubtful && !holding.undated.empty())
       add_gap({"undated_entries",
                "These entries have no time and arrived later, but may belong to the period"},
               holding.undated);
+  }
+
+  // Leaves each row's total in the last of its sums, and 0 in the others.
+  void add_up_rows() {
+    std::ranges::sort(sums_, {}, &Sum::first);
+    for (std::size_t i = 1; i < sums_.size(); ++i) {
+      if (sums_[i].first != sums_[i - 1].first) continue;
+      const auto total = sums_[i].second.plus(std::exchange(sums_[i - 1].second, {}));
+      if (!total) return give_up(total.error());
+      sums_[i].second = *total;
+    }
   }
 
   bool counts(const std::string& location) {
@@ -374,6 +382,7 @@ class Stock final : public Question {
 
   Value row_of(const Sum& sum) const {
     Value row = Value::object();
+    row.members().reserve(dimensions_.size() + 2);
     std::string_view group = sum.first;
     for (const Dimension& one : dimensions_) {
       if (!one.is_kept) continue;
@@ -397,8 +406,7 @@ class Stock final : public Question {
   Holdings holdings_;
   std::vector<Holdings::value_type*> order_;
   std::unordered_set<std::string> recounted_;  // Items whose current stock needs their entries.
-  std::unordered_map<std::string, Decimal> sums_;
-  std::vector<const Sum*> sorted_;
+  std::vector<Sum> sums_;
   std::string after_;
   record::Revision revision_ = 0;
   record::TimeState times_;

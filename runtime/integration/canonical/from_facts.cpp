@@ -10,8 +10,10 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
 
 namespace mainstay::integration {
 
@@ -84,12 +86,36 @@ Result<void> add_shipped(const Value& ordered, const Value& line, WallTime at, I
   return add_amount(shipped.amounts, std::move(amount));
 }
 
+// A clerk may enter a shipment in a second system without any link. With the same number and
+// quantities, it counts once. Weaker signs are reported.
+bool is_entered_again(const Value& order, const Fact& later, const Facts& shipments,
+                      ItemUnits& units, Uncounted& uncounted) {
+  const std::string system = system_prefix(later.key);
+  const Value* origin = order.find("origin");
+  const bool is_of_erp = origin != nullptr && text_of(*origin, "system") + "/" == system;
+  for (const Fact& first : shipments) {
+    if (first.key.starts_with(system) || !has_left(first.value) ||
+        std::tie(later.created, later.key) < std::tie(first.created, first.key))
+      continue;
+    const bool has_number = text_of(first.value, "shipment") == text_of(later.value, "shipment");
+    const bool agrees = (has_number || is_of_erp) && copy_agrees("shipments", first, later, units);
+    if (has_number && agrees) return true;
+    if (has_number || agrees)
+      uncounted.push_back(later.key + " may be a copy of " + first.key + ", but both count");
+  }
+  return false;
+}
+
 // Of all shipments that left, by the index of the order's line.
 std::map<std::size_t, Shipped> shipped_of(const Value& order, const Facts& shipments,
                                           ItemUnits& units, Uncounted& uncounted) {
   std::map<std::size_t, Shipped> shipped;
+  const bool has_one_system = std::ranges::all_of(shipments, [&shipments](const Fact& one) {
+    return system_prefix(one.key) == system_prefix(shipments.front().key);
+  });
   for (const Fact& shipment : shipments) {
     if (!has_left(shipment.value)) continue;
+    if (!has_one_system && is_entered_again(order, shipment, shipments, units, uncounted)) continue;
     const LineMatcher matcher{order, shipment.value, units};
     for (const Value& line : list_in(shipment.value, "lines")) {
       if (order_of_line(shipment.value, line) != text_of(order, "order")) continue;

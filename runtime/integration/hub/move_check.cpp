@@ -1,5 +1,7 @@
 #include "runtime/integration/hub/move_check.hpp"
 
+#include <algorithm>
+#include <array>
 #include <chrono>
 
 #include <fmt/format.h>
@@ -65,6 +67,17 @@ struct MoveCheck::Move {
   // Midnight may stand for the whole day.
   WallTime latest() const {
     return *time + std::chrono::days{*time == std::chrono::floor<std::chrono::days>(*time) ? 1 : 0};
+  }
+  // Whether the times, the reasons or the orders show two different events.
+  bool contradicts(const Move& other) const {
+    const bool are_exact = latest() == *time && other.latest() == *other.time;
+    if (are_exact && std::chrono::abs(*time - *other.time) > std::chrono::hours{12}) return true;
+    return std::ranges::any_of(std::array{"reason", "order", "production_order"}, [&](auto name) {
+      const std::string ours = text_of(*entry.find("data"), name);
+      const std::string theirs = text_of(*other.entry.find("data"), name);
+      const auto is_vague = [](const std::string& one) { return one.empty() || one == "transfer"; };
+      return ours != theirs && !is_vague(ours) && !is_vague(theirs);
+    });
   }
 
   const Value& entry;
@@ -145,7 +158,8 @@ std::string MoveCheck::against_others(const record::StateReader& view, const Mov
       if (!stored) continue;
       const Move other{*stored};
       const std::string ours = move.dimension(end, "lot"), theirs = other.dimension(end, "lot");
-      if (other.system != move.system && (ours == theirs || ours == "-" || theirs == "-") &&
+      if (other.system != move.system && other.time && !move.contradicts(other) &&
+          (ours == theirs || ours == "-" || theirs == "-") &&
           !is_virtual_location(view, move.dimension(end, "location")))
         return at->second.key;
     }

@@ -50,7 +50,9 @@ TEST_F(MoveCheckTest, AnOpeningStockMustNotIncludePostedMoves) {
 }
 
 TEST_F(MoveCheckTest, TwoSystemsMayShareOnlyVirtualLocations) {
-  move(5, "C62", R"("origin":{"system":"wms"},"time":"2024-09-30T23:00:00Z")");
+  move(5, "C62", R"("reason":"receipt","origin":{"system":"wms"},"time":"2024-09-30T23:00:00Z")");
+  report("other reason", "07", R"("reason":"return")");
+  report("much later", "20");
   report("other bin", "07", R"("to":"B")");
   report("own repetition", "07", R"("to":"B")");
   report("other quantity", "07", R"("quantity":"6")");

@@ -88,8 +88,13 @@ struct PlantLab : SourceTest {
       all += " " + text_of(gap, "code") + ":" + json::items_at(gap, "names").at(0).text();
     return all.erase(0, 1);
   }
+  // No node hosts the lab's adapter, so a source would count as stopped.
   answers::Asker asker() const {
-    return {[this](std::string_view name) { return name != hidden; }};
+    const auto adapter = std::make_shared<AdapterDefinition>();
+    adapter->name = definition.name;
+    const auto all = std::make_shared<Definitions>();
+    all->usable.push_back(adapter);
+    return {.may_see = [this](std::string_view name) { return name != hidden; }, .adapters = all};
   }
   std::string stock(answers::StockQuery query = {}) {
     query.ledger = "stock_moves";

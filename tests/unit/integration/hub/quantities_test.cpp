@@ -277,6 +277,17 @@ TEST_F(Quantities, TheCopyOfAShipmentDoesNotCount) {
   EXPECT_EQ(orders(), "erp/1 unshipped 0 differing_copies:wms/S-1");
 }
 
+TEST_F(Quantities, AShipmentThatAClerkEntersAgainCountsOnceOrIsReported) {
+  order("BOLT 20 EA", R"("origin":{"system":"erp"})");
+  ship("BOLT 10 EA");
+  ship("BOLT 10 C62", "", "erp/S-1");
+  EXPECT_EQ(orders(), "erp/1 partial 10");
+  ship("BOLT 10 EA", R"("shipment":"7")", "erp/S-1");
+  EXPECT_EQ(orders(), "erp/1 unknown 20 unknown_progress:erp/1");
+  ship("BOLT 3 EA", R"("shipment":"7")", "erp/S-1");
+  EXPECT_EQ(orders(), "erp/1 partial 13");
+}
+
 TEST_F(Quantities, AnUntouchedOrderIsNotDerivedAgain) {
   order("BOLT 5 EA", R"("status":"closed")");
   json::Value read_again = cluster.value("orders", "erp/1").value();
