@@ -17,4 +17,4 @@ def noticeable(hub, complaints):
     """Everything that partners and operators have noticed so far. `complaints` are the findings that become alerts."""
     return {*(("operation", key, effect["state"], effect.get("attempts")) for key, effect in hub.effects().items()),
             *(("dead letter", key) for key in hub.records("hub-letters")), *(("open dead letter", key) for key in hub.letters()),
-            *(("alert", finding["code"], finding["subject"]) for finding in complaints)}
+            *(("alert", one["code"], one["subject"], one.get("params", {}).get("reconciliation")) for one in complaints)}

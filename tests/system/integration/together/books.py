@@ -14,7 +14,7 @@ def exact(number):
 
 def figures_of_tryton(month):
     figures = collections.Counter()
-    for part in (_stock, _orders, _recalls, _purchases):
+    for part in (_stock, _lots, _orders, _recalls, _purchases):
         for figure, quantity in part(month):
             figures[figure] += quantity
     return figures
@@ -31,6 +31,16 @@ def _stock(month):
             for row in office.rows("stock.lot", ["number", "quantity"], **here, stock_date_end=date(MONTH_END)):
                 for zone in ZONES:
                     yield ("month end", zone, row["number"], place["code"]), exact(row["quantity"])
+
+
+def _lots(month):
+    """If the WMS owns the stock, only the WMS knows the lots that a job used."""
+    office, warehouse = month.office, month.plant.warehouse
+    if warehouse:
+        return [(("on hand", lot), quantity) for lot, quantity in warehouse.rows("select lot, quantity from wms_out.levels")]
+    today = office.model("ir.date", "today")
+    rows = office.rows("stock.lot", ["number", "quantity"], locations=[office.places["WH"]], stock_date_end=today)
+    return [(("on hand", row["number"]), exact(row["quantity"])) for row in rows]
 
 
 def _orders(month):

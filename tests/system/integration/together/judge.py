@@ -26,7 +26,7 @@ def in_base_unit(row, field="quantity"):
 def differences(found, expected, faults):
     for figure in sorted(found.keys() | expected.keys()):
         excused = map(sum, itertools.product(*((0, fault.shifts[figure]) for fault in faults if figure in fault.shifts)))
-        if found[figure] - expected[figure] not in excused and not any(figure[:2] == ("progress", fault.order) for fault in faults):
+        if found[figure] - expected[figure] not in excused:
             yield Finding(figure[0], f"{' '.join(figure[1:])}: {float(found[figure]):g} instead of {float(expected[figure]):g}")
 
 
@@ -56,15 +56,24 @@ class Judge:
             levels = {("warehouse", item, place, warehouse.units[item]): quantity for (item, place), quantity in warehouse.levels().items()}
             stock = {("warehouse", *figure[1:]): quantity for figure, quantity in self.figures.items() if figure[0] == "stock"}
             found += differences(collections.Counter(stock), collections.Counter(levels), [])
-        return found
+        return found if found or faults else self._discrepancies()
+
+    def _discrepancies(self):
+        """The examples' reconciliations must agree. The WMS lists no locations, and the floor lacks Tryton's demo stock and jobs."""
+        self.plant.command("reconcile", "erp")
+        return [Finding("discrepancy", json.dumps(row)) for row in self.plant.hub.records("hub-discrepancies").values()
+                if row["state"] == "open" and row["name"] not in ("locations", "jobs")
+                and not (self.plant.warehouse and re.search(r"(PUMP|VALVE|HOUSING|SEAL|BRASS)-1\b", row["key"]))]
 
     def _ask(self, question, **query):
         if question == "stock" and not self.plant.released:
             query["units"] = "base"
         answer = self.plant.hub.ask(f"/v1/{question}?{urllib.parse.urlencode(query)}")
         assert answer["complete"] == (not answer["gaps"]), answer
+        if not self.month.faults and not answer.get("balanced", True):
+            self.reports.append(Report(f"the recall of {query['lot']} is not balanced", set()))
         for gap in answer["gaps"]:
-            for name in gap["names"] or [""]:
+            for name in gap["names"] + ["others"] * (not gap["names"] or gap["text"].endswith(" and others.")):
                 text = f"gap {gap['code']} of {question}: {name}"
                 self.reports += [Report(f"{text}: {row}", names_in(row["document"]), query.get("lot"), in_base_unit(row))
                                  for row in answer.get("remainders", ()) if (row["code"], row["lot"]) == (gap["code"], name)] or [
@@ -98,6 +107,8 @@ class Judge:
                     yield ("recall total", lot, customer["customer"], row["item"]), Decimal(row["shipped"])
             for row in answer.get("totals", ()):
                 yield ("returned", lot, row["lot"]), Decimal(row["returned"])
+                if row["lot"] == lot:
+                    yield ("on hand", lot), Decimal(row.get("on_hand", 0))
 
     def _partners(self):
         month, plant = self.month, self.plant

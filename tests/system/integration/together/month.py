@@ -21,7 +21,7 @@ class Fault:
     document: str
     repair: Callable
     shifts: dict  # By how much each figure may exceed Tryton's.
-    order: str = ""  # Its progress may differ too.
+    order: str = ""  # A gap may name this order too.
     incomplete: tuple = ()  # The lots whose recalls must name the document.
     remainder: object = None  # The quantity that they must give.
 
@@ -191,7 +191,7 @@ class WarehouseMonth(Month):
     def _produce(self, story, job, is_reported):
         material, lot, product = job.material, job.material.lots[0], job.product
         self._move(story, material, lot, job.used, material.other_unit, material.bin, "PRODUCTION", "consumption",
-                   production_order=job.number)
+                   production_order=None if is_reported and story.has("unnamed") else job.number)
         self._move(story, product, job.lot, job.good, "EA", "PRODUCTION", product.bin, "production")
 
         def report():
@@ -223,8 +223,9 @@ class WarehouseMonth(Month):
                                                       "reference": order.web_number or "PO-1"})
 
     def _ship(self, story, shipment):
+        name = None if story.has("unnamed") and not shipment.fault else shipment.name
         shipment.moves = [self._move(story, pick.line.item, pick.lot, pick.quantity, pick.unit, pick.line.item.bin, "CUSTOMER", "ship",
-                                     order=pick.order.number, shipment=shipment.name) for pick in shipment.picks]
+                                     order=pick.order.number, shipment=name) for pick in shipment.picks]
         state = "delivered" if story.has("delivered") and shipment.fault != "cancelled" else "shipped"
         self._tell(story, shipment, state, " or so" * (shipment.fault == "garbled"))
 
@@ -233,6 +234,7 @@ class WarehouseMonth(Month):
         order, sign, shifts = shipment.picks[0].order, -1 if shipment.fault == "cancelled" else 1, collections.Counter()
         (line,), item = order.lines, order.lines[0].item
         shifts["open", order.number, str(line.id)] = -sign * line.quantity
+        shifts["progress", order.number, "unshipped"], shifts["progress", order.number, "unknown"] = -sign, 1
         for pick, move in zip(shipment.picks, shipment.moves):
             shifts["stock", item.code, item.bin, item.unit] -= sign * pick.quantity
             for figure in (("shipped", order.number, str(line.id)), ("picked", order.number, str(line.id)),

@@ -39,7 +39,8 @@ class Plant(contextlib.ExitStack):
         self.adapters = self.directory / "adapters"
         self.adapters.mkdir()
         self._connect_erp()
-        self._connect_partner("shop", "file/shop.toml")
+        # Without `subject`, which is optional, a row's ordering key is its position in the file.
+        self._connect_partner("shop", "file/shop.toml", *[(r"\nsubject = .*", "")] * (self.owner == "wms"))
         for supplier in SUPPLIERS:
             self._connect_partner(supplier.lower(), "edi/supplier.toml", ('"SUPPLIER"', f'"{supplier}"'))
         if self.owner == "wms":
@@ -121,6 +122,16 @@ class Plant(contextlib.ExitStack):
                 raise RuntimeError(f"the node has ended:\n{self.cluster.processes[1].log_tail()}")
             return condition()
         return wait_until(is_over, PATIENCE, lambda: f"{what}: {self.hub.ask('/v1/adapters')}", pause=0.3)
+
+    def command(self, command, *adapters):
+        """Runs a command of `mainstay flow` to its end, for these adapters and the WMS."""
+        for adapter in adapters + ("wms",) * bool(self.warehouse):
+            self.cluster.run_tool("flow", command, adapter, seconds=PATIENCE)
+
+        def states():
+            return {one["state"] for one in self.hub.records("hub-commands").values()}
+        self.wait(lambda: states() <= {"done", "failed"}, f"each {command} ends")
+        assert states() == {"done"}, self.hub.records("hub-commands")
 
     def _is_idle(self):
         if self.warehouse and (self.mes.unacknowledged or self.warehouse.has_unread()):

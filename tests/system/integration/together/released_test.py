@@ -45,7 +45,10 @@ class ReleasedPlantTest(unittest.TestCase):
             self.move(command, release)
             self.assertEqual(release == OLD, plant.hub.ask("/v1/cluster")["cluster_version"] == CLUSTER_VERSION[OLD])
             self.assertEqual(set(), self.traces() - before, f"after the move to {release}")
-            self.resync()
+            if release != OLD:  # The ERP's copies now count once, although the old mappings do not mark them.
+                self.assertEqual([], [one for one in judge(month, release)
+                                      if one.kind in ("progress", "recall") and one.text.startswith(("WEB-", "TUE-", "PUMP-"))])
+            self.plant.command("sweep", "erp", "shop", "alpha")
             self.assertEqual(set(), self.traces() - before, f"after a resync with {release}")
 
     def install(self, build):
@@ -67,20 +70,17 @@ class ReleasedPlantTest(unittest.TestCase):
         print(run.stderr, end="", flush=True)
         return run.returncode == 0
 
-    def resync(self):
-        plant = self.plant
-        for adapter in ["erp", "shop", "alpha"] + ["wms"] * bool(plant.warehouse):
-            plant.cluster.run_tool("flow", "sweep", adapter)
-
-        def states():
-            return {command["state"] for command in plant.hub.records("hub-commands").values()}
-        plant.wait(lambda: states() <= {"done", "failed"}, "the resyncs end")
-        self.assertEqual({"done"}, states(), plant.hub.records("hub-commands"))
+    def complaints(self):
+        found = [one for one in self.plant.hub.ask("/v1/doctor")["findings"]
+                 if one["severity"] != "note" and one["code"] not in LAB_FINDINGS]
+        print(*(f"{one['code']}: {one['subject']}: {one['evidence']}" for one in found), sep="\n", flush=True)
+        return found
 
     def traces(self):
+        """Each release reconciles, so that its alerts do not depend on the schedule."""
         self.plant.rest()
-        findings = self.plant.hub.ask("/v1/doctor")["findings"]
-        return noticeable(self.plant.hub, [one for one in findings if one["severity"] != "note" and one["code"] not in LAB_FINDINGS])
+        self.plant.command("reconcile", "erp")
+        return noticeable(self.plant.hub, self.complaints())
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ SIZES = {"C62": Decimal(1), "EA": Decimal(1), "BX": Decimal(12), "KGM": Decimal(
 SUPPLIERS, MACHINES = ("ALPHA", "BETA"), ("Press", "Lathe")
 # A story has each of these with a chance of one half.
 HABITS = ("boxes", "grams", "late-items", "renumbered", "repeated", "removed", "split", "partial", "delivered", "called-off", "undated",
-          "back-dated", "shop")
+          "back-dated", "shop", "unnamed")
 # These need further documents, which are slow in Tryton. The seeds take turns, and some draw a second one.
 EPISODES = ("truck", "excess", "returned", "cancelled", "production", "suppliers", "earlier", "reused-name", "garbled", "ignored")
 record = dataclasses.dataclass(eq=False)
