@@ -174,9 +174,23 @@ void LotGraph::add_move(const record::StateReader& view, std::string_view key, c
   add_output(move, entry);
   const bool has_lot = !from.lot.empty() || !to.lot.empty();
   insert(items_without_lot_[to.side], has_lot ? std::string{} : item);
-  if (has_lot && to.side == Side::customer &&
-      shipped_with_lot_.insert(move.shipment + '\0' + item).second)
-    keep_(move.shipment.size() + item.size());
+  if (has_lot && !move.shipment.empty()) add_shipped(move, entry, item);
+}
+
+void LotGraph::add_shipped(const LotMove& move, const Move& entry, const std::string& item) {
+  const bool leaves = move.to.side == Side::customer;
+  if (!leaves && (move.from.side != Side::customer || move.reason == "return")) return;
+  integration::DatedAmounts& amounts = shipped_with_lot_[move.shipment + '\0' + item];
+  if (amounts.empty()) keep_(move.shipment.size() + item.size() + sizeof(integration::DatedAmount));
+  if (!add_amount(amounts, {leaves ? entry.quantity() : entry.quantity().negated(),
+                            entry.dimension("to", "unit")}))
+    amounts.clear();
+}
+
+integration::DatedAmounts LotGraph::shipped_with_lot(const std::string& shipment,
+                                                     const std::string& item) const {
+  const auto at = shipped_with_lot_.find(shipment + '\0' + item);
+  return at == shipped_with_lot_.end() ? integration::DatedAmounts{} : at->second;
 }
 
 std::set<std::string> LotGraph::outputs_of(const std::string& number) {

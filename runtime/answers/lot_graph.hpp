@@ -11,10 +11,10 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <unordered_set>
 #include <utility>
 
 #include "runtime/answers/moves.hpp"
+#include "runtime/integration/canonical/item_units.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::answers {
@@ -70,10 +70,9 @@ class LotGraph {
   Job& job(const std::string& number);
   std::set<std::string> outputs_of(const std::string& number);
 
-  // Whether a move names a lot for this item of the shipment.
-  bool has_lot_for(const std::string& shipment, const std::string& item) const {
-    return shipped_with_lot_.contains(shipment + '\0' + item);
-  }
+  // The net quantity of this item of the shipment for which moves name a lot. Empty without moves.
+  integration::DatedAmounts shipped_with_lot(const std::string& shipment,
+                                             const std::string& item) const;
   // Whether the plant books such moves at all, and always with a lot for these items.
   bool books_lots_to(Side side, const std::set<std::string>& items) const;
 
@@ -81,6 +80,7 @@ class LotGraph {
   Side type_of(const std::string& location);
   void add_record(const std::string& name, Collection collection, std::string_view key);
   void add_output(const LotMove& move, const Move& entry);
+  void add_shipped(const LotMove& move, const Move& entry, const std::string& item);
   void insert(std::set<std::string>& names, const std::string& name);
 
   std::function<void(std::size_t)> keep_;
@@ -88,7 +88,7 @@ class LotGraph {
   std::unordered_map<std::string, Side> types_;
   std::unordered_map<std::string, Lot> lots_;
   std::unordered_map<std::string, Job> jobs_;
-  std::unordered_set<std::string> shipped_with_lot_;
+  std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;
   std::map<Side, std::set<std::string>> items_without_lot_;  // It has each side that got goods.
 };
 

@@ -1,6 +1,7 @@
 #include "runtime/answers/missing_messages.hpp"
 
 #include <algorithm>
+#include <sstream>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/time_parts.hpp"
@@ -8,6 +9,7 @@
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/text/table.hpp"
 
 namespace mainstay::answers {
 
@@ -27,6 +29,36 @@ bool receives_nothing(const integration::AdapterHealth& health, bool is_recoveri
          });
 }
 
+// The rows of a CSV message. The header comes first, because it may be a row itself.
+Result<json::Value> rows_of_message(const std::string& body) {
+  std::istringstream stream{body};
+  text::TableForm form;
+  form.header_line = 1;
+  TRY_ASSIGN(auto table, text::Table::open(text::Source::of(stream), form));
+  json::Array rows{json::Value::string(body.substr(0, body.find('\n')))};
+  while (true) {
+    TRY_ASSIGN(auto row, table.next());
+    if (!row) return json::Value::array(std::move(rows));
+    TRY_ASSIGN(json::Value fields, table.object_of(*std::move(row)));
+    rows.push_back(std::move(fields));
+  }
+}
+
+void drop_lines_with_lot(json::Value& value) {
+  const auto is_lot = [](const auto& field) {
+    const std::string name = lower(field.first);
+    if (!name.starts_with("lot") && !name.starts_with("batch")) return false;
+    const std::string lot = json::to_text(field.second);
+    return lot != "null" && lot != "false" &&
+           lot.find_first_not_of("\"-[]{} ") != std::string::npos;
+  };
+  if (value.is(json::Type::array)) std::ranges::for_each(value.items(), drop_lines_with_lot);
+  if (!value.is(json::Type::object)) return;
+  if (value.find("lines") == nullptr && std::ranges::any_of(value.members(), is_lot))
+    value.members().clear();
+  for (auto& field : value.members()) drop_lines_with_lot(field.second);
+}
+
 // Quantities, line numbers and times would match short document numbers such as 12.
 void append_words(std::string& text, const std::string& name, const json::Value& value) {
   constexpr std::string_view figures[] = {"line",   "order_line", "quantity", "qty",
@@ -40,7 +72,7 @@ void append_words(std::string& text, const std::string& name, const json::Value&
   const std::string& word = value.text();
   const bool is_time = word.find(':') != std::string::npos && time_parts_of(word);
   if (!word.empty() && !is_time && std::ranges::count(figures, name) == 0)
-    text.append(name).append("\n").append(word).append("\n");
+    text.append(word).append("\n");
 }
 
 }  // namespace
@@ -48,8 +80,13 @@ void append_words(std::string& text, const std::string& name, const json::Value&
 std::vector<std::string> stopped_sources(const record::StateReader& view, WallTime now) {
   std::vector<std::string> names;
   if (!view.find_collection(integration::hub::adapters)) return names;
-  for (const auto& [name, health] : integration::adapter_health(view, now, {}))
+  for (const auto& [name, health] : integration::adapter_health(view, now, {})) {
+    const bool is_removed = health.kind.empty() && health.hosting.mistakes.empty();
+    if (is_removed && !record::find_value(view, integration::hub::paths,
+                                          integration::path_key(name, integration::source_path)))
+      continue;  // It never had a source.
     if (receives_nothing(health, integration::is_recovering(view, name))) names.push_back(name);
+  }
   return names;
 }
 
@@ -69,7 +106,8 @@ bool may_write(const integration::Definitions* definitions, std::string_view ada
   });
 }
 
-Subjects::Subjects(const std::set<std::string>& words) {
+Subjects::Subjects(const std::set<std::string>& words, bool only_without_lot)
+    : only_without_lot_{only_without_lot} {
   for (const std::string& word : words)
     if (!word.empty()) words_.insert(lower(word));
 }
@@ -86,7 +124,10 @@ bool Subjects::begins_with_one(std::string_view text) const {
 bool Subjects::are_named_by(Raw letter) const {
   if (words_.empty()) return false;
   std::string text = letter["body"].text();
-  if (const auto document = json::parse(text)) append_words(text.erase(), "", *document);
+  auto document = letter["content_type"].text().starts_with("text/csv") ? rows_of_message(text)
+                                                                        : json::parse(text);
+  if (document && only_without_lot_) drop_lines_with_lot(*document);
+  if (document) append_words(text.erase(), "", *document);
   // The subject defaults to the message's ID, which may be a file's name and a row number.
   if (const std::string subject = letter["subject"].text(); subject != letter["id"].text())
     text += '\n' + subject;

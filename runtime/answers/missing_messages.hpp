@@ -25,7 +25,8 @@ bool may_write(const integration::Definitions* definitions, std::string_view ada
 // The codes and numbers that a question is about.
 class Subjects {
  public:
-  explicit Subjects(const std::set<std::string>& words);
+  // With `only_without_lot`, the lines of a message that have a lot are ignored.
+  explicit Subjects(const std::set<std::string>& words, bool only_without_lot = false);
 
   // Whether the letter has one of them as a whole word. Mappings can change the letter case and
   // remove leading zeros, so neither matters.
@@ -37,6 +38,7 @@ class Subjects {
   bool begins_with_one(std::string_view text) const;
 
   std::set<std::string, std::less<>> words_;
+  bool only_without_lot_;
 };
 
 }  // namespace mainstay::answers

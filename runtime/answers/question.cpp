@@ -10,6 +10,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/usable_index.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/status/adapter_health.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/index_key.hpp"
 
@@ -96,25 +97,31 @@ void Question::then_scan_letters(std::function<void(const std::string& key, Raw 
 
 // A token that may not read the hub's rows learns only which of its own collections are affected.
 void Question::then_check_sources(std::vector<std::string> collections,
-                                  const std::set<std::string>& subjects,
-                                  const std::set<std::string>& unless) {
+                                  const std::set<std::string>& subjects, bool only_without_lot) {
   std::erase_if(collections, [this](const std::string& name) { return !asker_.may_see(name); });
   then([this, collections] {
     for (const std::string& adapter : stopped_sources(view(), asker_.now))
-      for (const std::string& collection : collections)
-        if (may_write(asker_.adapters.get(), adapter, "", collection))
-          add_gap(stopped_gap, asker_.may_see(integration::hub::adapters) ? adapter : collection);
+      for (const std::string& collection : collections) {
+        if (!may_write(asker_.adapters.get(), adapter, "", collection)) continue;
+        if (!asker_.may_see(integration::hub::adapters))
+          add_gap(stopped_gap, collection);
+        else if (asker_.adapters &&
+                 integration::definition_named(*asker_.adapters, adapter) != nullptr)
+          add_gap(stopped_gap, adapter);
+        else
+          add_gap(stopped_gap, adapter,
+                  "if it is retired, run `mainstay flow pause " + adapter + "`");
+      }
     return true;
   });
   if (MUTANT(rule_letters_leave_no_gap)) return;
-  then_scan_letters([this, collections, words = Subjects{subjects}, others = Subjects{unless}](
+  then_scan_letters([this, collections, words = Subjects{subjects, only_without_lot}](
                         const std::string& key, Raw letter) {
     const std::string adapter = letter["adapter"].text(), type = letter["type"].text();
     const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
       return may_write(asker_.adapters.get(), adapter, type, name);
     });
-    if (affected == collections.end() || !words.may_concern(letter) || others.are_named_by(letter))
-      return;
+    if (affected == collections.end() || !words.may_concern(letter)) return;
     if (asker_.may_see(integration::hub::letters))
       add_gap(letters_gap, key, letter["trace"].text());
     else

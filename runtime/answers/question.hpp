@@ -85,11 +85,9 @@ class Question {
   // Visits the open dead letters of inbound messages, whatever the asker's rights.
   void then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit);
   // Makes the answer partial if a source of these collections has stopped, or has a dead letter
-  // that may concern one of the subjects. Without subjects, each of their letters counts. A letter
-  // with a word of `unless` does not.
+  // that may concern one of the subjects. Without subjects, each of their letters counts.
   void then_check_sources(std::vector<std::string> collections,
-                          const std::set<std::string>& subjects,
-                          const std::set<std::string>& unless = {});
+                          const std::set<std::string>& subjects, bool only_without_lot = false);
 
   // The remaining functions are for the steps.
   const record::StateReader& view() const { return *view_; }

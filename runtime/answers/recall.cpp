@@ -72,6 +72,7 @@ class Recall final : public LotTrace {
                      const std::set<std::string>& counted) {
     const Raw shipment{stored.value.view()};
     std::optional<Flow> head;
+    bool lacks_lots = false;
     shipment["lines"].items([&](Raw line) {
       const std::string lot = named_lot(line["lot"].text());
       const auto book = trace().books.find(lot);
@@ -80,7 +81,8 @@ class Recall final : public LotTrace {
       if (!head) head = head_of(key, shipment);
       const std::string item = line["item"].text();
       if (head->status == "cancelled" || counted.contains(item)) return;
-      if (lot.empty()) return note_line_without_lot(*head, item, line);
+      lacks_lots = lacks_lots || lot.empty();
+      if (lot.empty()) return;
       trace().items.insert(item);
       Flows& flows =
           integration::has_left(head->status) ? book->second.delivered : book->second.waiting;
@@ -88,6 +90,8 @@ class Recall final : public LotTrace {
       keep(sizeof(Flow));
       spend(parse_cost_factor * row_cost);
     });
+    if (lacks_lots && integration::has_left(head->status))
+      note_lines_without_lot(*head, stored, counted);
   }
 
   static Flow head_of(std::string_view key, Raw shipment) {
@@ -121,13 +125,28 @@ class Recall final : public LotTrace {
 
   // If neither a line nor the ledger names the lot, it may be any lot of the item. A later shipment
   // can still show that the item is affected.
-  void note_line_without_lot(const Flow& head, const std::string& item, Raw line) {
+  void note_lines_without_lot(const Flow& head, const record::Record& stored,
+                              const std::set<std::string>& counted) {
     constexpr std::size_t numbers_max = 21;  // One more than a gap names.
-    std::set<std::string>& numbers = without_lot_[item];
-    if (numbers.size() == numbers_max || !integration::has_left(head.status)) return;
-    const auto shipped = Decimal::parse(line["shipped"].text());
-    if ((shipped && shipped->is_zero()) || graph().has_lot_for(head.document, item)) return;
-    if (numbers.insert(head.document).second) keep(head.document.size());
+    std::map<std::string, integration::DatedAmounts> listed;
+    std::set<std::string> items;
+    const WallTime at = integration::fact_time(head.time, stored);
+    Raw{stored.value.view()}["lines"].items([&](Raw line) {
+      const Flow flow = line_of({}, line);
+      if ((flow.stated && flow.stated->is_zero()) || counted.contains(flow.item)) return;
+      listed[flow.item].push_back({flow.stated.value_or(Decimal{}), flow.stated_unit, at});
+      if (named_lot(line["lot"].text()).empty()) items.insert(flow.item);
+    });
+    for (const std::string& item : items) {
+      std::set<std::string>& numbers = without_lot_[item];
+      if (numbers.size() == numbers_max) continue;
+      const integration::DatedAmounts moved = graph().shipped_with_lot(head.document, item);
+      integration::DatedAmounts& amounts = listed[item];
+      for (const auto& one : moved) amounts.push_back({one.amount.negated(), one.unit, at});
+      const auto rest = units().total(item, amounts, amounts.back().unit);
+      if (!moved.empty() && rest && *rest <= Decimal{}) continue;
+      if (numbers.insert(head.document).second) keep(head.document.size());
+    }
   }
 
   void check_lines_without_lot() {
@@ -163,7 +182,8 @@ class Recall final : public LotTrace {
       const std::string lot = named_lot(text_of(line, "lot")), item = text_of(line, "item");
       const bool is_reached = trace().books.contains(lot);
       has_lot = has_lot || is_reached;
-      if ((agrees ? !lot.empty() : is_reached && has_left) || graph().has_lot_for(number, item))
+      if ((agrees ? !lot.empty() : is_reached && has_left) ||
+          !graph().shipped_with_lot(number, item).empty())
         counted.insert(item);
     }
     if (!has_lot) return;
@@ -171,6 +191,30 @@ class Recall final : public LotTrace {
       add_gap({"differing_copies", "These documents differ from their copies in the ERP"},
               original->key, key);
     take_shipment(key, *stored, counted);
+  }
+
+  // A clerk may enter the warehouse's shipment in the ERP too, and nothing then links the two. Only
+  // moves for both show that they are separate deliveries.
+  void check_repetitions(const Flows& lines) {
+    const auto system_of = [](const Flow& line) {
+      return line.key.substr(0, line.key.find('/') + 1);
+    };
+    for (const auto number : {&Flow::document, &Flow::order}) {
+      std::map<std::string, std::map<std::string, std::string>> keys;  // By delivery and system.
+      const auto alike = [&](const Flow& line) -> auto& {
+        return keys[line.*number + '\0' + line.item];
+      };
+      for (const Flow& line : lines)
+        if (!(line.*number).empty()) alike(line).emplace(system_of(line), line.key);
+      for (const Flow& line : lines) {
+        if (!has_rest(line) || alike(line).size() < 2) continue;
+        has_repetitions_ = true;
+        for (const auto& one : alike(line))
+          add_gap(
+              {"repeated_shipments", "Two systems may list the same delivery in these shipments"},
+              one.second);
+      }
+    }
   }
 
   // The ledger also knows of shipments whose document is late, is purged or names no lots.
@@ -186,6 +230,7 @@ class Recall final : public LotTrace {
     for (const Flow& excess : book.balance()) add_remainder(unlisted_gap, lot, excess);
     // Next to a line without moves, a move without a line may be the same delivery.
     const bool has_unmoved = std::ranges::any_of(book.delivered, has_rest);
+    if (has_unmoved) check_repetitions(book.delivered);
     if (has_unmoved || !book.departures.empty()) matches_ledger_ = false;
     for (Flows* flows : {&book.delivered, &book.waiting})
       for (Flow& flow : *flows) entries_.push_back({Kind::line, &lot, &flow});
@@ -278,8 +323,8 @@ class Recall final : public LotTrace {
     jobs.merge(trace().jobs);
     then_check_sources({"production_orders", "production_reports", "stock_moves"}, jobs);
     then_check_sources({"shipments"}, shipments);
-    // A rejected shipment without any lot may have any lot of its items.
-    if (!trace().items.empty()) then_check_sources({"shipments"}, trace().items, {"lot", "batch"});
+    // A rejected line without a lot may have any lot of its item.
+    if (!trace().items.empty()) then_check_sources({"shipments"}, trace().items, true);
   }
 
   void count(const Entry& entry, const Decimal& amount) {
@@ -367,7 +412,7 @@ class Recall final : public LotTrace {
     if (!trace().is_known && asker().wants_csv)
       add_gap({"unknown_lot", "No record names this lot"}, trace().lots.front());
     set("known", Value::boolean(trace().is_known));
-    set("balanced", Value::boolean(trace().has_moves && remainders.empty()));
+    set("balanced", Value::boolean(trace().has_moves && remainders.empty() && !has_repetitions_));
     set_list("lots", std::move(lots));
     set_list("customers", std::move(customers));
     set_list("totals", std::move(totals));
@@ -380,7 +425,7 @@ class Recall final : public LotTrace {
       originals_;  // Shipment numbers, by the copy's system and number.
   std::map<std::string, std::set<std::string>> without_lot_;  // Shipment numbers, by item.
   std::vector<Entry> entries_;
-  bool matches_ledger_ = true;
+  bool matches_ledger_ = true, has_repetitions_ = false;
   std::map<std::string, std::vector<const Flow*>> unknown_;  // Without a customer, by shipment.
   std::map<const Flow*, Parties> of_shipments_;
   std::map<std::string, std::set<std::string>> of_orders_;  // The customers of each order number.

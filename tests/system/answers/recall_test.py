@@ -100,6 +100,19 @@ class Recalls(Plant):
         self.ship("S1", "1", 10, "cancelled", line={"lot": "L1"})
         self.assertEqual(cells(self.client.recall("L1"), "key", "customer"), [("erp/7", "C-1")])
 
+    def test_moves_must_confirm_each_line_that_is_in_doubt(self):
+        line = {"line": "1", "item": "F-02", "unit": "EA", "shipped": "10"}
+        head = {"order": "1", "status": "shipped", "customer": "C-1"}
+        self.put("shipments", "wms/S1", shipment="S1", **head, lines=[{**line, "lot": "L1"}, line])
+        self.put("shipments", "erp/7", shipment="7", **head, lines=[{**line, "lot": "L1"}])
+        self.move("A", "CUSTOMER", 10, shipment="S1")
+        answer = self.client.recall("L1")
+        self.assertEqual(gaps(answer), {"shipments_without_lot": ["S1"], "repeated_shipments": ["erp/7", "wms/S1"]})
+        self.assertFalse(answer.details["balanced"])
+        self.move("A", "CUSTOMER", 10, shipment="S1", lot="L2")
+        self.move("A", "CUSTOMER", 10, shipment="7")
+        self.assertEqual(self.remainders(), [])
+
     def test_a_purge_affects_only_its_own_lots_and_its_customer(self):
         self.cluster.run_tool("collection", "declare", "parties", "--standard")
         self.put("parties", "erp/C-100", party="C-100")
@@ -147,7 +160,8 @@ class Recalls(Plant):
         shutil.copy("config/examples/adapters/postgres/wms_shipment.json", self.adapters)
         (self.adapters / "wms.toml").write_text(
             f'kind = "file"\n[settings]\ndirectory = "{folder}"\narrival = "rename"\n'
-            'in = [{type = "shipment", pattern = "*.ndjson", format = "ndjson", split = "row"}]\n'
+            'in = [{type = "shipment", pattern = "*.ndjson", format = "ndjson", split = "row"}, '
+            '{type = "shipment", pattern = "*.csv", format = "csv", split = "row"}]\n'
             '[source]\npoll = "100ms"\ntypes = {shipment = "wms_shipment.json"}\n')
         self.until(lambda: list(gaps(self.client.recall("批12"))) == ["dead_letters"])
         (letter,) = gaps(self.client.recall("批12"))["dead_letters"]
@@ -160,11 +174,31 @@ class Recalls(Plant):
         self.assertEqual((answer.rows, gaps(answer)), ([], {"dead_letters": ["shipments"], "stopped_sources": ["shipments"]}))
         self.move("SUPPLIER", "A", 1, lot="5")
         self.assertNotIn("dead_letters", gaps(self.client.recall("5")))
-        (folder / "in/no-lot.ndjson").write_text('{"shipment": "S-8", "lines": [{"item": "F-02"}]}\n')
+        (folder / "in/no-lot.ndjson").write_text('{"shipment": "S-8", "lines": [{"item": "F-02"}, {"item": "V", "lot": "V9"}]}\n')
         self.cluster.run_tool("flow", "resume", "wms")
         self.until(lambda: "dead_letters" in gaps(self.client.recall("5")))
+        for item in "XY":
+            self.move("SUPPLIER", "A", 1, item=item, lot=f"{item}1")
+        (folder / "in/rows.csv").write_text("item,lot,time\nX,X2,never\nY,,never\n")
+        self.until(lambda: "dead_letters" in gaps(self.client.recall("Y1")))
+        self.assertNotIn("dead_letters", gaps(self.client.recall("X1")))
         (folder / "in/torn.ndjson").write_text('{"shipment": \n')
         self.until(lambda: list(gaps(self.client.recall("批1"))) == ["dead_letters"])
+
+    def test_a_removed_adapter_counts_only_if_it_had_a_source_and_is_not_paused(self):
+        shutil.copy("config/examples/adapters/postgres/wms_shipment.json", self.adapters)
+        for name, rest in (("sink", '[[export]]\ncollection = "orders"\n'),
+                           ("wms", 'arrival = "rename"\nin = [{type = "a", pattern = "*", format = "ndjson"}]\n'
+                                   '[source]\ntypes = {a = "wms_shipment.json"}\n')):
+            (self.cluster.directory / name / "in").mkdir(parents=True)
+            file = self.adapters / f"{name}.toml"
+            file.write_text(f'kind = "file"\n[settings]\ndirectory = "{self.cluster.directory / name}"\n{rest}')
+            self.until(lambda: self.send("GET", f"adapters/{name}", statuses=(200, 404)).get("paths"))
+            file.unlink()
+            self.until(lambda: self.send("GET", f"adapters/{name}")["state"] == "not_defined")
+        self.assertEqual(gaps(self.client.stock()), {"stopped_sources": ["wms"]})
+        self.cluster.run_tool(*self.client.stock().gaps[0]["text"].split("`")[1].split()[1:])
+        self.assertEqual(gaps(self.client.stock()), {})
 
 
 class Files(Plant):
