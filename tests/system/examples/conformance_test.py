@@ -138,8 +138,10 @@ class OrderTest(ExamplePlant):
                     expected[number, number].append(fields["shipped"])
             self.change(step, fields)
             # The EDI warehouse gets S/4HANA's delivery as an X12 940, in which F cancels and N is an original.
+            # Only the old example cancels a delivery that it has never sent.
+            is_release = "block" in fields and (self.release or self.state.step > 1)
             for receiver, numbers, message in [*((name, ORDERS, to_wms) for name in WAREHOUSES), ("mes", JOBS, to_mes),
-                                               ("warehouse", ["4711"], "NFF"[fields["block"]] if "block" in fields else None)]:
+                                               ("warehouse", ["4711"], "NFF"[fields["block"]] if is_release else None)]:
                 for number in numbers if message else ():
                     expected[receiver, number].append(message)
             self.expect(step, expected, self.sent)

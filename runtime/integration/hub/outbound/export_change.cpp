@@ -4,11 +4,13 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/decimal.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::integration {
 
@@ -60,10 +62,10 @@ bool ExportChange::follows_before() const {
 }
 
 std::optional<RecordVersion> ExportChange::last_version(
-    const std::function<bool(const RecordVersion&)>& fits) const {
+    const std::function<bool(const RecordVersion&)>& fits, bool may_skip) const {
   constexpr int versions_max = 100;
   auto earlier = version_before(plan.view, plan.version);
-  for (int left = follows_before() ? 1 : versions_max; earlier && left > 0; --left) {
+  for (int left = follows_before() && !may_skip ? 1 : versions_max; earlier && left > 0; --left) {
     if (!earlier->record.tombstone && fits(*earlier)) return earlier;
     earlier = version_before(plan.view, *earlier);
   }
@@ -98,6 +100,25 @@ ExportReport ExportChange::unsent_rest() const {
           fmt::format("{} was not sent, because its work had begun before the hub saw it. Check "
                       "that the external system knows the rest",
                       record_name())};
+}
+
+ExportReport ExportChange::unsent_lots(const Value& delivery, const Mapped& mapped) const {
+  if (mapped.effects.empty() || is_dropped(plan.mapping, "/lines/0/lot")) return {};
+  std::string sent;
+  for (const MappedEffect& effect : mapped.effects) json::append_text(sent, effect.document);
+  for (const Value& line : items_at(delivery, "lines")) {
+    const std::string lot = text_of(line, "lot");
+    if (lot.empty() || lot == "-" ||
+        Decimal::parse(text_of(line, "shipped")).value_or(Decimal{}).is_zero() ||
+        sent.find(json::to_text(Value::string(lot))) != std::string::npos)
+      continue;
+    return {
+        ExportReport::Kind::notice,
+        fmt::format(
+            "{} was posted without its lots, such as '{}'. Check the lots in the external system",
+            record_name(), lot)};
+  }
+  return {};
 }
 
 bool ExportChange::is_remapped() const {

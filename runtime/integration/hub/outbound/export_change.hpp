@@ -50,8 +50,8 @@ class ExportChange {
   // Whether an operator has replayed the report's dead letter.
   bool is_replayed() const;
   // The preceding version if it fits. If the export may have skipped some, the newest that fits.
-  std::optional<RecordVersion> last_version(
-      const std::function<bool(const RecordVersion&)>& fits) const;
+  std::optional<RecordVersion> last_version(const std::function<bool(const RecordVersion&)>& fits,
+                                            bool may_skip = false) const;
 
   // The newest operation that this record has caused under the effect's key.
   std::optional<EffectRow> operation_of(const MappedEffect& effect) const;
@@ -61,6 +61,8 @@ class ExportChange {
   std::string record_name() const;
   ExportReport unsent_withdrawal(bool is_new) const;
   ExportReport unsent_rest() const;
+  // For a mapping that posts totals: a notice if the operations lack a lot of the delivery.
+  ExportReport unsent_lots(const json::Value& delivery, const Mapped& mapped) const;
   // Plans the rows for the report.
   void file(const ExportReport& report) const;
 

@@ -6,6 +6,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/outbound/export_plan.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
@@ -115,6 +116,13 @@ void erase_stand_ins(Instruction& instruction) {
       const_cast<Value*>(json::find(instruction.document, field.object))->erase(field.name);
 }
 
+// Once the warehouse works on a shipment, its shipping order can only be cancelled.
+void make_shipping_order(Instruction& instruction) {
+  instruction.defect.clear();
+  instruction.due = is_called_off(instruction.document) ? Due::withdrawal : Due::nothing;
+  if (text_of(instruction.document, "status") == "requested") instruction.due = Due::start;
+}
+
 std::string collection_of_sample(const Value& sample) {
   if (const Value* about = sample.find("_record");
       about != nullptr && about->find("collection") != nullptr)
@@ -137,19 +145,37 @@ std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& coll
   return std::make_shared<const WholeInstruction>(collection, units);
 }
 
+bool sends_shipping_orders(const ExportDefinition& exported) {
+  return exported.takes_instruction && exported.collection == "shipments" &&
+         std::ranges::count(exported.where, Where::value_type{"/status", "requested"}) != 0;
+}
+
 Instructed::Instructed(const record::StateReader& view, const AdapterDefinition& definition,
                        const ExportDefinition& exported, const RecordVersion& version)
     : mapping_{exported.mapping.get()} {
-  Instruction made;
-  if (!version.record.tombstone) {
-    Fact record{version.key, version.value()};
-    if (!version.collection.ends_with("orders"))
-      record.at = fact_time(record.value, version.record);
-    made = instruction_for(view, version.collection, record,
+  // `judge` takes the findings of the filter.
+  const auto instruct = [&](const RecordVersion& one, Instructed& judge) {
+    if (one.record.tombstone) return Instruction{};
+    Fact record{one.key, one.value()};
+    if (!one.collection.ends_with("orders")) record.at = fact_time(record.value, one.record);
+    return instruction_for(view, one.collection, record,
                            {definition.name, unit_symbols(definition.units),
                             [&](const Value& offered, const std::vector<UnknownField>& unknown) {
-                              return wants(exported, offered, unknown);
+                              return judge.wants(exported, offered, unknown);
                             }});
+  };
+  Instruction made = instruct(version, *this);
+  if (sends_shipping_orders(exported)) {
+    make_shipping_order(made);
+    // The ERP's request turns into a copy when the hub posts the shipment. That withdraws nothing.
+    if (original_of(view, version.collection, version.key, version.value()))
+      made.document = Value::object();
+    // The warehouse has dropped a withdrawn order, and cannot change it.
+    if (const auto before = version_before(view, version); before && made.due == Due::start) {
+      Instructed ignored = *this;
+      const Instruction earlier = instruct(*before, ignored);
+      if (earlier.document.is(Type::null) || is_called_off(earlier.document)) action_ = "new";
+    }
   }
   if (obstacle_.empty()) obstacle_ = obstacle_for(*mapping_, made);
   if (obstacle_.empty()) erase_stand_ins(made);
@@ -159,11 +185,12 @@ Instructed::Instructed(const record::StateReader& view, const AdapterDefinition&
 // A condition on an unknown field is undecided, unless another condition already fails.
 bool Instructed::wants(const ExportDefinition& exported, const Value& offered,
                        const std::vector<UnknownField>& unknown) {
-  if (MUTANT(rule_route_ignored)) return true;
+  if (MUTANT(rule_route_ignored) && exported.collection == "purchase_orders") return true;
   Where where = exported.where, except = exported.except;
   const auto drop = [](Where& filter, const std::string& name) {
     return std::erase_if(filter, [&name](const auto& one) { return one.first == "/" + name; });
   };
+  if (sends_shipping_orders(exported)) drop(where, "status");
   std::string undecided;
   for (const UnknownField& field : unknown)
     if (drop(where, field.name) + drop(except, field.name) != 0) undecided = field.reason;
@@ -206,6 +233,7 @@ std::vector<MappedEffect> possible_operations(const record::StateReader& view,
     const RecordVersion last = version_before(view, version).value_or(version);
     return effects_of(Instructed{view, definition, exported, last}.with_action("withdraw"));
   }
+  if (now.due() == Due::start) return effects_of(now);
   return effects_of(now.with_action(now.due() == Due::withdrawal ? "withdraw"
                                     : revision > 1               ? "change"
                                                                  : "new"));
@@ -216,6 +244,10 @@ Value sample_instruction(std::string collection, const Value& sample, const Mapp
   if (collection.empty()) collection = collection_of_sample(sample);
   Instruction made = instruction_for(record::MemoryState{}, collection, {"", sample},
                                      {"", {}, [](const auto&...) { return true; }});
+  if (const Value* requested = json::find(made.document, "/lines/0/requested");
+      collection == "shipments" && requested != nullptr && !has_left(sample) &&
+      values_read_by(mapping, made.document)(*requested))
+    make_shipping_order(made);
   if (made.due == Due::nothing || (made.due == Due::start && !made.defect.empty())) return {};
   made.document.set("action", Value::string(made.due == Due::start ? "new" : "change"));
   if (made.due == Due::withdrawal) {

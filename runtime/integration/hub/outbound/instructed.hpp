@@ -14,6 +14,9 @@ namespace mainstay::integration {
 std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& collection,
                                                          const json::Value& units);
 
+// Whether the export asks a warehouse to ship, instead of reporting what has left.
+bool sends_shipping_orders(const ExportDefinition& exported);
+
 // The export's mapping, bound to the instruction for one version. Of the document that apply()
 // gets, only /_record is used. The action follows from the revision, and is "new" while that is not
 // known yet. So an operation's content does not change just because it has been sent.

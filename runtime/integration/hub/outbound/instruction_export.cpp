@@ -6,12 +6,14 @@
 #include <fmt/format.h>
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::integration {
 
@@ -94,15 +96,39 @@ class InstructionExport {
     return ExportReport{};
   }
 
+  // Without a version that the mapping accepts, the keys are unknown, so this searches by order.
+  bool has_any_operation() const {
+    const std::string order =
+        text_of((change_.before ? *change_.before : plan_.version).value(), "order");
+    bool is_found = false;
+    for (const char* index : {"trace", "subject"})
+      scan_by(plan_.view, hub::effects, index, order, plan_.adapter + "/",
+              [&](std::string_view, const json::Value& value, const record::Record&) {
+                const EffectRow row = effect_row(value).value_or(EffectRow{});
+                is_found = is_found ||
+                           (row.adapter == plan_.adapter && row.source_key == plan_.version.key &&
+                            row.mapping.starts_with(plan_.mapping.name() + "@"));
+                return !is_found;
+              });
+    return is_found;
+  }
+
   // The receiver sees only the content that was meant for it.
   std::optional<ExportReport> withdraw_earlier(const Mapped& kept = {}) const {
+    const bool was_stuck = change_.is_waiting() ||
+                           (previous_ && previous_->is_active() && !previous_->obstacle.empty());
     std::optional<Draft> last;
     const auto is_usable = [&](const RecordVersion& version) {
-      last = previous_ ? *previous_ : draft_of(version);
+      last = previous_ && !was_stuck ? *previous_ : draft_of(version);
       return !last->mapped.effects.empty();
     };
-    if (!change_.last_version(is_usable) || last->status() == "closed" ||
-        last->mapping.due() == Due::nothing || (previous_ && !last->is_active()))
+    if (!change_.last_version(is_usable, was_stuck)) {
+      if (was_stuck && kept.effects.empty() && has_any_operation())
+        return change_.unsent_withdrawal(true);
+      return std::nullopt;
+    }
+    if (last->status() == "closed" || last->mapping.due() == Due::nothing ||
+        (previous_ && !last->is_active()))
       return std::nullopt;
     return withdraw(*last, kept);
   }
@@ -167,6 +193,31 @@ class InstructionExport {
     return false;
   }
 
+  static std::string first_order_of(const RecordVersion& version) {
+    const json::Value value = version.value();
+    const json::Array& lines = items_at(value, "lines");
+    return text_of(value.find("order") != nullptr || lines.empty() ? value : lines.front(),
+                   "order");
+  }
+
+  // The first order of a truck has no suffix. If another takes its place, an order that has been
+  // posted gets a new key.
+  bool has_shifted_keys() const {
+    bool has_new_key = false, has_other_trace = false;
+    for (const MappedEffect& effect : now_.mapped.effects) {
+      if (effect.revisions) continue;
+      const auto sent = change_.operation_of(effect);
+      has_new_key = has_new_key || !sent;
+      has_other_trace = has_other_trace || (sent && sent->trace != now_.mapped.trace);
+    }
+    const auto was_posted_otherwise = [this](const RecordVersion& version) {
+      if (first_order_of(version) == first_order_of(plan_.version)) return false;
+      const Draft draft = draft_of(version);
+      return draft.is_active() && has_operations(draft.mapped);
+    };
+    return has_new_key && (has_other_trace || change_.last_version(was_posted_otherwise, true));
+  }
+
   // A revision is due again only if it was discarded or lost, or if a corrected factor or order has
   // changed what a delivery means.
   ExportReport repeat() const {
@@ -201,6 +252,11 @@ class InstructionExport {
       return {Kind::waiting, fmt::format("{} cannot be sent yet: {}. The hub tries again when the "
                                          "record, an order, an item or the definition changes",
                                          change_.record_name(), now_.obstacle)};
+    if (is_delivery_ && has_shifted_keys())
+      return {Kind::letter,
+              fmt::format("{} names another first order since it was sent, so the change was "
+                          "not sent. Compare it with the external system",
+                          change_.record_name())};
     if (is_delivery_ && !has_same_lines() && has_late_step())
       return {Kind::letter, fmt::format("{} has new lines since it was sent. Correct it in the "
                                         "external system",
@@ -213,8 +269,19 @@ class InstructionExport {
       return previous_->is_active() ? previous_->mapped : Mapped{};
     };
     report_reused_keys(plan, now_.mapped, earlier, change_.may_be_known);
-    if (!is_delivery_ || has_same_lines() || now_.mapped.effects.empty()) return {};
-    return withdraw_earlier(now_.mapped).value_or(ExportReport{});
+    if (!is_delivery_ || now_.mapped.effects.empty()) return {};
+    const auto withdrawn = has_same_lines() ? std::nullopt : withdraw_earlier(now_.mapped);
+    return withdrawn && withdrawn->kind != Kind::none ? *withdrawn : check_lots();
+  }
+
+  ExportReport check_lots() const {
+    const json::Value& document = now_.mapping.document();
+    const auto is_read = values_read_by(plan_.mapping, document);
+    for (const char* pointer : {"/order_lines/0/line", "/orders/0/order_lines/0/line"})
+      if (const json::Value* line = json::find(document, pointer);
+          line != nullptr && is_read(*line))
+        return change_.unsent_lots(document, now_.mapped);
+    return {};
   }
 
   const ExportChange& change_;

@@ -12,6 +12,7 @@
 #include "runtime/integration/canonical/related_order.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
+#include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
@@ -73,6 +74,8 @@ class LineCheck {
     return effect_of(quantities_).value_or(effect_of(numbers_).value_or(""));
   }
 
+  bool posts_to_order_lines() const { return posts_to_order_lines_; }
+
   // Why it might, or "".
   std::string doubt() const {
     if (!orders_.empty() && plan_.version.collection == "shipments" && uses_only_line_numbers_)
@@ -121,6 +124,7 @@ class LineCheck {
                                       .first->second;
     const Value* ordered = related.line_for(line).value_or(nullptr);
     units_.look_at(plan_.view, related.order() != nullptr ? related.order()->key : record_.key);
+    if (reads(line, "order_line")) posts_to_order_lines_ = true;
     if (!reads(line, "unit")) check_unit(index, line, *quantity, ordered);
     if (related.order() != nullptr && reads(line, "order_line") && !reads(line, "item") &&
         text_of(related.order()->value, "order") == number &&
@@ -184,7 +188,7 @@ class LineCheck {
   std::map<std::string, RelatedOrder> orders_;
   std::map<std::string, std::string> first_units_;
   Correction quantities_, numbers_, unordered_, header_, extensions_;
-  bool uses_only_line_numbers_ = false;
+  bool uses_only_line_numbers_ = false, posts_to_order_lines_ = false;
 };
 
 class RecordExport {
@@ -282,8 +286,25 @@ class RecordExport {
       return {Kind::letter, fmt::format("{} was not sent: {}. Correct the record, or use a mapping "
                                         "with input = \"instruction\"",
                                         change_.record_name(), fault)};
-    if (fault.empty()) send(plan, mapped);
-    return suspect(fault.empty() ? check.doubt() : fault);
+    if (!fault.empty()) return suspect(fault);
+    const bool is_second_original = repeats_original(mapped);
+    send(plan, mapped);
+    if (is_second_original)
+      plan.note({"repeated_original", change_.record_name(),
+                 suspect("the mapping sends a changed shipping order like a new one").reason});
+    const std::string doubt = check.doubt();
+    if (doubt.empty() && check.posts_to_order_lines()) return change_.unsent_lots(value_, mapped);
+    return suspect(doubt);
+  }
+
+  // An EDI partner sees no revision number, so only the document can say that it is a change.
+  bool repeats_original(const Mapped& mapped) const {
+    const MappedEffect& effect = mapped.effects.front();
+    return change_.definition.kind == "edi" && effect.revisions &&
+           text_of(value_, "status") == "requested" &&
+           text_of(earlier_value(), "status") == "requested" && change_.was_sent(effect) &&
+           !is_old(mapped) &&
+           has_effect_like(plan_.map(plan_.version, 2).value_or(Mapped{}), effect);
   }
 
   ExportReport suspect(const std::string& doubt) const {
@@ -394,6 +415,7 @@ Result<ExportReport> export_record(const ExportChange& change) {
 }
 
 bool may_reach_other_partners(const ExportDefinition& exported) {
+  if (sends_shipping_orders(exported)) return exported.where.size() == 1;
   const std::string& name = exported.collection;
   return !exported.takes_instruction && exported.where.empty() &&
          (name == "purchase_orders" || name == "order_responses" || name == "stock_reports" ||
@@ -404,8 +426,9 @@ bool may_reach_other_partners(const ExportDefinition& exported) {
 // names of the X12 and EDIFACT examples differ after their first word.
 void note_other_partners(const ExportChange& change) {
   const ExportPlan& plan = change.plan;
-  const Mapped mapped =
-      map_variant(plan, in_sendable_status(plan.version.collection, plan.version.value()));
+  Mapped mapped = map_variant(plan, plan.version.value());
+  if (mapped.effects.empty())
+    mapped = map_variant(plan, in_sendable_status(plan.version.collection, plan.version.value()));
   if (mapped.effects.empty() || !change.was_sent(mapped.effects.front())) return;
   const MappedEffect& effect = mapped.effects.front();
   std::string family = plan.mapping.label();

@@ -135,6 +135,97 @@ TEST_F(InstructionExportTest, AnIncompleteDeliveryIsNotPosted) {
   EXPECT_EQ(cluster.count(hub::effects), 0U);
 }
 
+TEST_F(InstructionExportTest, AShippingOrderIsNewOnlyIfTheWarehouseLacksIt) {
+  start_example("depot", "edi/warehouse.toml");
+  put("shipments", "erp/R", R"({"shipment":"R","order":"A","status":"cancelled","lines":[
+    {"line":"1","item":"BOLT","unit":"C62","requested":"5"}]})");
+  ship({bolts});
+  for (const char* change :
+       {R"({"status":"requested"})", R"({"ship_to":"7"})", R"({"status":"picked"})",
+        R"({"status":"cancelled"})", R"({"status":"requested"})", R"({"carrier":"X"})"})
+    patch("shipments", "erp/R", change);
+  const auto has = [](const std::string& code) { return HasSubstr(R"("status":")" + code); };
+  EXPECT_THAT(sent(), ElementsAre(has("N"), has("R"), has("F"), has("N")));
+  patch("shipments", "erp/R", R"({"extension":{"copy_of":"S"}})");
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), IsEmpty());
+  start_example("second", "edi/warehouse.toml");
+  EXPECT_THAT(notices(), ElementsAre(HasSubstr("sent to both")));
+}
+
+TEST_F(InstructionExportTest, LotsThatAnErpDoesNotGetAreANotice) {
+  put_order("erp", "A");
+  ship({line("BOLT", "3", "C62", R"(,"lot":"L1","order_line":"10")")});
+  for (const std::string name : {"odoo", "business-central"}) {
+    start_example(name, fmt::format("{0}/{0}.toml", name));
+    EXPECT_THAT(notices(), ElementsAre(HasSubstr("lots, such as 'L1'"))) << name;
+  }
+  start_own(
+      "shipments",
+      R"({"drop":["/lines/*/lot"],)" + example_file("business-central/bc_shipped.json").substr(1),
+      "input='instruction'");
+  EXPECT_THAT(sent(), SizeIs(3));
+  EXPECT_THAT(notices(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, AStuckAmendmentDoesNotSwallowTheCancellation) {
+  start_example("supplier", "edi/supplier.toml");
+  std::string number;
+  for (const char* end : {R"({"status":"cancelled"})", R"({"supplier":"RIVAL"})"}) {
+    put_order("erp", number += "P", R"("status":"confirmed","supplier":"SUPPLIER")",
+              "purchase_orders");
+    patch("purchase_orders", "erp/" + number,
+          R"({"lines":[{"line":"1","item":"A","quantity":"1","unit":"MTQ"}]})");
+    EXPECT_THAT(sent(), SizeIs(1));
+    patch("purchase_orders", "erp/" + number, end);
+    EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("purpose":"01")")));
+    EXPECT_THAT(letters(), IsEmpty());
+  }
+}
+
+TEST_F(InstructionExportTest, ACancellationThatNoVersionCanExpressIsReported) {
+  start_example("supplier", "edi/supplier.toml");
+  put_order("erp", "P", R"("status":"confirmed","supplier":"SUPPLIER")", "purchase_orders");
+  start_own("purchase_orders", example_file("edi/supplier_order.json"),
+            "input='instruction'\n[units]", "supplier");
+  patch("purchase_orders", "erp/P", R"({"status":"cancelled"})");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("cannot withdraw")));
+}
+
+TEST_F(InstructionExportTest, AnotherFirstOrderPostsNothingTwice) {
+  start_example("erp", "http/odata.toml");
+  put_order("erp", "A");
+  put_order("erp", "B");
+  ship({line("BOLT", "1", "C62", R"(,"order":"A")"), line("BOLT", "2", "C62", R"(,"order":"B")")});
+  EXPECT_THAT(sent(), SizeIs(2));
+  patch("shipments", "wms/S", R"({"order":"B"})");
+  replay();
+  patch("shipments", "wms/S", R"({"status":"delivered"})");
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("another first order")));
+}
+
+TEST_F(InstructionExportTest, AnExpiredDeletionIsANotice) {
+  start_own("orders", "");
+  put_order("erp", "A");
+  exporter.reset();
+  cluster.window_ms = 1'000;
+  remove("orders", "erp/A");
+  cluster.advance(Millis{10'000});
+  for (int i = 0; i < 20; ++i) put_box();
+  start_own("orders", "");
+  EXPECT_THAT(notices(), ElementsAre(HasSubstr("erp/A was sent and has been deleted")));
+}
+
+TEST_F(InstructionExportTest, ARewriteSendsWhatAWrongFilterHasSkipped) {
+  start_own("orders", "", "where={'/party'='X'}");
+  put_order("erp", "A", R"("status":"confirmed","customer":"C")");
+  start_own("orders", "", "where={'/party'='C'}");
+  EXPECT_THAT(sent(), IsEmpty());
+  patch("orders", "erp/A", "{}");
+  EXPECT_THAT(sent(), SizeIs(1));
+}
+
 TEST_F(InstructionExportTest, SwitchingSendsOnlyRealChanges) {
   start_own("shipments", old_shop);
   put_order("shop", "A");
@@ -206,8 +297,9 @@ TEST_F(InstructionExportTest, WrongDefinitionsAreRejected) {
                            "[[export]]\ncollection='orders'"})
     EXPECT_THROW(start_own("orders", "", more), std::runtime_error) << more;
   EXPECT_THROW(start_own("orders", example_file("postgres/wms_order.json")), std::runtime_error);
-  EXPECT_THROW(start_own("shipments", example_file("edi/warehouse_release.json")),
-               std::runtime_error);
+  EXPECT_THROW(
+      start_own("shipments", example_file("edi/warehouse_release.json"), "input='instruction'"),
+      std::runtime_error);
 }
 
 }  // namespace

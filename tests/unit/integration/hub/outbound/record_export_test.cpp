@@ -94,6 +94,29 @@ TEST_F(RecordExportTest, ACancellationIsReportedButAnArrivalIsNot) {
   EXPECT_THAT(sent(), SizeIs(1));
 }
 
+TEST_F(RecordExportTest, OmittedLotsAndASecondOriginalAreNotices) {
+  start_own("shipments",
+            sending(R"(["/ship_to",{"$each":"/lines","value":["order_line","shipped"]}])"));
+  definition.kind = "edi";
+  ship({line("BOLT", "3", "C62", R"(,"lot":"L1","order_line":"10")")});
+  put("shipments", "erp/R", R"({"shipment":"R","status":"requested"})");
+  patch("shipments", "erp/R", R"({"carrier":"X"})");
+  EXPECT_THAT(notices(), ElementsAre(HasSubstr("lots, such as 'L1'")));
+  patch("shipments", "erp/R", R"({"ship_to":"7"})");
+  EXPECT_THAT(notices(), testing::Contains(HasSubstr("like a new one")));
+}
+
+TEST_F(RecordExportTest, AReportThatTheFinalOneHasOvertakenStillGoesToTheErp) {
+  start_example("erp", "tryton/erp.toml");
+  put("production_orders", "erp/M",
+      R"({"order":"M","item":"A","quantity":"9","unit":"C62","status":"running"})");
+  const std::string report = R"({"order":"M","good":"3","unit":"C62",)";
+  put("production_reports", "mes/2", report + R"("report":"2","state":"finished"})");
+  patch("production_orders", "erp/M", R"({"status":"completed"})");
+  put("production_reports", "mes/1", report + R"("report":"1"})");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("good":"3")"), HasSubstr(R"("good":"6")")));
+}
+
 TEST_F(RecordExportTest, OldCasesAreOnlyNotices) {
   ship({bolts}, "delivered");
   cluster.put(hub::positions, "shop/feed",
