@@ -99,7 +99,8 @@ class GuardedAdapter final : public integration::Adapter,
   }
   Result<void> probe() override {
     TRY(contain("probe", Errc::internal, &Adapter::probe));
-    return setup_ ? setup_->watch_destinations(sys::monotonic_now()) : Result<void>{};
+    if (setup_) setup_->watch_destinations(sys::monotonic_now());
+    return {};
   }
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t most) override {

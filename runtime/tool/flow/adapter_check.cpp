@@ -222,7 +222,7 @@ void AdapterCheck::check_exports() {
   if (!preview->has_new_exports) return add(CheckResult::ok, "exports", "none of them is new");
   if (!preview->is_complete)
     add(CheckResult::warning, "exports", "there are too many records, so only some were tried");
-  else if (preview->operations.empty())
+  else if (preview->operations.empty() && preview->silent.empty())
     add(CheckResult::ok, "exports", "the current records would send nothing");
   for (const auto& [type, tally] : preview->operations)
     add(CheckResult::ok, "exports",
@@ -230,6 +230,16 @@ void AdapterCheck::check_exports() {
             "the current records would send {} of type {}. To skip old records, set 'since'",
             count_text(tally.count, "operation"), type),
         {tally.first});
+  for (const auto& [type, tally] : preview->operations)
+    for (const auto& [path, is_found] : tally.paths)
+      if (!is_found)
+        add(CheckResult::warning, "type " + type,
+            "the settings use the field '" + path + "', but none of these operations has it");
+  for (const auto& [collection, count] : preview->silent)
+    add(CheckResult::warning, "exports",
+        fmt::format("{} has {}, but none would be sent. If that is unexpected, check 'where' and "
+                    "the mapping",
+                    collection, count_text(count, "record")));
   if (preview->letters.count != 0)
     add(CheckResult::error, "exports",
         "the current records would cause " + count_text(preview->letters.count, "dead letter"),

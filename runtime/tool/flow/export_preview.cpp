@@ -105,13 +105,39 @@ std::vector<integration::ExportDefinition> new_exports(
   return added;
 }
 
-void tally_row(const record::Action& action, ExportPreview& preview) {
+// `table` is a table of the settings, such as [[settings.out]] or [[settings.write.lines]].
+void note_columns(const json::Value& table, const json::Value& document, FoundPaths& paths) {
+  const std::string list = text_of(table, "rows") + text_of(table, "each");
+  const json::Value* rows = json::find(document, list);
+  paths[list] |= rows != nullptr;
+  if (rows == nullptr) return;
+  json::Array sources =
+      items_at(table, table.find("columns") != nullptr ? "columns" : "parameters");
+  const json::Value* named = json::find(table, "columns", json::Type::object);
+  if (named != nullptr)
+    for (const auto& [column, source] : named->members()) sources.push_back(source);
+  for (const json::Value& row : rows->is(json::Type::array) ? rows->items() : json::Array{*rows})
+    for (const json::Value& source : sources) {
+      const std::string path = cell_of(&source);
+      if (path.starts_with('/'))
+        paths[path] |= json::find(named != nullptr ? document : row, path) != nullptr;
+      else if (!path.starts_with('$'))
+        paths[path] |= row.find(path) != nullptr || json::find(row, "/" + path) != nullptr;
+    }
+  for (const json::Value& lines : items_at(table, "lines")) note_columns(lines, document, paths);
+}
+
+void tally_row(const record::Action& action, const json::Value& settings, ExportPreview& preview) {
   const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
   if (action.collection == integration::hub::letters && preview.letters.count++ == 0)
     preview.letters.first = text_of(row, "id") + ": " + text_of(row, "reason");
   if (action.collection != integration::hub::effects) return;
   ExportPreview::Tally& tally = preview.operations[text_of(row, "type")];
   if (tally.count++ == 0) tally.first = cell_of(row.find("document"));
+  for (const char* list : {"out", "write", "inbox"})
+    for (const json::Value& table : items_at(settings, list))
+      if (text_of(table, "type") == text_of(row, "type") && row.find("document") != nullptr)
+        note_columns(table, *row.find("document"), tally.paths);
 }
 
 }  // namespace
@@ -129,11 +155,15 @@ Result<ExportPreview> preview_exports(Run& run, integration::AdapterDefinition d
     TRY_ASSIGN(const auto keys, copy.keys_since(one.collection, std::exchange(one.since, {})));
     definition.exports = {one};
     integration::Exporter exporter{definition, {definition.name}, copy};
+    const std::size_t before = planned.size();
     for (const std::string& key : keys)
       if (const auto record = copy.state().find_record(one.collection, key))
         for (const record::Action& action :
              exporter.preview(copy.state(), one.collection, key, *record))
-          if (planned.insert(action.key).second) tally_row(action, preview);
+          if (action.collection != integration::hub::states && planned.insert(action.key).second)
+            tally_row(action, definition.settings, preview);
+    if (planned.size() == before && !keys.empty())
+      preview.silent.emplace_back(one.collection, keys.size());
   }
   preview.is_complete = copy.is_complete();
   return preview;

@@ -7,6 +7,7 @@
 
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/tool/commands.hpp"
+#include "runtime/tool/flow/map.hpp"
 
 namespace mainstay::tool {
 
@@ -14,10 +15,13 @@ struct ExportPreview {
   struct Tally {
     std::uint64_t count = 0;
     std::string first;
+    FoundPaths paths;  // The fields that the settings take from these documents.
   };
   bool has_new_exports = false;
   std::map<std::string, Tally> operations;  // by type
   Tally letters;
+  std::vector<std::pair<std::string, std::size_t>>
+      silent;               // Collections that send none of so many records.
   bool is_complete = true;  // Otherwise, a collection was too large to copy.
 };
 

@@ -10,6 +10,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
+#include "runtime/integration/hub/status/setup.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/region_role.hpp"
 
@@ -67,6 +68,17 @@ void judge_placement(const std::set<std::uint64_t>& silent, AdapterHealth& healt
   if (const auto reason = quarantine_of(placed)) worsen(health, AdapterState::quarantined, *reason);
 }
 
+void judge_setup(const record::StateReader& view, const std::string& adapter,
+                 AdapterHealth& health) {
+  if (health.exported_until.empty()) return;
+  scan_notices(view, adapter, destination_notice,
+               [&health](std::string_view, const Notice& notice) {
+                 if (notice.kind == destination_notice)
+                   worsen(health, AdapterState::misconfigured, notice.detail);
+                 return false;
+               });
+}
+
 void judge_rename(const record::StateReader& view, const std::string& adapter,
                   AdapterHealth& health) {
   const placement::Placement& placed = health.hosting.placed;
@@ -111,6 +123,7 @@ std::map<std::string, AdapterHealth> adapter_health(const record::StateReader& v
     if (const auto doubt = doubt_of(view, name))
       worsen(health, AdapterState::verifying, doubt->detail);
     judge_paths(view, name, now, health);
+    judge_setup(view, name, health);
   }
   return all;
 }

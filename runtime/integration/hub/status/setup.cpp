@@ -29,17 +29,14 @@ void SetupWatch::watch_source(MonotonicTime now) {
     next_source_check_ = now + setup_check_every;
 }
 
-Result<void> SetupWatch::watch_destinations(MonotonicTime now) {
-  constexpr const char* kind = "destination_setup";
-  if (now < next_destination_check_) return {};
+void SetupWatch::watch_destinations(MonotonicTime now) {
+  if (now < next_destination_check_) return;
   next_destination_check_ = now + setup_check_every;
   const auto checks = adapter_.check_destinations();
-  // The probe has just succeeded, and one locked table must not hold up the others.
-  if (!checks) return {};
-  const std::vector<Notice> notices = setup_notices(kind, *checks);
-  if (!notices_.report(notices, kind) || !notices.empty()) next_destination_check_ = now;
-  if (notices.empty() || notices.size() < checks->size()) return {};
-  return fail(Errc::invalid_argument, notices.front().detail);
+  if (!checks) return;
+  const std::vector<Notice> notices = setup_notices(destination_notice, *checks);
+  if (!notices_.report(notices, destination_notice) || !notices.empty())
+    next_destination_check_ = now;
 }
 
 Result<Step> report_bare_collections(cluster::Port& port, const Tenure& tenure,

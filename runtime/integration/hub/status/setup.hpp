@@ -9,6 +9,9 @@
 
 namespace mainstay::integration {
 
+// The kind of notice that also makes an adapter "misconfigured".
+inline constexpr const char* destination_notice = "destination_setup";
+
 struct SetupCheck {
   std::string subject;       // A table, for example.
   std::string problem = {};  // "" if it is fine
@@ -33,8 +36,7 @@ class SetupWatch {
       : adapter_{adapter}, notices_{notices} {}
 
   void watch_source(MonotonicTime now);
-  // Fails only if no operation can succeed, because a failed probe holds up every type.
-  Result<void> watch_destinations(MonotonicTime now);
+  void watch_destinations(MonotonicTime now);
 
  private:
   ChecksSetup& adapter_;

@@ -25,7 +25,7 @@ MISHAPS = """
 
 <!-- test: run sudo mariadb warehouse -e 'drop table mainstay_operations'; mv adapters/depot.toml adapters/warehouse.toml -->
 <!-- test: run mainstay adapter check draft/warehouse.toml | grep '^error   tables for orders: .*mainstay_operations' -->
-<!-- test: wait mainstay flow status warehouse | grep 'breaker open: .*mainstay_operations' -->
+<!-- test: wait mainstay flow status warehouse --json | grep '"misconfigured".*mainstay_operations' -->
 <!-- test: run mainstay doctor > findings; grep mainstay_operations findings && ! grep adapter-renamed findings -->
 <!-- test: run grep mainstay_operations draft/warehouse.sql | sudo mariadb warehouse -->
 <!-- test: wait mainstay flow status warehouse --json | jq -e '.state == "running" and .notices == null' -->

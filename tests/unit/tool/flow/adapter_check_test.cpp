@@ -18,14 +18,15 @@ class AdapterCheckTest : public ToolTest {
     write_file("out.json", R"({"mapping":"out","version":1,"effects":[{"type":"thing",
         "key":"/_record/key","document":{"n":{"$decimal":"/n"}}}]})");
   }
-  std::string define(const std::string& more, const std::string& type = "thing") {
+  std::string define(const std::string& more, const std::string& type = "thing",
+                     const std::string& fields = "columns = ['n']") {
     return write_file("shop.toml", "kind = 'file'\n" + more + R"(
         source = {types = {thing = 'in.json'}}
         [settings]
         directory = 'exchange'
         in = [{type = 'thing', pattern = '*.ndjson', format = 'ndjson', split = 'row'}]
-        out = [{name = '{key}', format = 'json', type = ')" +
-                                       type + "'}]");
+        out = [{name = '{key}', format = 'csv', type = ')" +
+                                       type + "', " + fields + "}]");
   }
   void expect(const std::vector<std::string>& files, int code, const std::string& said) {
     std::vector<std::string> arguments{"adapter", "check"};
@@ -66,6 +67,10 @@ TEST_F(AdapterCheckTest, CountsWhatANewExportWouldSend) {
   for (const char* key : {"A", "B", "C"}) put("things", key, R"({"n":1})");
   expect({define(exported + "}]")}, 0, "would send 3 operations of type thing");
   expect({define(exported + ", since = '2200-01-01T00:00:00Z'}]")}, 0, "would send nothing");
+  expect({define(exported + "}]", "thing", "columns = ['/n', 'm']")}, 1, "use the field 'm'");
+  expect({define(exported + "}]", "thing", "columns = ['n'], rows = '/all'")}, 1,
+         "the field '/all'");
+  expect({define(exported + ", where = {'/m' = '1'}}]")}, 1, "things has 3 records, but none");
   put("things", "D", R"({"n":"many"})");
   expect({define(exported + "}]")}, 7, "would cause 1 dead letter\n          things/D");
   api::fill_hub(node_.backend);

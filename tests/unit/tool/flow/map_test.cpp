@@ -52,6 +52,7 @@ TEST_F(MapTest, TheExitCodeTellsTheKindOfFailure) {
   const Ran violation = map(R"({"no":"1","state":"done"})");
   EXPECT_EQ(violation.code, 7);
   EXPECT_THAT(violation.out, HasSubstr("  violation: at '/status': is none of "));
+  EXPECT_THAT(violation.out, HasSubstr("The value is 'done'"));
   const Ran refused = map(R"({"state":"done"})");
   EXPECT_EQ(refused.code, 7);
   EXPECT_THAT(refused.out, StartsWith("refused: at '': records[0].key: "));

@@ -53,18 +53,24 @@ TEST_F(HubStatusTest, ADismissedNoticeReturnsOnlyWithAnotherText) {
   EXPECT_EQ(notices().size(), 1U);
 }
 
-TEST_F(HubStatusTest, AMissingTableFailsTheProbeOnlyIfNothingCanBeSent) {
+TEST_F(HubStatusTest, AMissingTableShowsUntilItExists) {
+  offer(1, "erp", "h");
+  export_all();
+  EXPECT_EQ(adapter_health(cluster.state, cluster.wall(), {}).at("erp").state,
+            AdapterState::running);
   SetupWatch watch{*this, reporter};
   checks = {{"orders", "no markers"}, {"items", "no markers"}};
-  EXPECT_FALSE(watch.watch_destinations(cluster.monotonic()));
+  watch.watch_destinations(cluster.monotonic());
   checks[1].problem.clear();
-  EXPECT_TRUE(watch.watch_destinations(cluster.monotonic()));
+  watch.watch_destinations(cluster.monotonic());
   watch.watch_source(cluster.monotonic());
   EXPECT_THAT(notices(), ElementsAre(Notice{"destination_setup", "orders", "no markers"},
                                      Notice{"source_setup", "orders", "no markers"}));
+  EXPECT_EQ(adapter_health(cluster.state, cluster.wall(), {}).at("erp").state,
+            AdapterState::misconfigured);
   checks[0].problem.clear();
   cluster.advance(Millis{60'000});
-  EXPECT_TRUE(watch.watch_destinations(cluster.monotonic()));
+  watch.watch_destinations(cluster.monotonic());
   watch.watch_source(cluster.monotonic());
   EXPECT_THAT(notices(), ElementsAre());
 }
