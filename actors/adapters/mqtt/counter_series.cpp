@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "runtime/base/json_members.hpp"
+
 namespace mainstay::adapters::mqtt {
 
 namespace {
@@ -172,11 +174,14 @@ const CounterSeries::Count* CounterSeries::earlier_count(const std::string& coun
 }
 
 // A machine that returns to an earlier order either restores its counter or starts it again.
-Decimal CounterSeries::resumed_offset(const std::string& counter, const Decimal& value) const {
+Decimal CounterSeries::resumed_offset(const std::string& counter,
+                                      const CounterReading& reading) const {
+  const Decimal& value = reading.value;
   const Count* then = earlier_count(counter);
   if (then == nullptr) return {};
   const bool restarts =
-      value < then->value && (is_half_or_less(value, then->value) || value < then->inherited);
+      value < then->value &&
+      (reading.follows_zero || is_half_or_less(value, then->value) || value < then->inherited);
   return restarts ? decimal_sum(then->offset, then->value) : then->offset;
 }
 
@@ -242,7 +247,7 @@ void CounterSeries::enter(const std::string& context, const CounterReadings& rea
       continue;
     }
     const bool carried = !reading.value.is_zero() && reading.value == count.value;
-    count = {reading.value, resumed_offset(counter, reading.value), {}, carried};
+    count = {reading.value, resumed_offset(counter, reading), {}, carried};
     if (carried) continue;
     // A counter that was left at 0 may still turn out to have dropped out.
     if (const Count* then = earlier_count(counter); then != nullptr && !then->before_zero.is_zero())
@@ -268,7 +273,7 @@ std::optional<CounterJump> CounterSeries::step(const std::string& counter,
   has_final_counts_ = false;
   const bool is_inherited = !count.inherited.is_zero();
   if (is_inherited && count.carried && ends_inheritance(counter, reading)) {
-    count = {value, resumed_offset(counter, value), {}, false};
+    count = {value, resumed_offset(counter, reading), {}, false};
     return std::nullopt;
   }
   const Count before = std::exchange(count, Count{value, count.offset, {}, false, count.inherited});
@@ -286,11 +291,12 @@ std::optional<CounterJump> CounterSeries::step(const std::string& counter,
   }
   if (before.carried &&
       !is_inherited) {  // The machine changed the order first, and resets the counter now.
-    count.offset = resumed_offset(counter, value);
+    count.offset = resumed_offset(counter, reading);
     ++returns_;
     return std::nullopt;
   }
-  const bool is_cleared = value < before.inherited && !is_just_above(before.value, value);
+  const bool is_cleared =
+      reading.follows_zero || (value < before.inherited && !is_just_above(before.value, value));
   if (value.is_negative() || (!is_half_or_less(value, before.value) && !is_cleared))
     return correct(counter, before.value, value);
   count.offset = decimal_sum(count.offset, before.value);
@@ -346,15 +352,17 @@ std::vector<CounterJump> CounterSeries::replace(const std::string& context,
 }
 
 void CounterSeries::bridge_zeros(const std::string& context, const std::string& order,
-                                 CounterReadings& readings) const {
+                                 CounterReadings& readings) {
   const bool is_same_order = context == context_ || (!order.empty() && order == order_in(context_));
   for (auto& [counter, reading] : readings) {
+    reading.follows_zero = bridged_.erase(counter) != 0;
     const auto count = counts_.find(counter);
     if (count == counts_.end() || !reading.value.is_zero() ||
         wrapped_range(count->second.value, reading))
       continue;
     if (order == no_order || (is_same_order && !count->second.carried))
       reading.value = count->second.value;
+    if (!reading.value.is_zero()) bridged_.insert(counter);
   }
 }
 
@@ -399,6 +407,10 @@ json::Value CounterSeries::to_json() const {
   if (previous_session_) value.set("previous", json::Value::string(to_string(*previous_session_)));
   if (returns_ != 0) value.set("returns", json::Value::number(returns_));
   if (!corrected_.is_zero()) value.set("corrected", json::Value::string(corrected_.to_string()));
+  json::Array bridged;
+  bridged.reserve(bridged_.size());
+  for (const std::string& counter : bridged_) bridged.push_back(json::Value::string(counter));
+  if (!bridged.empty()) value.set("bridged", json::Value::array(std::move(bridged)));
   json::Value earlier = json::Value::object();
   for (const auto& [context, counts] : earlier_) earlier.set(context, counts_to_json(counts));
   if (!earlier_.empty()) value.set("earlier", std::move(earlier));
@@ -423,6 +435,8 @@ std::optional<CounterSeries> CounterSeries::parse(const json::Value& value) {
   series.counts_ = *std::move(counts);
   series.returns_ = unsigned_at(value, "returns");
   series.corrected_ = Decimal::parse(json::text_of(value, "corrected")).value_or(Decimal{});
+  for (const json::Value& counter : json::items_at(value, "bridged"))
+    if (counter.is(json::Type::string)) series.bridged_.insert(counter.text());
   std::string orders = json::text_of(value, "orders");
   series.set_order(orders.substr(orders.rfind(',') + 1));
   const json::Value* earlier = value.find("earlier");

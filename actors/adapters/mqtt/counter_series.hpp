@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,7 +20,8 @@ namespace mainstay::adapters::mqtt {
 struct CounterReading {
   Decimal value;
   DataType type = DataType::unknown;
-  bool is_own = false;  // It is known not to be left over from the previous order.
+  bool is_own = false;        // It is known not to be left over from the previous order.
+  bool follows_zero = false;  // The previous reading was a 0 that bridge_zeros() has replaced.
 };
 using CounterReadings = std::map<std::string, CounterReading>;  // by the field's name
 
@@ -59,7 +61,7 @@ class CounterSeries {
   // Puts the last value in the place of each 0 that a change of order does not explain. The next
   // value then shows whether the counter was reset.
   void bridge_zeros(const std::string& context, const std::string& order,
-                    CounterReadings& readings) const;
+                    CounterReadings& readings);
   void set_order(const std::string& order);  // of the current context
   // Returns the series that follows this one after the machine has restarted.
   CounterSeries next_session(Session session, std::string context,
@@ -109,7 +111,7 @@ class CounterSeries {
   const Count* earlier_count(const std::string& counter) const;
   bool inherit(const std::string& counter, const CounterReading& reading, bool had_order);
   bool ends_inheritance(const std::string& counter, const CounterReading& reading) const;
-  Decimal resumed_offset(const std::string& counter, const Decimal& value) const;
+  Decimal resumed_offset(const std::string& counter, const CounterReading& reading) const;
   std::optional<CounterJump> step(const std::string& counter, const CounterReading& reading,
                                   bool is_dropout);
   bool ends_dropout(const CounterReadings& readings) const;
@@ -124,6 +126,7 @@ class CounterSeries {
   std::map<std::string, std::string> orders_;            // by context
   std::uint64_t returns_ = 0;
   Decimal corrected_;
+  std::set<std::string> bridged_;  // The counters whose last reading was a replaced 0.
   // An order arrived together with its count, and no counter has moved within an order since.
   bool has_final_counts_ = false;
 };

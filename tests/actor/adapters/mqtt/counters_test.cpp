@@ -456,6 +456,9 @@ TEST_F(OrderChangeTest, AMappingThatKeepsTheLatestReadingGetsItUnchanged) {
 TEST_F(OrderChangeTest, ADeclaredKindDecidesAmbiguousValues) {
   const std::tuple<CounterKind, const char*, const char*> scripts[] = {
       {CounterKind::running, "g100 g0 g110", "A110"},
+      {CounterKind::running, "g100 g0 g60", "A160"},
+      {CounterKind::running, "g100 g0,o g60,oA", "A160"},
+      {CounterKind::running, "g100 g0 g100 g99 g101", "A101"},
       {CounterKind::running, "g100,s2 g0,s0,o g110,s2,oA", "A112"},
       {CounterKind::running, "g100 g0 g1 g110", "A210"},
       {CounterKind::running, "g20 oB g0 g20", "A20B20"},
@@ -487,11 +490,14 @@ TEST_F(OrderChangeTest, GuessesGiveANoticeForEachOrderAndOneDeadLetter) {
 }
 
 TEST_F(OrderChangeTest, ACorrectionIsAppliedOrReported) {
+  time = 1'767'225'600'000;  // The mapping needs a real date.
   play("g100 g97");
   EXPECT_THAT(board.all, testing::ElementsAre("counter_corrected p/e/d A"));
   play("g100 g97 g100");
   EXPECT_THAT(board.all, IsEmpty());
   map_with(R"({"$sum":["/good","/scrap","/corrected"]})");
+  play("g100 g60");
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
   play("g100 g97 g98 g96", true);
   std::vector<int> sequences;
   sequences.reserve(messages.size());

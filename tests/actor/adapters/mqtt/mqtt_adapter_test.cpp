@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <future>
 
+#include "actors/adapters/mqtt/arrivals.hpp"
 #include "actors/adapters/mqtt/sparkplug_payload.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "tests/actor/adapters/mqtt/fake_broker.hpp"
+#include "tests/actor/adapters/notice_board.hpp"
 
 namespace mainstay::adapters::mqtt {
 namespace {
@@ -126,6 +128,28 @@ TEST(MqttAdapter, ARetryAsksBeforeItSendsTheJobAgain) {
     EXPECT_EQ(result.get().verdict, integration::Verdict::done);
     EXPECT_EQ(broker.heard().published.back().topic, responds ? "q" : "job");
   }
+}
+
+TEST(MqttAdapter, AMachineThatDoesNotFitIntoThePositionIsReported) {
+  FakeBroker broker;
+  NoticeBoard board;
+  const auto adapter = adapter_at(broker, sparkplug);
+  board.connect(dynamic_cast<integration::ReportsNotices&>(*adapter));
+  const std::string full = to_string(ArrivalPosition{
+      "old",
+      0,
+      {},
+      {{"a p/idle", json::Value::object(
+                        {{"context", json::Value::string(std::string(series_bytes_max, 'x'))}})}}});
+  ASSERT_TRUE(adapter->fetch(full, 10));
+  Metric count;
+  count.name = "N";
+  count.type = DataType::int32;
+  count.raw = std::uint32_t{5};
+  broker.say("spBv1.0/p/NBIRTH/e", encode_payload({1, 0, {count}}));
+  ASSERT_TRUE(adapter->wait_for_news(Millis{30'000}).value());
+  ASSERT_TRUE(adapter->fetch(adapter->fetch(full, 10).value().position, 10));
+  EXPECT_EQ(board.all, std::set<std::string>{"counter_unsaved a p/idle"});
 }
 
 }  // namespace
