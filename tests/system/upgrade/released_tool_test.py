@@ -34,6 +34,9 @@ class ReleasedToolTest(unittest.TestCase):
         self.cluster, self.release = self.hosts.cluster, OLD
         self.cluster.tool = builds[OLD] / "bin/mainstay"
         self.backups = Backups(place, self.cluster)
+        self.adapters = place / "adapters"
+        self.adapters.mkdir()
+        self.cluster.options["adapters.directory"] = str(self.adapters)
         self.hosts.start()
 
     def step(self, words, plan, state, release, version):
@@ -70,6 +73,20 @@ class ReleasedToolTest(unittest.TestCase):
         return self.cluster.run_tool("restore", "plan", "--from", self.backups.repository, "--identity", self.backups.key,
                                      "--nodes", 1, "--out", "-", check=False)
 
+    def refuse_new_setting(self):
+        definition = self.adapters / "wms.toml"
+        definition.write_text('kind = "file"\n[settings]\ndirectory = "."\n[[settings.out]]\ntype = "order"\nname = "{key}.json"\n'
+                              'format = "json"\n[[export]]\ncollection = "orders"\n')
+        self.hosts.wait_able(OLD)
+        wait_until(lambda: "wms (input)" in self.cluster.run_tool("downgrade", "--to", OLD, "--dry-run", check=False).stderr,
+                   30 * SLOWNESS, "the preview to name the definition")
+        self.assertNotEqual(0, self.cluster.run_tool("downgrade", "--to", OLD, "--wait", check=False, seconds=PATIENCE).returncode)
+        self.assertIn("wms.toml", self.hosts.status()["upgrade"]["why"])
+        self.assertEqual(THIS_VERSION, self.cluster.view(1)["cluster_version"])
+        definition.unlink()
+        wait_until(lambda: "wms" not in self.cluster.run_tool("downgrade", "--to", OLD, "--dry-run", check=False).stderr,
+                   30 * SLOWNESS, "the definition to be gone")
+
     def test_it_upgrades_rolls_back_finalizes_and_downgrades(self):
         self.upgrade(CURRENT, OLD_VERSION)
         self.roll_back(OLD, OLD_VERSION)
@@ -86,6 +103,7 @@ class ReleasedToolTest(unittest.TestCase):
         self.move("downgrade", LOWERS, CURRENT, THIS_VERSION)
         self.finalize(THIS_VERSION)
 
+        self.refuse_new_setting()
         self.move("downgrade", LOWERS, OLD, OLD_VERSION)
         self.finalize(OLD_VERSION)
         self.restore_new_backup().check_returncode()

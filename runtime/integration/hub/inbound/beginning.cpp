@@ -36,6 +36,8 @@ record::Action put_old_rows(const std::string& adapter, const std::string& type,
                     Value::object({{"complete", Value::boolean(is_complete)}}));
 }
 
+}  // namespace
+
 bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& definition,
                     const std::string& type) {
   const auto row = find_value(view, hub::states, old_rows_key(definition.name, type));
@@ -47,8 +49,6 @@ bool was_never_read(const record::StateReader& view, const AdapterDefinition& de
   const Remembered known = remembered_ever(view, definition, message);
   return !known.is_same && !known.is_other && !known.has_last_state;
 }
-
-}  // namespace
 
 bool precedes_beginning(const record::StateReader& view, const std::string& adapter,
                         const RawMessage& message) {

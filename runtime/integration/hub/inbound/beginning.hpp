@@ -34,6 +34,11 @@ class Beginning final : public Review {
   MonotonicTime next_attempt_{};
 };
 
+// Whether the type's list is due, or not complete.
+bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& definition,
+                    const std::string& type);
+bool was_never_read(const record::StateReader& view, const AdapterDefinition& definition,
+                    const RawMessage& message);
 bool precedes_beginning(const record::StateReader& view, const std::string& adapter,
                         const RawMessage& message);
 

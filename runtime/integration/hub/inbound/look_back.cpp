@@ -27,7 +27,11 @@ constexpr std::size_t vanished_searched_max = 2'000;   // records in one step
 
 constexpr const char* missed_text =
     "the external system has data that polling has missed. To apply it, run `mainstay flow sweep` "
-    "or set look_back";
+    "or set look_back. Both also import items that you skipped by setting the read position in an "
+    "earlier release";
+constexpr const char* imported_text =
+    "the look-back imported this item, which may precede a read position that you have set. Check "
+    "that it does not count twice";
 constexpr const char* unversioned_text =
     "the item has changed in the external system, but its version has not. Run `mainstay flow "
     "sweep`, and replay the resulting dead letter";
@@ -40,6 +44,13 @@ constexpr const char* vanished_text =
 
 std::string look_back_key(const std::string& adapter) {
   return "%look-back/" + adapter;
+}
+
+// An earlier release keeps no trace of the items that an operator has skipped.
+bool began_in_earlier_release(const record::StateReader& view, const std::string& adapter) {
+  const auto position = view.find_record(hub::positions, adapter + "/source");
+  const auto own = view.find_record(hub::states, look_back_key(adapter));
+  return position && own && position->created_revision < own->created_revision;
 }
 
 std::uint64_t seen_hash(const std::string& collection, std::string_view key) {
@@ -140,6 +151,8 @@ std::deque<Range> LookBack::begin(const record::StateReader& view) {
   run_.began = view.counters().revision;
   run_.systems = {adapter};
   std::deque<Range> all = ranges();
+  for (const Range& range : all)
+    if (lacks_old_rows(view, parts_.definition, range.type)) return {};
   for (const Range& range : all) {
     // Rows are expected to leave a selection by status.
     const Value* poll = poll_of(parts_.definition, range.type);
@@ -216,19 +229,25 @@ void LookBack::note(Notice notice, const std::string& collection) {
 
 Result<Step> LookBack::settle(std::vector<RawMessage> held) {
   std::vector<Incoming> newer;
+  std::vector<Notice> imported;
   {
     TRY_ASSIGN(const auto view, parts_.port.view());
     const bool has_gaps = memory_of(*view, parts_.tenure.adapter).has_gaps;
     for (RawMessage& message : held) {
       auto difference = compare(*view, message);
       if (!difference) continue;
-      if (difference->is_newer && parts_.definition.source->look_back)
+      const bool applies = difference->is_newer && parts_.definition.source->look_back;
+      if (applies && began_in_earlier_release(*view, parts_.tenure.adapter) &&
+          was_never_read(*view, parts_.definition, message))
+        imported.push_back({"recovered_row", difference->notice.document, imported_text});
+      if (applies)
         newer.push_back(
             {.message = std::move(message), .asked_for = true, .may_be_forgotten = has_gaps});
       else
         note(std::move(difference->notice));
     }
   }
+  TRY(report_notices(parts_.port, parts_.tenure, imported));
   return parts_.intake.take(std::move(newer), {});
 }
 

@@ -141,12 +141,25 @@ TEST_F(IntakeTest, OnlyDriftThatCanChangeTheRecordParks) {
   send("renamed", R"({"batch":"L","to":{"id":1}})");
   send("column", R"({"to":{"id":1}})");
   counterpart.messages.back().content_type = "text/csv";
+  send("both", R"({"lot":"L","batch":"L","to":{"id":1}})");
+  send("renamed later", R"({"batch":"L","to":{"id":1}})");
   send("optional", R"({"to":{"id":1}})");
   send("again", R"({"to":{"id":1}})");
   run();
   EXPECT_EQ(letter("read", "/class") + letter("renamed", "/class"), "driftdrift");
-  EXPECT_EQ(cluster.count(hub::letters), 3u);
+  EXPECT_EQ(cluster.count(hub::letters), 4u);
   EXPECT_EQ(noticed(), "missing_field optional;");
+}
+
+TEST_F(IntakeTest, ATimeInTheRepeatedHourIsReported) {
+  definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"records":[
+      {"collection":"orders","key":{"$context":"id"},
+       "value":{"at":{"$date":"/at","zone":"Europe/Berlin"}}}]})");
+  send("clear", R"({"at":"2026-10-25T04:30:00"})");
+  send("repeated", R"({"at":"2026-10-25T02:30:00"})");
+  run();
+  EXPECT_EQ(cluster.count("orders"), 2u);
+  EXPECT_EQ(noticed(), "guessed_time repeated;");
 }
 
 TEST_F(IntakeTest, OldContentThatChangesARecordAgainIsReported) {

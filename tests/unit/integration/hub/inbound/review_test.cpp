@@ -107,11 +107,24 @@ TEST_F(ReviewTest, RowsBeforeASetPositionStayOut) {
   announce("A", "old");
   announce("B", "new");
   write({put_position("erp", {"1", time_text(cluster.wall()), "kim"})});
-  work();
+  definition.source->look_back = Millis{1'000};
+  broken = "A";
+  work(90);
+  EXPECT_EQ(pages, 7) << "no look-back follows the failed attempts to list the rows";
+  broken.clear();
   next_day();
   restore();
   work();
   EXPECT_EQ(state_of("A") + state_of("B") + noticed(), "new");
+}
+
+TEST_F(ReviewTest, AnImportIsReportedIfAnEarlierReleaseMayHaveSkippedTheRow) {
+  definition.source->look_back = day;
+  announce("A", "old");
+  write({put_position("erp", {"1", time_text(cluster.wall()), {}})});
+  work();
+  next_day();
+  EXPECT_EQ(noticed(), "recovered_row orders/A;");
 }
 
 TEST_F(ReviewTest, TheWayDownRemovesOnlyTheRowsOfVersionFive) {
