@@ -127,6 +127,7 @@ stage_full() {
 stage_tidy() { step "clang-tidy of all files" tidy_all; }
 
 stage_integration() {
+  step "the previous release" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
   step "external systems" ensure_counterparts
   MAINSTAY_COUNTERPARTS=required step "integration tests" run_tests build/check -L 'integration|counterpart' -j 1
 }
@@ -149,6 +150,7 @@ stage_tsan() {
 }
 
 stage_coverage() {
+  step "the previous release" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
   step "packages of --all" ensure_packages all
   step "external systems" ensure_counterparts
   step "clang with coverage: build" coverage_build
@@ -183,4 +185,8 @@ stage_lifetime() {
   step "lifetime tests" run_group lifetime
 }
 
-stage_mutants() { step "mutation gate" mutation_gate; }
+stage_mutants() {
+  step "mutation gate" mutation_gate
+  step "external systems" ensure_counterparts
+  step "mutants of the business rules" oracle_mutants
+}

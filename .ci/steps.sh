@@ -290,6 +290,11 @@ more_seeds() {
     build/check/tests/sim/regions/mainstay-region-sim --seeds $region_seeds
 }
 
+oracle_mutants() {
+  build_in build/check --target mainstayd-mutants &&
+    /usr/bin/python3 -B -m tests.system.integration.together.oracle --mutants
+}
+
 mutation_gate() {
   build_in build/check --target mainstay-sim-mutants mainstay-hub-mutants mainstay-backup-mutants mainstay-region-mutants \
     mainstay-actor-mutants mainstay-fence-mutants &&

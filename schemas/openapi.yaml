@@ -588,10 +588,10 @@ paths:
         - {name: item, in: query, schema: {type: string}, description: "List only orders with a line for this item."}
         - {name: from, in: query, schema: {type: string}, description: "The first order date."}
         - {name: to, in: query, schema: {type: string}, description: "The last order date."}
+        - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - {name: key, in: query, schema: {type: string}, description: "List only the order with this key, and add its shipments."}
         - {name: overdue, in: query, schema: {type: boolean}, description: "Whether the order is open and was due before `today`."}
         - {name: today, in: query, schema: {type: string}, description: "The plant's date. The default is the date in UTC."}
-        - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - {name: count, in: query, schema: {type: boolean}, description: "Return only the counts."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
            description: "The most orders to return. The default is all."}

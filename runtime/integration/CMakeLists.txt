@@ -29,11 +29,11 @@ mainstay_library(integration
     hub/status/secrets.cpp
     hub/purge/marks.cpp hub/purge/shrink.cpp hub/purge/open_work.cpp hub/purge/purge.cpp hub/purge/erase.cpp
     hub/inbound/rejections.cpp
+    canonical/copies.cpp canonical/item_factors.cpp canonical/lookup.cpp hub/move_check.cpp hub/reconcile/look_units.cpp
     hub/status/notices.cpp hub/status/setup.cpp hub/status/backlog.cpp hub/status/renamed.cpp
     hub/inbound/beginning.cpp hub/inbound/drift.cpp hub/inbound/intake_entries.cpp hub/inbound/intake_letters.cpp
     hub/inbound/intake_parts.cpp hub/inbound/later_changes.cpp hub/inbound/letter_search.cpp hub/inbound/look_back.cpp
     hub/inbound/review.cpp hub/inbound/source_backfill.cpp canonical/violation.cpp hub/way_down.cpp
-    canonical/copies.cpp canonical/item_factors.cpp canonical/lookup.cpp hub/move_check.cpp hub/reconcile/look_units.cpp
     canonical/instruction.cpp canonical/related_order.cpp mapping/definition_tables.cpp hub/outbound/instructed.cpp mapping/unread.cpp
     hub/outbound/export_change.cpp hub/outbound/instruction_export.cpp hub/outbound/record_export.cpp hub/outbound/export_review.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record

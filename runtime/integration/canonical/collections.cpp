@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "runtime/integration/canonical/violation.hpp"
 #include "runtime/record/declaration.hpp"
 #include "runtime/record/ledger.hpp"
 
@@ -28,9 +29,7 @@ const record::Declaration* declaration_of(const std::string& collection) {
 std::optional<std::string> violation_of(const record::Declaration& declaration,
                                         const json::Value& value, const std::string& place) {
   if (declaration.schema == nullptr) return std::nullopt;
-  const auto violation = declaration.schema->check(value);
-  if (!violation) return std::nullopt;
-  return "at '" + place + violation->pointer + "': " + violation->message;
+  return explain_violation(*declaration.schema, value, place);
 }
 
 }  // namespace

@@ -11,13 +11,13 @@ mainstay_test(hub_test
 
 mainstay_test(hub_skips_test SOURCES hub/inbound/skipped_updates_test.cpp mapping/clock_changes_test.cpp DEPENDS mainstay_integration)
 
+mainstay_test(hub_quantities_test SOURCES hub/quantities_test.cpp hub/move_check_test.cpp DEPENDS mainstay_answers mainstay_integration)
+
 mainstay_test(hub_status_test SOURCES hub/status/status_test.cpp DEPENDS mainstay_integration)
 
 mainstay_test(hub_inbound_test
   SOURCES hub/inbound/intake_test.cpp hub/inbound/intake_letters_test.cpp hub/inbound/review_test.cpp
   DEPENDS mainstay_integration)
-
-mainstay_test(hub_quantities_test SOURCES hub/quantities_test.cpp hub/move_check_test.cpp DEPENDS mainstay_answers mainstay_integration)
 
 mainstay_test(hub_exports_test
   SOURCES hub/outbound/instruction_export_test.cpp hub/outbound/record_export_test.cpp
