@@ -6,5 +6,6 @@ mainstay_library(actor_engine
 
 # For the authors of actors. Their programs must survive upgrades, so they keep no shared library but those of the compiler.
 mainstay_library(actor SOURCES actor.cpp DEPENDS mainstay_base)
-target_link_options(mainstay_actor INTERFACE "LINKER:--as-needed,--whole-archive,-l:libboost_json.a,--no-whole-archive")
+# The standard library comes early. Otherwise, its templates would be taken from any object file that has a copy, with all that it needs.
+target_link_options(mainstay_actor INTERFACE "LINKER:--as-needed,--whole-archive,-l:libboost_json.a,--no-whole-archive,-lstdc++")
 mainstay_library(actor_sandbox SOURCES sandbox.cpp DEPENDS mainstay_actor PRIVATE_DEPENDS mainstay_actor_engine)
