@@ -220,6 +220,8 @@ TEST_F(InstructionExportTest, AnExpiredDeletionIsANotice) {
 TEST_F(InstructionExportTest, ARewriteSendsWhatAWrongFilterHasSkipped) {
   start_own("orders", "", "where={'/party'='X'}");
   put_order("erp", "A", R"("status":"confirmed","customer":"C")");
+  cluster.advance(definition.heartbeat);  // The heartbeat saves the position.
+  settle();
   start_own("orders", "", "where={'/party'='C'}");
   EXPECT_THAT(sent(), IsEmpty());
   patch("orders", "erp/A", "{}");
