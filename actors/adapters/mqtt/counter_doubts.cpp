@@ -59,8 +59,8 @@ void CounterDoubts::judge_corrections(const CounterStep& step, std::vector<Notic
                                      jump.counter, jump.from.to_string(), jump.to.to_string())});
   }
   const Decimal before = last_ ? sum_of_readings(last_->readings) : sum.plus(fall).value_or(sum);
-  if (fall.is_zero() || !step.loses_corrections || peak_ || before <= sum) return;
-  peak_ = before;
+  if (fall.is_zero() || !step.loses_corrections || before <= sum) return;
+  peak_ = std::max(before, peak_.value_or(before));
   notices.push_back({"counter_corrected", step.label,
                      "the machine has lowered its count, but the mapping keeps the highest one. "
                      "Add \"/corrected\" to the sum in the mapping's 'sequence'"});
@@ -95,6 +95,12 @@ std::optional<integration::RawMessage> CounterDoubts::judge(const CounterStep& s
                                                             const CounterSeries& series,
                                                             std::vector<Notice>& notices) {
   bool needs_kind = !step.is_declared && may_be_final(step, series, notices);
+  // After a failover, the peak is at most the sum of all falls higher, which is half of
+  // corrected().
+  if (!last_ && step.loses_corrections && !series.corrected().is_zero()) {
+    const Decimal falls = series.corrected().times(Decimal{5, 1}).value_or(series.corrected());
+    if (const auto peak = sum_of_readings(step.readings).plus(falls)) peak_ = *peak;
+  }
   if (step.order != no_order) judge_corrections(step, notices);
   for (const CounterJump& jump : step.jumps) {
     if (jump.kind != CounterJump::Kind::doubtful) continue;
