@@ -41,6 +41,7 @@ const std::vector<GrantRule>& grant_rules() {
       {"/v1/adapters", {hub::adapters}},
       {"/v1/stock", {"stock_moves"}},
       {"/v1/orders", {"orders"}},
+      {"/v1/items", {"items"}},
       {"/v1/flows", {hub::adapters}},
       {"/v1/letter-groups", {hub::letters}},
       {"/v1/trace/{key}/summary", {hub::inbox, hub::effects, hub::letters, hub::adapters}},
