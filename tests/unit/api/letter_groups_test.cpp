@@ -137,8 +137,8 @@ TEST_F(LetterGroupsTest, APreviewShowsTheFailureOrTheWritesAndChangesNothing) {
 }
 
 TEST_F(LetterGroupsTest, APreviewComparesWithTheStoredRecordAndAppliesTheSchema) {
-  park_many(1, 1);
   ask(http::Method::put, "/v1/collections/orders/records/SO-1", R"({"unit":"piece"})");
+  park_many(1, 1);
   const auto same = preview(R"({"number":"SO-1","unit":"EA"})");
   EXPECT_EQ(at(same, "/writes/0/action"), "unchanged");
   EXPECT_EQ(at(same, "/sends"), "[]");
@@ -147,6 +147,14 @@ TEST_F(LetterGroupsTest, APreviewComparesWithTheStoredRecordAndAppliesTheSchema)
   EXPECT_EQ(at(preview(in_kilos), "/writes/0/before"), R"({"unit":"piece"})");
   backend.declare("orders", R"({"schema":{"properties":{"unit":{"const":"piece"}}}})");
   EXPECT_EQ(at(preview(in_kilos), "/outcome"), "fails");
+}
+
+TEST_F(LetterGroupsTest, APreviewSaysThatAReplayWouldOverwriteALaterChange) {
+  park_many(1, 1);
+  ask(http::Method::put, "/v1/collections/orders/records/SO-1", R"({"unit":"piece"})");
+  const auto result = preview(R"({"number":"SO-1","unit":"KG"})");
+  EXPECT_EQ(at(result, "/outcome"), "fails");
+  EXPECT_NE(at(result, "/reason").find("a later change to the record 'SO-1'"), std::string::npos);
 }
 
 class LetterGrantsTest : public FlowFixture {
