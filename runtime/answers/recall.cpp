@@ -57,6 +57,7 @@ class Recall final : public LotTrace {
     Kind kind;
     const std::string* lot;
     Flow* flow;
+    std::size_t position = 0;  // Of a line.
   };
   struct Customer {
     std::set<std::string> shipments;
@@ -65,6 +66,7 @@ class Recall final : public LotTrace {
   // What the records with one number say.
   struct Parties {
     std::set<std::string> customers, orders;
+    bool has_head_order = false;
   };
 
   // `counted` has the items that the shipment's original accounts for.
@@ -83,10 +85,14 @@ class Recall final : public LotTrace {
       if (head->status == "cancelled" || counted.contains(item)) return;
       lacks_lots = lacks_lots || lot.empty();
       if (lot.empty()) return;
-      trace().items.insert(item);
+      if (!item.empty()) trace().items.insert(item);
       Flows& flows =
           integration::has_left(head->status) ? book->second.delivered : book->second.waiting;
-      convert(flows.emplace_back(line_of(*head, line)), stored);
+      Flow& flow = flows.emplace_back(line_of(*head, line));
+      // A collection without a schema accepts lines that name only the lot.
+      if (item.empty()) flow.item = only_one_of(graph().lot(lot).items);
+      convert(flow, stored);
+      positions_.emplace(flow.key + '\0' + lot, positions_.size());
       keep(sizeof(Flow));
       spend(parse_cost_factor * row_cost);
     });
@@ -233,7 +239,10 @@ class Recall final : public LotTrace {
     if (has_unmoved) check_repetitions(book.delivered);
     if (has_unmoved || !book.departures.empty()) matches_ledger_ = false;
     for (Flows* flows : {&book.delivered, &book.waiting})
-      for (Flow& flow : *flows) entries_.push_back({Kind::line, &lot, &flow});
+      for (Flow& flow : *flows) {
+        const auto position = positions_.extract(positions_.lower_bound(flow.key + '\0' + lot));
+        entries_.push_back({Kind::line, &lot, &flow, position.mapped()});
+      }
     for (Flow& flow : book.departures) {
       if (flow.document.empty() && (flow.order.empty() || has_unmoved))
         add_remainder(unlisted_gap, lot, flow);
@@ -242,8 +251,8 @@ class Recall final : public LotTrace {
     for (Flow& flow : book.returns) entries_.push_back({Kind::returned, &lot, &flow});
   }
 
-  // A missing customer comes from the order, or else from the shipment's header if that is about
-  // the same order. A number that several systems use for different customers tells nothing.
+  // A missing customer comes from the shipment's header if that names the same order, or else from
+  // the order. A number that several systems use for different customers tells nothing.
   void plan_customers() {
     for (const Entry& entry : entries_) {
       if (!entry.flow->customer.empty()) continue;
@@ -265,9 +274,10 @@ class Recall final : public LotTrace {
       if (!flow.customer.empty()) return;
       const Parties& said = of_shipments_[&flow];
       if (flow.order.empty()) flow.order = only_one_of(said.orders);
-      const std::set<std::string>& ordering = of_orders_[flow.order];
-      flow.customer = only_one_of(ordering);
-      if (flow.customer.empty()) flow.customer = only_one_of(said.customers);
+      const std::string ordering = only_one_of(of_orders_[flow.order]);
+      flow.customer = only_one_of(said.customers);
+      if (flow.customer.empty() || (!said.has_head_order && !ordering.empty()))
+        flow.customer = ordering;
     });
   }
 
@@ -285,6 +295,7 @@ class Recall final : public LotTrace {
           flow->order.empty() && !is_line ? orders[flow->item] : std::set{flow->order};
       if (own.empty()) own.insert(head.order);
       Parties& said = of_shipments_[flow];
+      said.has_head_order = !head.order.empty();
       for (const std::string& order : own) {
         of_orders_.try_emplace(order);
         said.orders.insert(order);
@@ -309,8 +320,9 @@ class Recall final : public LotTrace {
   void plan_rows() {
     then([this] {
       check_purges();
-      std::ranges::stable_sort(
-          entries_, {}, [](const Entry& entry) { return std::tie(entry.kind, entry.flow->key); });
+      std::ranges::stable_sort(entries_, {}, [](const Entry& entry) {
+        return std::tie(entry.kind, entry.flow->key, entry.position);
+      });
       return true;
     });
     then_each(entries_, [this](const Entry& entry) { list(entry); });
@@ -424,6 +436,7 @@ class Recall final : public LotTrace {
   std::map<std::string, std::string>
       originals_;  // Shipment numbers, by the copy's system and number.
   std::map<std::string, std::set<std::string>> without_lot_;  // Shipment numbers, by item.
+  std::multimap<std::string, std::size_t> positions_;  // Of the lines, by shipment key and lot.
   std::vector<Entry> entries_;
   bool matches_ledger_ = true, has_repetitions_ = false;
   std::map<std::string, std::vector<const Flow*>> unknown_;  // Without a customer, by shipment.

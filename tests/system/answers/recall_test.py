@@ -187,10 +187,14 @@ class Recalls(Plant):
 
     def test_a_removed_adapter_counts_only_if_it_had_a_source_and_is_not_paused(self):
         shutil.copy("config/examples/adapters/postgres/wms_shipment.json", self.adapters)
-        for name, rest in (("sink", '[[export]]\ncollection = "orders"\n'),
+        (self.adapters / "sink.json").write_text(json.dumps({
+            "mapping": "sink", "version": 1, "effects": [{"type": "o", "key": "/order", "document": {"order": "/order"}}]}))
+        for name, rest in (("sink", 'out = [{type = "o", name = "{key}.json", format = "json"}]\n'
+                                    '[[export]]\ncollection = "orders"\nmapping = "sink.json"\n'),
                            ("wms", 'arrival = "rename"\nin = [{type = "a", pattern = "*", format = "ndjson"}]\n'
                                    '[source]\ntypes = {a = "wms_shipment.json"}\n')):
             (self.cluster.directory / name / "in").mkdir(parents=True)
+            (self.cluster.directory / name / "out").mkdir()
             file = self.adapters / f"{name}.toml"
             file.write_text(f'kind = "file"\n[settings]\ndirectory = "{self.cluster.directory / name}"\n{rest}')
             self.until(lambda: self.send("GET", f"adapters/{name}", statuses=(200, 404)).get("paths"))

@@ -130,7 +130,7 @@ TEST_F(QuestionTest, ALatePostingChangesThePastUnlessTheBasisIsTheCommit) {
   EXPECT_EQ(stock(day), "W 7;");
   EXPECT_EQ(stock(day + "&basis=commit"), "W 3;");
   EXPECT_EQ(at(query("stock?" + day), "/late"), "1");
-  EXPECT_EQ(at(query("stock?" + day), "/undated"), "2");
+  EXPECT_EQ(at(query("stock?" + day), "/undated"), "3");
   EXPECT_EQ(gaps("stock?" + day), R"(unreadable_times ["m2"];)");
 }
 
@@ -228,6 +228,9 @@ TEST_F(QuestionTest, ARecallFollowsAllStagesForwardAndSurvivesRework) {
             "S1 shipped O Z 2.5;S1 shipped O2 M 1;S2 picked O N 8;");
   EXPECT_EQ(at(query("recall?lot=L"), "/lots"), R"(["L","M","N","Z"])");
   EXPECT_EQ(rows("recall?lot=L", {"customer", "shipments"}, "customers"), "C1 1;");
+  EXPECT_EQ(gaps("recall?lot=L"), R"(unknown_customers ["S1"];)");
+  put("orders", "O2", R"({"order":"O2","customer":"C9"})");
+  EXPECT_EQ(rows("recall?lot=L", {"customer", "shipments"}, "customers"), "C1 1;C9 1;");
   EXPECT_EQ(gaps("recall?lot=L"), "");
   EXPECT_EQ(rows("recall?lot=M", {"lot"}), "M;");
   EXPECT_THAT(csv("recall?lot=l&"), EndsWith("INCOMPLETE: No record names this lot: l.\r\n"));
@@ -254,7 +257,8 @@ TEST_F(QuestionTest, MovesWithoutAShipmentAppearOnlyIfMoreLeftThanIsDocumented) 
   book("5", "L", "W", "CUSTOMER");
   EXPECT_EQ(rows("recall?lot=L", {"key"}), "S;");
   book("0.001", "L", "W", "CUSTOMER");
-  EXPECT_EQ(gaps("recall?lot=L"), R"(unknown_customers ["m1","m2"];)");
+  EXPECT_EQ(gaps("recall?lot=L"), R"(unknown_customers ["m2"];unlisted_deliveries ["L"];)");
+  EXPECT_EQ(rows("recall?lot=L", {"quantity"}, "remainders"), "0.001;");
 }
 
 TEST_F(QuestionTest, ARecallIsPartialUntilTheMissingLotsAreRecorded) {

@@ -25,6 +25,7 @@ class DataCommandTest : public ToolTest {
   void put(const char* collection, const std::string& key, const std::string& value) {
     api::put_row(node_.backend, collection, key, json::parse(value).value());
   }
+  void close_letter() { put("hub-letters", "wms/in/order-17", R"({"state":"discarded"})"); }
   std::string count(const char* collection) { return ok({"list", collection, "--count"}); }
   // Returns the error output.
   std::string fails(int code, const std::vector<std::string>& arguments) {
@@ -133,6 +134,7 @@ TEST_F(DataCommandTest, OnlyAValidAgeOutsideADryRunChangesTheShrinking) {
 }
 
 TEST_F(DataCommandTest, APartialAnswerIsPrintedAndExitsWith1) {
+  close_letter();
   record::Command entry = record::single(
       {record::ActionKind::post, "stock_moves", "m",
        Bytes{std::string{
@@ -151,6 +153,8 @@ TEST_F(DataCommandTest, APartialAnswerIsPrintedAndExitsWith1) {
 
 TEST_F(DataCommandTest, AnUnknownLotIsAnErrorButAnEmptyListIsNot) {
   EXPECT_THAT(fails(3, {"recall", "L"}), HasSubstr("Check its spelling"));
+  EXPECT_THAT(fails(1, {"orders", "--open"}), HasSubstr("wms/in/order-17"));
+  close_letter();
   EXPECT_EQ(ok({"orders", "--open"}), "");
   EXPECT_EQ(ok({"orders", "--count"}), "0\n");
 }
