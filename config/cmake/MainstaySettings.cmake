@@ -37,6 +37,7 @@ endif()
 # Unity builds include sources by their absolute path. Keeping that path out of __FILE__ lets clones in other directories share the cache.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 
+add_link_options(LINKER:--as-needed) # Debian's g++ does this by default, but its clang does not.
 find_program(MAINSTAY_LLD ld.lld)
 if(MAINSTAY_LLD)
   add_link_options(-fuse-ld=lld)
