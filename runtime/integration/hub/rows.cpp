@@ -12,7 +12,6 @@ namespace mainstay::integration {
 
 namespace {
 
-using json::Type;
 using json::Value;
 using Reader = record::RowReader;
 

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "runtime/integration/canonical/relations.hpp"
+#include "runtime/integration/canonical/usable_index.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/canonical/usable_index.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/internal_collections.hpp"
