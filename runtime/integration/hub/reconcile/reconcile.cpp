@@ -153,6 +153,8 @@ Result<Step> Reconciler::run_due(const ReconcileDefinition& what) {
   }
   if (row) return Step::worked;
   if (ended_) return Step::ended;
+  // A node that shuts down has only interrupted the run, which stays due.
+  if (row.error().code == Errc::not_ready) return Failure{row.error()};
   failed_[what.name] = port_.monotonic();
   log_warn("adapter", "{}: cannot run reconciliation {}: {}", tenure_.adapter, what.name,
            row.error().message);
@@ -183,6 +185,7 @@ Result<Value> Reconciler::carry_out(const CommandRow& command) {
 Result<Step> Reconciler::obey(CommandRow command) {
   auto progress = carry_out(command);
   if (ended_) return Step::ended;
+  if (!progress && progress.error().code == Errc::not_ready) return Failure{progress.error()};
   command.state = progress ? "done" : "failed";
   if (progress)
     command.progress = *std::move(progress);

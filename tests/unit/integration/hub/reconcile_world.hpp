@@ -37,6 +37,7 @@ class MemoryPort final : public cluster::Port {
     view_.demand_none();
     now += most;
     if (on_wait) on_wait();
+    if (is_stopping) return fail(Errc::not_ready, "the node is shutting down");
     return state->counters().revision;
   }
   WallTime wall() const override { return WallTime{} + now; }
@@ -48,6 +49,7 @@ class MemoryPort final : public cluster::Port {
   std::function<void()> on_wait;
   std::function<void(const record::Command&)> on_commit;
   std::uint64_t made = 0;
+  bool is_stopping = false;
 
  private:
   OneView view_;

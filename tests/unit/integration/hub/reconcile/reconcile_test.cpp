@@ -352,6 +352,22 @@ TEST_F(Reconcile, ACounterpartThatIsDownJudgesNothing) {
   EXPECT_EQ(text(hub::reconciliations, "wms/orders", "detail"), "none");
 }
 
+TEST_F(Reconcile, ARunThatAShutdownInterruptsHasNotFailed) {
+  put("orders", "a", R"({"n":1})");
+  pass(Millis{60'000});
+  port.is_stopping = true;
+  EXPECT_FALSE(worker().step());
+  EXPECT_FALSE(row(hub::reconciliations, "wms/orders"));
+  CommandRow command;
+  command.adapter = "wms", command.id = "c1", command.command = "reconcile";
+  command.arguments = parsed(R"({"name":"orders"})");
+  put(hub::commands, "wms/c1", json::to_text(to_value(command)));
+  EXPECT_FALSE(worker().step());
+  port.is_stopping = false;
+  EXPECT_EQ(worker().step().value(), Step::worked);
+  EXPECT_EQ(text(hub::commands, "wms/c1", "state"), R"("done")");
+}
+
 TEST_F(Reconcile, RunsComeWhenTheyAreDueWhoeverMakesThem) {
   both("a", R"({"n":1})");
   EXPECT_EQ(worker().step().value(), Step::worked);
