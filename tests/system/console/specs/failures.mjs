@@ -35,7 +35,7 @@ test('failures: a killed leader is named, and without a quorum the console still
   await member(page, survivor).getByRole('button', { name: 'Make leader' }).click();
   await see(page.getByRole('dialog'), 'This is not possible now');
   assert.ok(await page.getByRole('dialog').getByRole('button', { name: 'Make leader' }).isDisabled());
-  const answers = { 'orders?view=all': 'Orders', stock: 'Stock on hand', 'recall?lot=OPENING-F-02': 'Affected lots' };
+  const answers = { 'orders?view=all': 'Orders', stock: 'Stock on hand', 'recall?lot=OPENING-F-02': 'Totals by lot' };
   for (const [view, name] of Object.entries({ ...answers, 'search?q=F-02': 'Matching records' })) {
     await visit(page, `#/${view}`);
     await page.getByRole('table', { name }).waitFor();
