@@ -64,13 +64,6 @@ DriftEffect effect_of_drift(const Mapping& mapping, const Fingerprint& known, co
   std::ranges::copy_if(compared.missing, std::back_inserter(effect.missing), matters);
   effect.parks = std::ranges::any_of(compared.retyped, matters) ||
                  (!effect.missing.empty() && std::ranges::any_of(compared.added, is_unmapped));
-  // A sender may use both names for a while, so the new name can be known already.
-  const Fingerprint present = compare({}, document).next;
-  const auto parent = [](const std::string& field) { return field.substr(0, field.rfind('/')); };
-  for (const auto& [field, seen] : known.fields())
-    if (!seen.always && present.fields().contains(field) &&
-        std::ranges::count(effect.missing, parent(field), parent) != 0 && is_unmapped(field))
-      effect.parks = true;
   return effect;
 }
 

@@ -27,6 +27,14 @@ std::uint8_t bit_of(Type type) {
 // Some systems, such as Odoo, write false for an empty field of any type. So false has a bit of its
 // own, and only true shows that a field is a boolean. That bit is always set with the boolean's.
 constexpr std::uint8_t false_bit = 1u << 7;
+// A sender that renames a field may use both names for a while. A field that first appeared with
+// the value of a sibling has this bit, and keeps counting as added.
+constexpr std::uint8_t twin_bit = 1u << 6;
+
+bool has_twin(const Value& object, const Value& member) {
+  return (member.is(Type::string) || member.is(Type::number)) && !member.text().empty() &&
+         std::ranges::count(object.members(), member, &json::Member::second) > 1;
+}
 
 std::uint8_t bits_of(const Value& value) {
   if (!value.is(Type::boolean)) return bit_of(value.type());
@@ -35,7 +43,7 @@ std::uint8_t bits_of(const Value& value) {
 
 // Without null and false.
 std::uint8_t told(std::uint8_t types) {
-  return types & static_cast<std::uint8_t>(~(bit_of(Type::null) | false_bit));
+  return types & static_cast<std::uint8_t>(~(bit_of(Type::null) | false_bit | twin_bit));
 }
 
 bool has_type(std::uint8_t types, Type type) {
@@ -64,12 +72,14 @@ struct Shape {
   struct Seen {
     std::uint8_t types = 0;
     std::uint64_t times = 0;
+    const Value* first = nullptr;  // In the document, with the object that has it.
+    const Value* parent = nullptr;
   };
   std::map<std::string, Seen, std::less<>> fields;
   std::map<std::string, std::uint64_t, std::less<>> objects;
   bool full = false;
 
-  void add(const Value& value, std::string& at) {
+  void add(const Value& value, std::string& at, const Value* parent = nullptr) {
     const bool known = fields.find(at) != fields.end();
     if (!known && fields.size() >= limits::fingerprint_fields_max) {
       full = true;
@@ -77,13 +87,16 @@ struct Shape {
     }
     Seen& seen = fields[at];
     seen.types |= bits_of(value);
-    ++seen.times;
+    if (seen.times++ == 0) {
+      seen.first = &value;
+      seen.parent = parent;
+    }
     const std::size_t length = at.size();
     if (value.is(Type::object)) {
       ++objects[at];
       for (const auto& [name, member] : value.members()) {
         append_step(at, name);
-        add(member, at);
+        add(member, at, &value);
         at.resize(length);
       }
     } else if (value.is(Type::array)) {
@@ -147,11 +160,14 @@ class FingerprintUpdate {
       const bool had_parent = known_.fields_.count(std::string{parent_of(pointer)}) != 0;
       fields.emplace(pointer,
                      Field{seen.types, (first_ || !had_parent) && everywhere(pointer, seen.times)});
+      if (had_parent && seen.parent != nullptr && has_twin(*seen.parent, *seen.first))
+        fields.at(pointer).types |= twin_bit;
       compared_.added.push_back(pointer);
       if (!first_) note(Drift::grew, pointer, "is a new field of type " + names_of(seen.types));
       return;
     }
     Field& field = at->second;
+    if ((field.types & twin_bit) != 0) compared_.added.push_back(pointer);
     const std::uint8_t before = told(field.types), now = told(seen.types);
     const auto mixes_false = [](std::uint8_t types) {
       return is_never_true(types) && told(types) != 0;
@@ -232,6 +248,8 @@ Value Fingerprint::to_json() const {
     fields.members().emplace_back(
         pointer,
         Value::object({{"types", std::move(types)}, {"always", Value::boolean(field.always)}}));
+    if ((field.types & twin_bit) != 0)
+      fields.members().back().second.set("twin", Value::boolean(true));
     if (is_never_true(field.types))
       fields.members().back().second.set("never_true", Value::boolean(true));
   }
@@ -266,6 +284,7 @@ Result<Fingerprint> Fingerprint::parse(const Value& value) {
         if (name.is(Type::string) && name.text() == json::to_string(type))
           field.types |= bit_of(type);
     if (has_type(field.types, Type::boolean)) field.types |= false_bit;
+    if (text.find("twin") != nullptr) field.types |= twin_bit;
     if (text.find("never_true") != nullptr)
       field.types &= static_cast<std::uint8_t>(~bit_of(Type::boolean));
     fingerprint.fields_.emplace(pointer, field);

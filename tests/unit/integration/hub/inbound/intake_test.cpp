@@ -142,8 +142,10 @@ TEST_F(IntakeTest, OnlyDriftThatCanChangeTheRecordParks) {
   send("column", R"({"to":{"id":1}})");
   counterpart.messages.back().content_type = "text/csv";
   send("both", R"({"lot":"L","batch":"L","to":{"id":1}})");
+  send("unrelated", R"({"lot":"L","gift":"yes","to":{"id":1}})");
+  run();
   send("renamed later", R"({"batch":"L","to":{"id":1}})");
-  send("optional", R"({"to":{"id":1}})");
+  send("optional", R"({"gift":"yes","to":{"id":1}})");
   send("again", R"({"to":{"id":1}})");
   run();
   EXPECT_EQ(letter("read", "/class") + letter("renamed", "/class"), "driftdrift");
