@@ -79,8 +79,9 @@ class ReleasedPlantTest(unittest.TestCase):
     def traces(self):
         """Each release reconciles, so that its alerts do not depend on the schedule."""
         self.plant.rest()
+        earlier = self.complaints()
         self.plant.command("reconcile", "erp")
-        return noticeable(self.plant.hub, self.complaints())
+        return noticeable(self.plant.hub, earlier + self.complaints())
 
 
 if __name__ == "__main__":
