@@ -67,6 +67,12 @@ class Faults(FlowCase):
             self.assertNotIn(number, made.hub.orders())
         tell(f"{fault}: {count} parked ({next(iter(letters.values()))['reason'][:70]}), the others delivered")
         self.assertEqual(made.plant.mend("erp"), count)
+        if fault == "poison":
+            # A cut document has no readable key, and the same file name does not prove that its order has arrived.
+            wait_until(lambda: set(spoilt) <= set(made.hub.orders()), 60, "the corrected orders")
+            self.assertEqual(made.hub.letters("erp").keys(), letters.keys())
+            for key in letters:
+                made.cluster.run_tool("flow", "discard", "erp", key.removeprefix("erp/"))
         self.finish(made, watch)
 
     def test_poison(self):
