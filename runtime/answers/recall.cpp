@@ -193,6 +193,7 @@ class Recall final : public LotTrace {
         counted.insert(item);
     }
     if (!has_lot) return;
+    copied_.insert(original->key);
     if (!agrees)
       add_gap({"differing_copies", "These documents differ from their copies in the ERP"},
               original->key, key);
@@ -200,7 +201,7 @@ class Recall final : public LotTrace {
   }
 
   // A clerk may enter the warehouse's shipment in the ERP too, and nothing then links the two. Only
-  // moves for both show that they are separate deliveries.
+  // moves for both, or a linked copy, show that they are separate deliveries.
   void check_repetitions(const Flows& lines) {
     const auto system_of = [](const Flow& line) {
       return line.key.substr(0, line.key.find('/') + 1);
@@ -211,7 +212,8 @@ class Recall final : public LotTrace {
         return keys[line.*number + '\0' + line.item];
       };
       for (const Flow& line : lines)
-        if (!(line.*number).empty()) alike(line).emplace(system_of(line), line.key);
+        if (!(line.*number).empty() && !copied_.contains(line.key))
+          alike(line).emplace(system_of(line), line.key);
       for (const Flow& line : lines) {
         if (!has_rest(line) || alike(line).size() < 2) continue;
         has_repetitions_ = true;
@@ -437,6 +439,7 @@ class Recall final : public LotTrace {
       originals_;  // Shipment numbers, by the copy's system and number.
   std::map<std::string, std::set<std::string>> without_lot_;  // Shipment numbers, by item.
   std::multimap<std::string, std::size_t> positions_;  // Of the lines, by shipment key and lot.
+  std::set<std::string> copied_;  // The keys of the shipments that have a copy.
   std::vector<Entry> entries_;
   bool matches_ledger_ = true, has_repetitions_ = false;
   std::map<std::string, std::vector<const Flow*>> unknown_;  // Without a customer, by shipment.

@@ -110,6 +110,9 @@ class Recalls(Plant):
         self.assertEqual(gaps(answer), {"shipments_without_lot": ["S1"], "repeated_shipments": ["erp/7", "wms/S1"]})
         self.assertFalse(answer.details["balanced"])
         self.move("A", "CUSTOMER", 10, shipment="S1", lot="L2")
+        self.put("shipments", "erp/8", shipment="8", **head, lines=[line, line], extension={"copy_of": "S1"})
+        self.assertEqual(self.remainders(), [])
+        self.client.collection("shipments").delete("erp/8")
         self.move("A", "CUSTOMER", 10, shipment="7")
         self.assertEqual(self.remainders(), [])
 
