@@ -49,6 +49,8 @@ class ExampleTest(unittest.TestCase):
     def sample(self, name):
         document = json.loads((SAMPLES / "postgres" / f"wms_{name}.json").read_text(encoding="utf-8"))
         document.pop("_record", None)
+        if name == "order":  # The sample shipment fulfills one of these orders.
+            document["lines"][0].update(item="BOLT-8", quantity="12")
         return document
 
     def say(self, table, message, document):
@@ -78,7 +80,7 @@ class ExampleTest(unittest.TestCase):
                     if row["name"] == "stock" and row["state"] == "open" and row["key"].startswith("NUT-8")}
         self.rows("insert into wms_out.levels (item, lot, location, quantity, unit) values ('NUT-8', 'L1', 'A-02', 5, 'C62'), "
                   "('NUT-8', 'L2', 'A-02', 7.5, 'C62')")
-        self.assertEqual([self.rows("select wms_out.tell_opening_stock()") for _ in range(2)], [[(2,)]] * 2)
+        self.assertEqual([self.rows("select wms_out.tell_opening_stock('2026-11-01 08:00:00.5+08')") for _ in range(2)], [[(2,)]] * 2)
         wait_until(lambda: self.node.hub.records("hub-reconciliations").get("wms/stock", {}).get("equal") == 2, 30,
                    self.node.story)
         self.rows("update wms_out.levels set quantity = 12.5 - quantity where item = 'NUT-8'")
