@@ -63,8 +63,9 @@ HubHost::HubHost(Stage& stage, Site& site, Counterpart& counterpart)
 
 void HubHost::declare(Site& site) {
   // Declaring the others would only cost time.
-  const std::set<std::string> used{hub::adapters, hub::positions, hub::effects,        hub::letters,
-                                   hub::commands, hub::paths,     hub::reconciliations};
+  const std::set<std::string> used{hub::adapters,        hub::positions, hub::effects,
+                                   hub::letters,         hub::commands,  hub::paths,
+                                   hub::reconciliations, hub::states};
   for (const auto& collection : integration::hub_collections())
     if (used.contains(collection.name))
       site.must_run(record::declare_rows(collection.name, collection.declaration));
