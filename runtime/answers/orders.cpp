@@ -206,6 +206,22 @@ class Orders final : public Question {
     return integration::copy_of_order(view(), key, order).value_or(integration::Fact{}).key;
   }
 
+  // Without an operation, nothing proves that a clerk has entered this order in the ERP.
+  void suspect_copy(const std::string& key, const Value& order, Progress& progress) {
+    const auto index = index_of("orders", "customer_reference");
+    const std::string customer = text_of(order, "customer");
+    if (!index || customer.empty()) return;
+    for (const std::string& at : keys_in("orders", *index, string_value(text_of(order, "order")))) {
+      if (at.starts_with(key.substr(0, key.find('/') + 1))) continue;
+      const Value other = read("orders", at);
+      if (text_of(other, "customer") != customer ||
+          integration::original_of(view(), "orders", at, other))
+        continue;
+      progress.is_known = false;
+      progress.doubt = at + " may be its copy";
+    }
+  }
+
   // Collects the references to orders that no index holds. A shipment's line can name its own
   // order.
   void plan_links(const std::string& collection) {
@@ -353,6 +369,8 @@ class Orders final : public Question {
     const std::string& counted_key = copy.empty() ? key : copy;
     const auto original = integration::original_of(view(), "orders", counted_key, counted);
     Progress progress = progress_of(counted_key, counted, original);
+    if (!original && progress.name(text_of(counted, "status")) == "unshipped")
+      suspect_copy(key, order, progress);
     const std::string name = progress.name(text_of(counted, "status"));
     if (!select(key, order, name, progress) || query_.only_count) return;
     Value row = Value::object({{"key", string_value(key)}});
