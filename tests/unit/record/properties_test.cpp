@@ -391,8 +391,8 @@ TEST(Properties, TheFeedTellsEveryChangeOnceAndRebuildsTheRecords) {
               RC_ASSERT(view.record.tombstone == (view.change->kind == ChangeKind::remove));
               const model::Name name{view.change->collection, view.change->key};
               const auto old = copy.find(name);
-              RC_ASSERT(old == copy.end() || old->second.revision == view.change->previous ||
-                        view.change->previous == 0);
+              RC_ASSERT((old == copy.end() || old->second.revision == view.change->previous ||
+                         view.change->previous == 0));
               copy[name] = view.record;
               seen_of_next += 1;
               if (seen_of_next == view.commit->changes.size()) {
@@ -501,9 +501,9 @@ TEST(Properties, ThePastIsToldRightAlsoWhileWhatIsDueHasToWait) {
         const auto next = versions.upper_bound(revision);
         const Record* expected = next == versions.begin() ? nullptr : &std::prev(next)->second;
         if (*found)
-          RC_ASSERT(expected != nullptr && **found == *expected);
+          RC_ASSERT((expected != nullptr && **found == *expected));
         else
-          RC_ASSERT(expected == nullptr || expected->tombstone);
+          RC_ASSERT((expected == nullptr || expected->tombstone));
       }
     }
   }));
