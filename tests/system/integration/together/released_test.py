@@ -80,7 +80,7 @@ class ReleasedPlantTest(unittest.TestCase):
         """Each release reconciles, so that its alerts do not depend on the schedule."""
         self.plant.rest()
         earlier = self.complaints()
-        self.plant.command("reconcile", "erp")
+        self.plant.command("reconcile", "erp", *["mes"] * bool(self.plant.warehouse))
         return noticeable(self.plant.hub, earlier + self.complaints())
 
 
