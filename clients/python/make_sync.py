@@ -11,9 +11,9 @@ HERE = pathlib.Path(__file__).resolve().parent / "src" / "mainstay"
 WORDS = [
     (r"\basync (def|with|for) ", r"\1 "),
     (r"\bawait ", ""),
-    (r"\bAsync(ActorCalls|AdminCalls|AnswerCalls|Client|Collection|Ledger|Transport|Stream)\b", lambda m: {
+    (r"\bAsync(ActorCalls|AdminCalls|AnswerCalls|Client|Collection|Discovery|Ledger|Transport|Stream)\b", lambda m: {
         "Transport": "SyncTransport", "Stream": "SyncStream"}.get(m[1], m[1])),
-    (r"_async_(actors|admin|answers|transport)", r"_sync_\1"),
+    (r"_async_(actors|admin|answers|discovery|transport)", r"_sync_\1"),
     (r"\bAsyncIterator\b", "Iterator"),
     (r"__aenter__", "__enter__"),
     (r"__aexit__", "__exit__"),
@@ -30,7 +30,8 @@ def made_from(name):
 
 
 def main():
-    for source, target in (("aio.py", "client.py"), *((f"_async_{one}.py", f"_sync_{one}.py") for one in ("actors", "admin", "answers"))):
+    parts = ("actors", "admin", "answers", "discovery")
+    for source, target in (("aio.py", "client.py"), *((f"_async_{one}.py", f"_sync_{one}.py") for one in parts)):
         if "--check" not in sys.argv:
             (HERE / target).write_text(made_from(source), encoding="utf-8")
         elif (HERE / target).read_text(encoding="utf-8") != made_from(source):

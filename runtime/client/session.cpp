@@ -36,6 +36,12 @@ Errc code_of_proxy(int status) {
   return status == 502 || status == 504 ? Errc::deadline_exceeded : Errc::internal;
 }
 
+// A load balancer that follows the primary region needs some seconds to notice a hand-over.
+bool awaits_balancer(const Result<http::Reply>& reply, const Terms& terms) {
+  return reply && reply->status == 409 && terms.repeat == Repeat::always &&
+         reply->headers.find("Mainstay-Balancer") && problem_of(*reply).code == Errc::wrong_region;
+}
+
 }  // namespace
 
 Error problem_of(const http::Reply& reply) {
@@ -127,6 +133,7 @@ std::optional<Answer> Session::try_leader(const http::Call& call, const Terms& t
   const config::Endpoint& endpoint = options_.endpoints[*place];
   auto reply = client_.call(endpoint, complete(endpoint, call, terms.deadline),
                             now + options_.leader_attempt);
+  if (awaits_balancer(reply, terms)) return std::nullopt;
   const auto good = reply ? judge(endpoint, *reply) : Result<void>{Failure{reply.error()}};
   if (reply && (good || is_definite(good.error()))) {
     learn_leader(*place, *reply);
@@ -190,6 +197,10 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
       // The others may do better; when none does, time does not cure it.
       if (++distrusted == endpoints.size()) return Failure{reply.error()};
       distrust = "; " + reply.error().message;
+      continue;
+    }
+    if (awaits_balancer(reply, terms)) {
+      last = problem_of(*reply);
       continue;
     }
     const auto good =

@@ -252,6 +252,50 @@ class Faults:
             client.collection("orders").put("A", 1)
         self.assertEqual(("north", 1), (raised.exception.holder, len(node.asked)))
 
+    def test_a_write_waits_for_a_balancer_to_follow_a_hand_over(self):
+        refusal = problem(409, "wrong_region", {"Mainstay-Balancer": "primary"})
+        node = self.node(refusal, written(), problem(409, "conflict", {"Mainstay-Balancer": "primary"}), written())
+        with self.client(node, policy=PATIENT) as client:
+            client.collection("orders").put("A", 1)
+            self.assertEqual(*(asked.headers["idempotency-key"] for asked in node.asked))
+            self.assertRaises(Conflict, client.collection("orders").put, "A", 1)
+
+    def test_a_batch_waits_for_a_balancer_to_follow_a_hand_over(self):
+        refuse = batch((409, "wrong_region"))
+        node = self.node(refuse, lambda asked: refuse(asked).replace(b"\r\n", b"\r\nMainstay-Balancer: primary\r\n", 1), batch(None))
+        with self.client(node, policy=PATIENT) as client:
+            self.assertIsInstance(client.batch(puts(1))[0].error, WrongRegion)
+            self.assertIsNone(client.batch(puts(1))[0].error)
+
+    def test_a_session_starts_with_a_read_and_follows_its_writes_to_another_region(self):
+        south = 10**12 + 5
+        node = self.node(answer(200, 1, {"ETag": '"1"', "Mainstay-Revision": "1", "Mainstay-Session": f"r{south}"}), written(revision=9))
+        with self.client(node, policy=PATIENT, level="session") as client:
+            client.collection("orders").get("A")
+            self.assertNotIn("level=session", node.asked[0].target)
+            self.assertEqual(f"r{south}", client.session)
+            client.collection("orders").put("A", 1)
+            self.assertEqual("r9", client.session)
+
+    def test_the_members_of_a_pair_are_used_only_if_a_seed_is_one_of_them(self):
+        region = {"paired": False, "region": "north", "peer": {"region": "south"}, "primary": "north", "healthy": True,
+                  "link": {"state": "up", "lag_ms": 0}}
+        other = self.node(CLOSE).address
+        members = [{"id": 1, "role": "voter", "peer_address": "p:1", "connected": True, "api_address": other}]
+        cluster = {"cluster": "c", "node": 1, "role": "leader", "leader": 1, "term": 1, "revision": 1, "members": members}
+        seed = self.node(lambda asked: answer(200, cluster if asked.target == "/v1/cluster" else region))
+        with self.make([seed.address.replace("127.0.0.1", "localhost")], policy=PATIENT) as client:
+            def knows_other():
+                client.cluster()
+                return other in client.nodes
+            self.assertTrue(knows_other())
+            region["paired"] = True
+            self.assertFalse(knows_other())
+            members.append({**members[0], "api_address": seed.address})
+            self.assertTrue(knows_other())
+            members.pop()
+            self.assertTrue(knows_other())
+
     def test_members_are_discovered(self):
         second = self.node(written(version=2))
         member = {"id": 1, "role": "voter", "peer_address": "p:1", "connected": True}

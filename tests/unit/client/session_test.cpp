@@ -34,6 +34,7 @@ class Node {
   }
   void say(std::optional<Errc> refusal) { refusal_ = refusal ? static_cast<int>(*refusal) : none; }
   void name(int id, int leader) { id_ = id, leader_ = leader; }
+  void act_as_balancer() { is_balancer_ = true; }
   config::Endpoint endpoint() const { return server_->endpoint(); }
   std::uint64_t asked() const { return server_->counts().requests; }
 
@@ -44,6 +45,7 @@ class Node {
                                   ? http::json_response(200, "{}")
                                   : http::problem({static_cast<Errc>(refusal), "planted"});
     response.headers.emplace_back("ETag", "\"7\"");
+    if (is_balancer_) response.headers.emplace_back("Mainstay-Balancer", "primary");
     if (id_ != 0) {
       response.headers.emplace_back("Mainstay-Node", std::to_string(id_));
       response.headers.emplace_back("Mainstay-Leader", std::to_string(leader_));
@@ -54,6 +56,7 @@ class Node {
   static constexpr int none = -1;
   std::atomic<int> refusal_{none};  // an Errc
   std::atomic<int> id_{0}, leader_{0};
+  std::atomic<bool> is_balancer_{false};
   std::unique_ptr<http::Server> server_;
 };
 
@@ -115,6 +118,15 @@ TEST_F(SessionTest, GoesOnToANodeThatServesAndStaysThereForAWhile) {
   EXPECT_EQ(first_.asked(), 1U);
   clock_.skipped += Millis{1501};
   EXPECT_EQ(session.seek(write_, {})->endpoint, 0U) << "at home again";
+}
+
+TEST_F(SessionTest, TheWrongRegionIsRetriedOnlyBehindABalancer) {
+  first_.say(Errc::wrong_region);
+  Session session{
+      {.endpoints = {first_.endpoint()}}, clock_, [this](Millis) { first_.say(std::nullopt); }};
+  EXPECT_EQ(session.seek(write_, {})->reply.status, 409);
+  first_.act_as_balancer();
+  EXPECT_EQ(session.seek(write_, {})->reply.status, 200);
 }
 
 TEST_F(SessionTest, WritesWithAKeyGoToTheLeaderUntilItFails) {

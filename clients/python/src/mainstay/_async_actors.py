@@ -18,8 +18,7 @@ class AsyncActorCalls:
         operation: str | None = None, timeout: float | None = None
     ) -> JSON:
         """Runs one turn of an actor and returns its reply. Raises Conflict if the handler refuses
-        or fails. After OutcomeUnknown, repeat the call with the same `operation`. operation() and
-        fence() do not cover actors."""
+        or fails. After OutcomeUnknown, repeat the call with the same `operation`, or fence it."""
         return await self._run(_calls.actor_call(kind, key, method, body, operation, {}), timeout)
 
     async def send(

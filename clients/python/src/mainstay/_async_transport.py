@@ -4,6 +4,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import os
+import socket
 import ssl
 from typing import Awaitable, Mapping, TypeVar
 
@@ -90,6 +91,14 @@ class AsyncTransport:
                 raise AttemptFailed("the node did not respond in time", sent=True) from error
             raise
         return AsyncStream(connection, response, left)
+
+    async def resolve(self, host: str) -> set[str]:
+        """The host's IP addresses, or none if it is unknown."""
+        try:
+            found = await asyncio.get_running_loop().getaddrinfo(host, None, type=socket.SOCK_STREAM)
+        except OSError:
+            return set()
+        return {str(one[4][0]) for one in found}
 
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)

@@ -7,7 +7,7 @@ from typing import Any, Callable, Generic, Iterable, Mapping, Sequence, TypeVar
 
 from . import _json, errors, model
 from ._author import author_of
-from ._core import BODY_BYTES_MAX, JSON_TYPE, Request, Response, checked_operation, path, query
+from ._core import BALANCER_HEADER, BALANCER_PAUSE, BODY_BYTES_MAX, JSON_TYPE, Request, Response, checked_operation, path, query
 from ._feed import change_of, time_of
 from .model import JSON, Entry, Level, Transaction
 
@@ -258,6 +258,9 @@ def batch(items: Sequence[Mapping[str, JSON]]) -> Call[list[model.BatchOutcome]]
         if len(outcomes) != len(items):
             raise errors.ProtocolError("the batch response has the wrong number of outcomes")
         found = [_outcome(said, str(item["operation"])) for said, item in zip(outcomes, items)]
+        for one in found:
+            if isinstance(one.error, errors.WrongRegion) and BALANCER_HEADER in response.headers:
+                one.error.retry_after = BALANCER_PAUSE
         return [known(_unknown(one.operation), one) for one in found] if response.unsure else found
     # The items carry the ids; the request itself may be sent again and again.
     return Call(Request("POST", path("batch"), _json.dumps({"operations": items}),
@@ -295,6 +298,8 @@ def unsent(item: Mapping[str, JSON]) -> model.BatchOutcome:
 
 
 def is_settled(outcome: model.BatchOutcome) -> bool:
+    if isinstance(outcome.error, errors.WrongRegion):
+        return outcome.error.retry_after is None
     return outcome.error is None or isinstance(outcome.error, errors.Refused)
 
 
@@ -431,7 +436,8 @@ def _token(said: Mapping[str, Any]) -> model.Token:
     granted = said.get("collections")
     return model.Token(said["id"], said["name"], said["role"],
                        None if granted is None else tuple(granted), said["expires"],
-                       said.get("token"), tuple(said.get("read", ())), said.get("audit", False), said.get("subject"))
+                       said.get("token"), tuple(said.get("read", ())), said.get("audit", False), said.get("subject"),
+                       tuple(said.get("calls", ())))
 
 
 def tokens(after: str | None) -> Call[Page[model.Token]]:
@@ -441,9 +447,12 @@ def tokens(after: str | None) -> Call[Page[model.Token]]:
     return _get(path("tokens") + query({"after": after}), read, Level.LINEARIZABLE)
 
 
-def make_token(name: str, role: str, collections: Iterable[str] | None,
-               expires: str | None, read: Iterable[str] | None = None, audit: bool = False) -> Call[model.Token]:
-    body: dict[str, JSON] = {"name": name, "role": role}
+def make_token(name: str, role: str | None, collections: Iterable[str] | None,
+               expires: str | None, read: Iterable[str] | None = None, audit: bool = False,
+               calls: Iterable[str] | None = None) -> Call[model.Token]:
+    body: dict[str, JSON] = {"name": name} if role is None else {"name": name, "role": role}
+    if calls is not None:
+        body["calls"] = [calls] if isinstance(calls, str) else list(calls)
     if collections is not None:
         body["collections"] = [collections] if isinstance(collections, str) else list(collections)
     if read is not None:

@@ -22,6 +22,9 @@ BODY_BYTES_MAX = 2 * 1024 * 1024  # Every release of the nodes has this limit.
 DEADLINE_MS_MAX = 60_000
 JSON_TYPE = "application/json"
 ROUTED_BYTES_MAX = 64 * 1024  # A larger write may need more time than the leader's attempt gets.
+REVISIONS_PER_HISTORY = 10**12  # Each region and each restore counts in its own range of this size.
+BALANCER_HEADER = "mainstay-balancer"  # A load balancer that follows the primary region adds it.
+BALANCER_PAUSE = 0.25
 
 
 @dataclass(frozen=True)
@@ -162,11 +165,13 @@ class Session:
         self.token: str | None = None
         self._lock = ProcessLock()
 
-    def saw(self, token: str | None) -> None:
+    def saw(self, token: str | None, *, wrote: bool = False) -> None:
+        """The revisions of two regions have no order, so a write in another region starts anew."""
         if not token:
             return
         with self._lock:
-            if self.token is None or _age(token) >= _age(self.token):
+            new, old = _age(token), _age(self.token or "")
+            if new >= old or (wrote and new // REVISIONS_PER_HISTORY != old // REVISIONS_PER_HISTORY):
                 self.token = token
 
 
@@ -197,6 +202,10 @@ class Nodes:
     def all(self) -> list[str]:
         with self._lock:
             return list(self._order)
+
+    @property
+    def seeds(self) -> list[str]:
+        return list(self._seeds)
 
     def pick(self, now: float, avoid: Collection[str]) -> str:
         """The first that is neither to be avoided nor behind; else the one that is least so."""
@@ -377,6 +386,12 @@ class Attempts:
         if response.headers.get("connection", "").lower() == "close":
             self._nodes.retire(response.node)
         error = None
+        if response.status == 409 and BALANCER_HEADER in response.headers and not self._request.once:
+            refusal = error_of(response, self._request.operation)
+            if isinstance(refusal, errors.WrongRegion):  # The balancer has not noticed a hand-over yet.
+                self._last = refusal
+                self._pause(now, BALANCER_PAUSE)
+                return False
         if response.status == 429 or response.status >= 500:
             error = error_of(response, self._request.operation)
         # A full disk is told without a look at whether an earlier attempt was carried out.
@@ -427,11 +442,9 @@ class Attempts:
         told = "; ".join(f"{node}: {trouble}" for node, trouble in self._troubles.items())
         what = f"{self._request.method} {self._request.target}"
         if self.may_happen:
-            is_call = self._request.target.startswith("/v1/actors/")
-            advice = "Repeat the call with" if is_call else "Look up or fence"
             return errors.OutcomeUnknown(
                 f"{what}: the deadline expired before the outcome was known. The write may still "
-                f"be applied. {advice} the operation {operation}. {told}",
+                f"be applied. Look up or fence the operation {operation}. {told}",
                 operation=operation, problem=self._last.problem if self._last else None)
         if self._last is not None:
             return self._last

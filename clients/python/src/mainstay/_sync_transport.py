@@ -61,6 +61,13 @@ class SyncTransport:
         return SyncStream(connection, answer,
                           Response(answer.status, _names(answer), body, node))
 
+    def resolve(self, host: str) -> set[str]:
+        """The host's IP addresses, or none if it is unknown."""
+        try:
+            return {str(one[4][0]) for one in socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)}
+        except OSError:
+            return set()
+
     def sleep(self, seconds: float) -> None:
         time.sleep(seconds)
 

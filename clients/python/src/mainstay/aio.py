@@ -12,6 +12,7 @@ from . import _answers, _calls, _feed, _json, errors
 from ._async_actors import AsyncActorCalls
 from ._async_admin import AsyncAdminCalls
 from ._async_answers import AsyncAnswerCalls
+from ._async_discovery import AsyncDiscovery
 from ._async_transport import AsyncStream, AsyncTransport
 from ._calls import UNSET, ChangePage, Page
 from ._context import find_context, token_now_in, trust
@@ -62,6 +63,7 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
         self._route = LeaderRoute(found.nodes) if leader_writes else None
         self._session = Session()
         self._transport = AsyncTransport(tls)
+        self._discovery = AsyncDiscovery(self._nodes, self._transport, policy)
 
     async def close(self) -> None:
         await self._transport.close()
@@ -237,7 +239,7 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
         if self._route and (ahead := self._route.node_ahead_of(found.revision)):
             found = await self._run(_calls.cluster(ahead), until - time.monotonic())
         if self._discover:
-            self._nodes.learn(member.api_address for member in found.members)
+            await self._discovery.look(self._nodes.all[0], self._headers(None), found)
         return found
 
     async def region(self, *, timeout: float | None = None) -> Region | None:
@@ -263,14 +265,15 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
         async for item in self._items(_calls.tokens):
             yield item
 
-    async def make_token(self, name: str, role: str, *,
+    async def make_token(self, name: str, role: str | None = None, *, calls: Iterable[str] | None = None,
                          collections: Iterable[str] | None = None, expires: str | None = None,
                          read: Iterable[str] | None = None, audit: bool = False,
                          timeout: float | None = None) -> Token:
         """`secret` of the answer is the token, told this once. `expires`: an RFC 3339 time.
         The collections in `read` are only readable, and `collections` then defaults to none.
-        With `audit`, the token can read the audit log without the operator role."""
-        return await self._run(_calls.make_token(name, role, collections, expires, read, audit), timeout)
+        With `audit`, the token can read the audit log without the operator role.
+        `calls` grants methods of actors, such as "order/place", and needs no role."""
+        return await self._run(_calls.make_token(name, role, collections, expires, read, audit, calls), timeout)
 
     async def audit(self, search: str | None = None) -> AsyncIterator[dict[str, str]]:
         """Yields the entries of the audit log that contain the text, newest first."""
@@ -298,21 +301,24 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
         """`least`: the first attempt may take so long in any case."""
         seconds = self._timeout if timeout is None else timeout
         check_size(call.request)
-        headers = self._headers(call.request, call.level)
-        response = await self._attempt(call.request, headers, seconds, least)
+        headers = self._headers(call.level)
+        request = call.request
+        if call.level is Level.SESSION and "Mainstay-Session" not in headers:  # This read starts the session.
+            request = replace(request, target=request.target.replace("level=session", "level=linearizable"))
+        response = await self._attempt(request, headers, seconds, least)
         if response.status >= 400:
             raise error_of(response, call.request.operation)
-        self._session.saw(response.headers.get("mainstay-session"))
+        self._session.saw(response.headers.get("mainstay-session"), wrote=request.operation is not None)
         try:
             result = call.read(response)
         except (KeyError, TypeError, ValueError) as error:
             raise errors.ProtocolError(f"the response to {call.request.method} "
                                        f"{call.request.target} lacks {error}") from error
         if self._discover and self._nodes.look(time.monotonic(), self._policy.refresh):
-            await self._look(response.node)
+            await self._discovery.look(response.node, self._headers(None))
         return result
 
-    def _headers(self, request: Request, level: Level | None) -> dict[str, str]:
+    def _headers(self, level: Level | None) -> dict[str, str]:
         headers = {"User-Agent": "mainstay-python/0.8.0"}
         if self._token:
             headers["Authorization"] = f"Bearer {self._token}"
@@ -346,23 +352,10 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
             if not self._renew_token(response, headers) and attempts.answered(time.monotonic(), response):
                 return replace(response, unsure=attempts.may_happen)
 
-    async def _look(self, node: str) -> None:
-        """Learns who the members are from a node that has just answered. May fail; then later."""
-        call = _calls.cluster()
-        try:
-            response = await self._transport.send(
-                node, call.request, self._headers(call.request, None), self._policy.first_attempt,
-                min(self._policy.first_attempt, self._policy.connect_timeout))
-            if response.status == 200:
-                found = call.read(response)
-                self._nodes.learn(member.api_address for member in found.members)
-        except (AttemptFailed, errors.MainstayError, KeyError, TypeError, ValueError):
-            pass
-
     async def _open_feed(self, place: _feed.FeedPlace,
                          collection: str | Iterable[str] | None) -> AsyncStream:
         request = _calls.changes_stream(place.after, place.history, collection)
-        headers = self._headers(request, None)
+        headers = self._headers(None)
         attempts = Attempts(request, self._nodes, self._policy,
                             time.monotonic() + self._policy.feed_patience, self._random)
         while True:

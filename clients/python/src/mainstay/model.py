@@ -273,6 +273,7 @@ class Token:
     read: tuple[str, ...] = ()
     audit: bool = False
     subject: str | None = None  # After single sign-on, the person's ID at the identity provider.
+    calls: tuple[str, ...] = ()
 
 
 def decimal_text(value: Quantity) -> str:
