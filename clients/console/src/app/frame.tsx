@@ -20,7 +20,7 @@ import { Boundary } from './boundary';
 import { type PageName, isRefused, pages, useMenu, watchesCluster } from './pages';
 import { Preferences } from './preferences';
 import { SearchBox } from './search_box';
-import { signOut } from './session';
+import { followSignOut, signOut } from './session';
 import { useTexts } from './texts';
 
 function Menu({ names }: { names: PageName[] }) {
@@ -63,6 +63,7 @@ function Liveness() {
 function TopBar({ names }: { names: PageName[] }) {
   const t = useTexts();
   const identity = useIdentity();
+  useEffect(() => followSignOut(identity), [identity]);
   return (
     <div className="top-bar">
       <SearchBox pageNames={names} />

@@ -13,6 +13,7 @@ const pending = savedStore('sessionStorage', `mainstay.sign-in:${location.pathna
 const asksAccount = savedStore('localStorage', `mainstay.asks-account:${location.pathname}`, '');
 // A provider can cut the link between a window and its opener, but not this channel.
 const windows = new BroadcastChannel(`mainstay.sign-in:${location.pathname}`);
+const signOuts = new BroadcastChannel(`mainstay.sign-out:${location.pathname}`);
 
 export function adoptToken(secret: string): void {
   token.set(secret);
@@ -90,11 +91,23 @@ export function resumeSignIn(): void {
   }
 }
 
-export function signOut(identity: Identity): void {
-  if (!mayLeave()) return;
+function endSession(identity: Identity): void {
   if (identity.single_sign_on) {
     asksAccount.set('yes');
     send('POST', 'v1/sign-out').catch((thrown) => progress.set({ unrevoked: toApiError(thrown).status !== 401 }));
   }
   token.set('');
+}
+
+export function signOut(identity: Identity): void {
+  if (!mayLeave()) return;
+  signOuts.postMessage(identity.name);
+  endSession(identity);
+}
+
+/** Each tab has its own session, which ends when the same caller signs out in another tab. Returns a function that stops listening. */
+export function followSignOut(identity: Identity): () => void {
+  const listener = ({ data }: MessageEvent<string>) => data === identity.name && endSession(identity);
+  signOuts.addEventListener('message', listener);
+  return () => signOuts.removeEventListener('message', listener);
 }

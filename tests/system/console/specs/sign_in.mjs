@@ -52,7 +52,14 @@ test('sign-in: a person signs in, keeps a draft beyond the session, and signs ou
   await visit(page, '#/access');
   await see(page.getByRole('row', { name: person }), 'sign in');
 
+  const second = await page.context().newPage();
+  await second.goto(page.url());
+  await button(second, 'Use your company account').click();
+  await see(second, person);
+  assert.equal((await sessions()).length, 2);
+
   await button(page, 'Sign out').click();
+  await see(second, 'Sign in to Mainstay');
   await until(async () => (await sessions()).length === 0);
   await button(page, 'Use your company account').click();
   await page.getByLabel('Account').waitFor();

@@ -15,6 +15,7 @@ interface Token {
   read?: string[];
   audit?: boolean;
   subject?: string;
+  calls?: string[];
   created: string;
   expires: string | null;
 }
@@ -119,12 +120,13 @@ export function Tokens() {
     if (expires === null) return <Muted>{t.never}</Muted>;
     return Date.parse(expires) > now() ? <Time at={expires} /> : <Status tone="warning">{t.expired} <Time at={expires} /></Status>;
   };
+  const grants = (token: Token) => [grantsText(token, t.readOnly) ?? t.all, ...(token.calls ?? []).map(t.call)].filter(Boolean).join(', ');
   const load = async (signal: AbortSignal) =>
     toCsv(await allRows<Token>('v1/tokens', 'tokens', {}, signal), [
       { title: t.name, text: (token) => token.name },
       { title: t.id, text: (token) => token.id },
       { title: t.role, text: (token) => (token.audit ? `${token.role}, ${t.audit}` : token.role) },
-      { title: t.collections, text: (token) => grantsText(token, t.readOnly) ?? t.all },
+      { title: t.collections, text: grants },
       { title: t.created, text: (token) => formatDateTime(token.created), date: 'local' },
       { title: t.expires, text: ({ expires }) => (expires === null ? t.never : formatDateTime(expires)), date: 'local' },
     ]);
@@ -142,7 +144,7 @@ export function Tokens() {
                 { title: t.name, cell: (token) => <><bdi>{token.name}</bdi> {isOwn(token) && <Badge tone="busy">{t.you}</Badge>}</> },
                 { title: t.id, cell: (token) => <><Mono>{token.id}</Mono> {token.subject && <Badge>{t.singleSignOn}</Badge>}</> },
                 { title: t.role, cell: (token) => <><Badge>{token.role}</Badge> {token.audit && <Badge>{t.audit}</Badge>}</> },
-                { title: t.collections, cell: (token) => grantsText(token, t.readOnly) ?? <Muted>{t.all}</Muted> },
+                { title: t.collections, cell: (token) => (token.collections ? grants(token) : <Muted>{grants(token)}</Muted>) },
                 { title: t.created, cell: (token) => <Time at={token.created} /> },
                 { title: t.expires, cell: expiry },
                 { title: '', cell: (token) => <Revoke token={token} /> },

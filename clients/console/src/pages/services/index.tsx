@@ -1,4 +1,4 @@
-import { Badge, Card, Empty, Load, Page, Row, Status, Table, formatNumber, href, useRoute } from '../../kit';
+import { Badge, Card, Empty, Load, Page, Row, Stack, Status, Table, formatNumber, href, useRoute } from '../../kit';
 import { useReads } from '../integration/api';
 import { NodeLink } from '../integration/placement';
 import { usePlanTexts } from '../integration/plan_texts';
@@ -29,18 +29,18 @@ function State({ service }: { service: Service }) {
   );
 }
 
-function ServiceTable({ services }: { services: Service[] }) {
+function ServiceTable({ services, ofActors }: { services: Service[]; ofActors: boolean }) {
   const t = useTexts();
   return (
     <Table
-      label={t.title}
-      rows={services}
+      label={ofActors ? t.actorKinds : t.all}
+      rows={services.filter(({ kind }) => (kind === 'actor') === ofActors)}
       rowKey={({ service }) => service}
       pageSize={50}
-      empty={<Empty title={t.none}>{t.noneHelp}</Empty>}
+      empty={ofActors ? <Empty title={t.noActors}>{t.noActorsHelp}</Empty> : <Empty title={t.none}>{t.noneHelp}</Empty>}
       columns={[
-        { title: t.service, cell: ({ service }) => <a href={href(['services', service])}>{service}</a> },
-        { title: t.kind, cell: ({ kind }) => kind || '–' },
+        { title: ofActors ? t.actorKind : t.service, cell: ({ service }) => <a href={href(['services', service])}>{service}</a> },
+        ...(ofActors ? [] : [{ title: t.kind, cell: ({ kind }: Service) => kind || '–' }]),
         { title: t.state, cell: (service) => <State service={service} /> },
         { title: t.placement, cell: ({ placement, node }) => (placement === 'each' ? t.everyNode : <NodeLink node={node} />) },
         { title: t.lag, numeric: true, cell: (service) => <Lag of={service} /> },
@@ -77,9 +77,14 @@ export default function ServicesPage() {
   if (name) return <ServicePage key={name} name={name} loaded={loaded} />;
   return (
     <Page title={t.title} subtitle={t.subtitle}>
-      <Card title={t.all} of={loaded}>
-        <Load of={loaded}>{(services) => <ServiceTable services={services} />}</Load>
-      </Card>
+      <Stack>
+        <Card title={t.actorKinds} of={loaded}>
+          <Load of={loaded}>{(services) => <ServiceTable services={services} ofActors />}</Load>
+        </Card>
+        <Card title={t.all} of={loaded}>
+          <Load of={loaded}>{(services) => <ServiceTable services={services} ofActors={false} />}</Load>
+        </Card>
+      </Stack>
     </Page>
   );
 }

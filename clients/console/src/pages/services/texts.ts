@@ -2,9 +2,13 @@ import { defineTexts, formatNumber, plural } from '../../kit';
 
 export const useTexts = defineTexts(
   {
-    title: 'Services',
+    title: 'Actors and services',
     subtitle: 'Background programs that the cluster keeps running, such as backups and your own business rules.',
-    all: 'All services',
+    all: 'Services',
+    actorKinds: 'Kinds of actors',
+    actorKind: 'Kind or shard',
+    noActors: 'No actors are deployed',
+    noActorsHelp: 'To create a project with a working actor, run: mainstay actor new KIND',
     service: 'Service',
     kind: 'Kind',
     state: 'State',
@@ -74,9 +78,13 @@ export const useTexts = defineTexts(
     discarded: (n: number) => `Discarded ${plural(n, 'dead letter')}.`,
   },
   {
-    title: '服务',
+    title: 'Actor 与服务',
     subtitle: '由集群保持运行的后台程序，例如备份和你自己的业务规则。',
-    all: '全部服务',
+    all: '服务',
+    actorKinds: 'Actor 类型',
+    actorKind: '类型或分片',
+    noActors: '尚未部署 Actor',
+    noActorsHelp: '运行 mainstay actor new KIND，即可创建带有可运行 Actor 的项目。',
     service: '服务',
     kind: '种类',
     state: '状态',
