@@ -10,6 +10,8 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/record/author.hpp"
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -32,6 +34,30 @@ record::Command replacement(std::string_view kind, const Row& old, const std::op
   if (!row) return record::single(record::remove_action(collection_of(kind), old.name), unchanged);
   return record::single(
       {record::ActionKind::put, collection_of(kind), old.name, Bytes{to_text(*row)}}, unchanged);
+}
+
+json::Value caller_value(const record::Author& author) {
+  json::Value value =
+      json::Value::object({{"kind", json::Value::string(std::string{to_string(author.kind)})},
+                           {"name", json::Value::string(well_formed(author.name))}});
+  for (const auto& [field, text] :
+       {std::pair{"token", author.token}, {"note", author.note}, {"via", author.via}})
+    record::set_if_any(value, field, well_formed(text));
+  return value;
+}
+
+std::string caller_in(const json::Value& row) {
+  using record::AuthorKind;
+  const json::Value* given = row.find("caller");
+  if (given == nullptr) return {};
+  for (const AuthorKind kind : {AuthorKind::token, AuthorKind::person, AuthorKind::anonymous,
+                                AuthorKind::adapter, AuthorKind::service, AuthorKind::actor})
+    if (text_of(*given, "kind") == to_string(kind))
+      return std::string{
+          record::encode_author({kind, text_of(*given, "name"), text_of(*given, "token"),
+                                 text_of(*given, "note"), text_of(*given, "via")})
+              .view()};
+  return {};
 }
 
 }  // namespace
@@ -119,18 +145,69 @@ std::uint64_t millis_of(std::string_view queue) {
   return leading_number(queue.substr(queue.rfind('/') + 1));
 }
 
+std::string call_hash(std::string_view method, std::string_view body, bool is_async) {
+  return fmt::format("{:x}", xxh3_128(body, xxh3_128(method, is_async ? 1 : 0)[0])[0]);
+}
+
+Error reused_key_error() {
+  return {Errc::operation_reused,
+          "the idempotency key was already used for another request to this actor"};
+}
+
+std::string caller_for(std::string_view kind) {
+  return std::string{record::encode_author({record::AuthorKind::actor, kind}).view()};
+}
+
+// Only the actor itself can have set a timer.
+void add_caller(json::Value& object, std::string_view kind, const Row& row) {
+  if (row.name.starts_with('t'))
+    object.set("caller", caller_value({record::AuthorKind::actor, kind}));
+  else if (const auto author = record::decode_author(row.caller))
+    object.set("caller", caller_value(*author));
+}
+
 Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis) {
   return {.name = message.name,
           .queue = fmt::format("r/{:013}", now_millis),
+          .method = message.method,
           .body = std::move(reply),
           .hash = message.hash,
           .error = message.error,
-          .has_failed = message.has_failed};
+          .has_failed = message.has_failed,
+          .caller = message.caller};
 }
 
 Row dead_letter_of(Row message, std::uint64_t now_millis) {
-  message.queue = fmt::format("d/{:013}-{:010}", now_millis, crc32c(message.name));
+  std::swap(message.queue, message.former_queue);
+  if (!message.is(Lane::dead))
+    message.queue = fmt::format("d/{:013}-{:010}", now_millis, crc32c(message.name));
   return message;
+}
+
+// The limit of a body does not apply, so that every valid reply can be delivered.
+Answer answer_to(std::string_view kind, const Row& request, std::string_view reply,
+                 const Order& order, std::uint64_t now_millis) {
+  const std::size_t slash = request.sender.find('/');
+  const std::string key = request.sender.substr(slash + 1);
+  const std::string id = hex_of(xxh3_128(fmt::format("{}/{}", kind, request.name))) + "-answer";
+  Row row{.name = message_name(key, id),
+          .queue = message_queue(key, order),
+          .method = request.reply_to,
+          .body = fmt::format(R"({{"reply":{}}})", reply),
+          .sender = fmt::format("{}/{}", kind, address_of(request.name).key),
+          .sent_millis = now_millis,
+          .caller = caller_for(kind)};
+  if (request.error)
+    row.body =
+        fmt::format(R"({{"error":{{"code":"{}","message":{}}}}})", to_string(request.error->code),
+                    json::to_text(json::Value::string(request.error->message)));
+  return {collection_of(request.sender.substr(0, slash)), std::move(row)};
+}
+
+void rename(Answer& answer) {
+  const Address address = address_of(answer.row.name);
+  answer.row.name =
+      message_name(address.key, fmt::format("{}-{:x}", address.id, xxh3_128(answer.row.queue)[0]));
 }
 
 // A body is stored as text, because it can be nested too deeply to become a field.
@@ -141,6 +218,12 @@ std::string to_text(const Row& row) {
   if (row.body != "null") record::set_if_any(value, "body", row.body);
   record::set_if_any(value, "sender", row.sender);
   record::set_if_any(value, "hash", row.hash);
+  record::set_if_any(value, "reply_to", row.reply_to);
+  record::set_if_any(value, "former_queue", row.former_queue);
+  record::set_if_any(value, "crashed_code", row.crashed_code);
+  if (const auto author = record::decode_author(row.caller))
+    value.set("caller", caller_value(*author));
+  if (row.failed_millis != 0) value.set("failed_at", json::Value::number(row.failed_millis));
   if (row.sent_millis != 0) value.set("sent", json::Value::number(row.sent_millis));
   if (row.is_initial) value.set("initial", json::Value::boolean(true));
   if (row.has_failed) value.set("failed", json::Value::boolean(true));
@@ -163,7 +246,12 @@ Row row_of(std::string name, std::string_view text) {
           .is_initial = flag_at(value, "initial"),
           .hash = text_of(value, "hash"),
           .has_failed = flag_at(value, "failed"),
-          .attempts = number_at(value, "attempts")};
+          .attempts = number_at(value, "attempts"),
+          .caller = caller_in(value),
+          .reply_to = text_of(value, "reply_to"),
+          .former_queue = text_of(value, "former_queue"),
+          .failed_millis = number_at(value, "failed_at"),
+          .crashed_code = text_of(value, "crashed_code")};
   if (row.body.empty()) row.body = "null";
   if (const std::string code = text_of(value, "code"); !code.empty())
     row.error = Error{errc_of(code).value_or(Errc::conflict), text_of(value, "error")};
@@ -191,6 +279,36 @@ void scan(const record::StateReader& view, std::string_view kind, const std::str
                   });
 }
 
+std::vector<std::string> stored_kinds(const record::StateReader& view) {
+  const std::string start = collection_of("");
+  std::vector<std::string> kinds;
+  view.scan_collections([&](std::string_view name, const record::Collection&) {
+    if (name.starts_with(start)) kinds.emplace_back(name.substr(start.size()));
+    return true;
+  });
+  return kinds;
+}
+
+Result<void> check_mail_allows(const record::StateReader& view, std::uint32_t cluster_version) {
+  Result<void> allowed;
+  if (cluster_version >= answers_version) return allowed;
+  for (const std::string& kind : stored_kinds(view))
+    for (const Lane lane : {Lane::message, Lane::dead})
+      scan(view, kind, queue_prefix(lane), [&](std::string_view, std::string_view name) {
+        const auto row = find(view, kind, std::string{name});
+        if (row && !row->reply_to.empty())
+          allowed = fail(
+              Errc::conflict,
+              fmt::format(
+                  "the actor {0} waits for an answer from {1}/{2}, which cluster version {3} "
+                  "cannot send. Let the message run, or run `mainstay service discard {1} {4}`",
+                  row->sender, kind, address_of(name).key, cluster_version,
+                  lane == Lane::dead ? letter_id(*row) : std::string{address_of(name).id}));
+        return allowed.has_value();
+      });
+  return allowed;
+}
+
 std::size_t count_dead(const record::StateReader& view, std::string_view kind) {
   std::size_t count = 0;
   scan(view, kind, queue_prefix(Lane::dead), [&count](std::string_view, std::string_view) {
@@ -215,33 +333,58 @@ std::optional<Row> find_letter(const record::StateReader& view, std::string_view
   return found;
 }
 
+Result<Row> find_waiting(const record::StateReader& view, std::string_view kind,
+                         const std::string& id) {
+  std::vector<std::string> names;
+  scan(view, kind, queue_prefix(Lane::message), [&](std::string_view, std::string_view name) {
+    const Address address = address_of(name);
+    if (id.ends_with(address.id) &&
+        (id == address.id || id == fmt::format("{}/{}", address.key, address.id)))
+      names.emplace_back(name);
+    return names.size() < 2;
+  });
+  if (names.size() > 1)
+    return fail(Errc::conflict,
+                "several actors have a waiting message with this ID. Name the message as KEY/ID");
+  if (auto row = names.empty() ? std::nullopt : find(view, kind, names.front()))
+    return *std::move(row);
+  return fail(Errc::not_found, "no waiting message has this ID");
+}
+
 json::Value letter_value(const std::string& kind, const Row& letter) {
   using json::Value;
   const auto time = [](std::uint64_t millis) {
     constexpr std::uint64_t millis_max = WallTime::duration::max() / Millis{1};
     return Value::string(time_text(WallTime{Millis{std::min(millis, millis_max)}}));
   };
-  return Value::object({{"id", Value::string(letter_id(letter))},
-                        {"service", Value::string(kind)},
-                        {"state", Value::string("parked")},
-                        {"collection", Value::string(kind)},
-                        {"key", Value::string(std::string{address_of(letter.name).key})},
-                        {"method", Value::string(letter.method)},
-                        {"sender", Value::string(letter.sender)},
-                        {"version", Value::number(0)},
-                        {"removed", Value::boolean(false)},
-                        {"revision", Value::number(0)},
-                        {"position", Value::number(0)},
-                        {"changed_at", time(letter.sent_millis)},
-                        {"failed_at", time(millis_of(letter.queue))},
-                        {"attempts", Value::number(letter.attempts)},
-                        {"error", Value::string(letter.error.value_or(Error{}).message)},
-                        {"body", Value::string(letter.body)}});
+  Value value =
+      Value::object({{"id", Value::string(letter_id(letter))},
+                     {"service", Value::string(kind)},
+                     {"state", Value::string("parked")},
+                     {"collection", Value::string(kind)},
+                     {"key", Value::string(std::string{address_of(letter.name).key})},
+                     {"method", Value::string(letter.method)},
+                     {"sender", Value::string(letter.sender)},
+                     {"version", Value::number(0)},
+                     {"removed", Value::boolean(false)},
+                     {"revision", Value::number(0)},
+                     {"position", Value::number(0)},
+                     {"changed_at", time(letter.sent_millis)},
+                     {"failed_at", time(letter.failed_millis != 0 ? letter.failed_millis
+                                                                  : millis_of(letter.queue))},
+                     {"attempts", Value::number(letter.attempts)},
+                     {"error", Value::string(letter.error.value_or(Error{}).message)},
+                     {"body", Value::string(letter.body)}});
+  add_caller(value, kind, letter);
+  return value;
 }
 
 record::Command retry(const record::StateReader& view, std::string_view kind, Row letter) {
   const HlcStamp stamp = view.counters().stamp;
-  letter.queue = message_queue(address_of(letter.name).key, {stamp.millis, stamp.counter, 0});
+  std::swap(letter.queue, letter.former_queue);
+  // Release 0.7.0 did not remember the place.
+  if (letter.queue.empty())
+    letter.queue = message_queue(address_of(letter.name).key, {stamp.millis, stamp.counter, 0});
   letter.error.reset();
   letter.has_failed = false;
   return replacement(kind, letter, letter);
@@ -249,8 +392,18 @@ record::Command retry(const record::StateReader& view, std::string_view kind, Ro
 
 // A client may still retry its request, so its message leaves a receipt.
 record::Command discard(const record::StateReader& view, std::string_view kind, const Row& letter) {
-  if (letter.hash.empty()) return replacement(kind, letter, std::nullopt);
-  return replacement(kind, letter, receipt_of(letter, "", view.counters().stamp.millis));
+  const HlcStamp stamp = view.counters().stamp;
+  Row ended = letter;
+  if (!ended.error) ended.error = Error{Errc::conflict, "an operator has discarded the message"};
+  if (!ended.hash.empty()) return replacement(kind, letter, receipt_of(ended, "", stamp.millis));
+  record::Command command = replacement(kind, letter, std::nullopt);
+  if (ended.reply_to.empty()) return command;
+  Answer answer = answer_to(kind, ended, "", {stamp.millis, stamp.counter, 0}, stamp.millis);
+  if (!view.find_collection(answer.collection)) return command;
+  if (record::find_value(view, answer.collection, answer.row.name)) rename(answer);
+  command.actions.push_back(
+      {record::ActionKind::put, answer.collection, answer.row.name, Bytes{to_text(answer.row)}});
+  return command;
 }
 
 }  // namespace mainstay::cluster::mail

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
@@ -22,6 +23,8 @@ inline constexpr const char* declaration =
 inline constexpr std::uint32_t slots = 60;
 inline constexpr std::size_t key_bytes_max = 200;
 inline constexpr std::size_t body_bytes_max = 64 * 1024;
+// From this cluster version on, a message can ask for an answer.
+inline constexpr std::uint32_t answers_version = 5;
 
 enum class Lane : char { message = 'm', timer = 't', receipt = 'r', dead = 'd' };
 
@@ -38,6 +41,12 @@ struct Row {
   bool has_failed = false;
   std::uint64_t attempts = 0;
   record::Version version = 0;  // Only find() sets it.
+  std::string caller = {};      // As record::encode_author() writes it. It is empty if unknown.
+  std::string reply_to = {};    // The sender's method that gets the answer.
+  // A dead letter remembers its place among the waiting mail, and a retried one its ID.
+  std::string former_queue = {};
+  std::uint64_t failed_millis = 0;
+  std::string crashed_code = {};  // In a receipt, the hash of the program that failed on the call.
 
   bool is(Lane lane) const { return queue.starts_with(static_cast<char>(lane)); }
 };
@@ -69,9 +78,29 @@ std::string timer_queue(std::string_view key, std::uint64_t due_millis);
 std::string queue_prefix(Lane lane, std::optional<std::uint32_t> slot = {});
 std::uint64_t millis_of(std::string_view queue);
 
+// Identifies a client's request. The caller is left out, so that a retry may use another token.
+std::string call_hash(std::string_view method, std::string_view body, bool is_async);
+// The error for an idempotency key whose row has another hash.
+Error reused_key_error();
+// The caller of the messages that an actor of this kind sends.
+std::string caller_for(std::string_view kind);
+// Sets the field `caller` of an object, unless the caller is unknown.
+void add_caller(json::Value& object, std::string_view kind, const Row& row);
+
 Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis);
-// REQUIRES: the message has its error.
+// REQUIRES: the message has its error. If it has not failed before, the time determines its ID.
 Row dead_letter_of(Row message, std::uint64_t now_millis);
+
+struct Answer {
+  std::string collection;
+  Row row;
+};
+// The message that gives the sender the request's error, or else `reply`. Its name depends only on
+// the request, so that the answers of two regions merge. REQUIRES: the request has `reply_to`.
+Answer answer_to(std::string_view kind, const Row& request, std::string_view reply,
+                 const Order& order, std::uint64_t now_millis);
+// Gives an answer another name, because an earlier answer with its name is still stored.
+void rename(Answer& answer);
 
 std::string to_text(const Row& row);
 Row row_of(std::string name, std::string_view text);
@@ -80,6 +109,10 @@ std::optional<Row> find(const record::StateReader& view, std::string_view kind, 
 // only the index, which has no tombstones.
 void scan(const record::StateReader& view, std::string_view kind, const std::string& prefix,
           const std::function<bool(std::string_view queue, std::string_view name)>& visit);
+// The kinds that have a collection of mail.
+std::vector<std::string> stored_kinds(const record::StateReader& view);
+// An earlier release would handle a request without answering it. Errors: conflict.
+Result<void> check_mail_allows(const record::StateReader& view, std::uint32_t cluster_version);
 
 // --- dead letters, for operators ---
 
@@ -87,10 +120,14 @@ std::size_t count_dead(const record::StateReader& view, std::string_view kind);
 std::string letter_id(const Row& letter);
 std::optional<Row> find_letter(const record::StateReader& view, std::string_view kind,
                                const std::string& id);
+// Finds a waiting message by its ID, or by KEY/ID. Errors: not_found, and conflict if several fit.
+Result<Row> find_waiting(const record::StateReader& view, std::string_view kind,
+                         const std::string& id);
 // The letter as the API shows it, with the fields of a service's dead letter.
 json::Value letter_value(const std::string& kind, const Row& letter);
 // These commands are rejected if the letter has changed since it was read.
 record::Command retry(const record::StateReader& view, std::string_view kind, Row letter);
+// It also takes a waiting message. A sender that expects an answer gets an error.
 record::Command discard(const record::StateReader& view, std::string_view kind, const Row& letter);
 
 }  // namespace mainstay::cluster::mail
