@@ -7,6 +7,7 @@
 #          Hello.zone and .priority; Message.reach, .priority and .labelled; ClockReport.sentMicros
 #          and .echoMicros; Isolate, sent only to peers that have a zone
 #   0.7.0  Hello.routesActors; ActorCall and ActorReply, sent only to peers that set it
+#   0.8.0  ActorCall.caller and .relayed
 @0xd1f0a6f35b2c8e03;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -206,6 +207,8 @@ struct ActorCall {
   body @6 :Text;
   async @7 :Bool;
   withinMs @8 :UInt32;
+  caller @9 :Data;
+  relayed @10 :Bool;
 }
 
 struct ActorReply {

@@ -6,6 +6,7 @@
 #   0.5.0  first release
 #   0.6.0  CommandKind.region
 #   0.7.0  NotedOperation, AuthoredRecord, AuthoredCommand, AuthoredBatch
+#   0.8.0  RangeCheck, SteppedCommand, SteppedBatch
 @0xd1f0a6f35b2c8e01;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -252,6 +253,52 @@ struct AuthoredBatch {
   originBoot @1 :UInt64;
   sequence @2 :UInt64;
   commands @3 :List(AuthoredCommand);
+}
+
+enum RangeKind {
+  records @0;
+  balances @1;
+  index @2;
+}
+
+# The first `limit` rows of a range still have this digest (runtime/record/ranges.cpp).
+struct RangeCheck {
+  kind @0 :RangeKind;
+  limit @1 :UInt32;
+  digest :group {
+    high @2 :UInt64;
+    low @3 :UInt64;
+  }
+  collection @4 :Text;
+  match @5 :Data;
+  after @6 :Text;
+  index @7 :Text;
+  dimensions @8 :List(Dimension);
+}
+
+# From cluster version 5 on. The earlier structs can be read as these. A batch without ranges and
+# steps keeps the bytes of an AuthoredBatch.
+struct SteppedCommand {
+  kind @0 :CommandKind;
+  requestHash :group {
+    high @1 :UInt64;
+    low @2 :UInt64;
+  }
+  operation @3 :Text;
+  checks @4 :List(RecordCheck);
+  balances @5 :List(BalanceCheck);
+  actions @6 :List(Action);
+  author @7 :Data;
+  ranges @8 :List(RangeCheck);
+  # The positions in `actions` at which further commits begin.
+  steps @9 :List(UInt32);
+}
+
+struct SteppedBatch {
+  origin @0 :UInt64;
+  originBoot @1 :UInt64;
+  sequence @2 :UInt64;
+  commands @3 :List(SteppedCommand);
 }
 
 # The payload of a log entry of kind `batch`.

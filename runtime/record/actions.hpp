@@ -12,6 +12,7 @@ namespace mainstay::record {
 // Nothing: the condition holds. Else the refusal, without its place in the command.
 std::optional<Outcome> check_record(Draft& draft, const RecordCheck& check);
 std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check);
+std::optional<Outcome> check_range(Draft& draft, const RangeCheck& check);
 
 // Errors are refusals of the whole command.
 Result<ActionResult> run_action(Draft& draft, const Action& action, std::size_t position);

@@ -5,7 +5,9 @@
 #include "runtime/record/actions.hpp"
 #include "runtime/record/aging.hpp"
 #include "runtime/record/author.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/indexing.hpp"
+#include "runtime/record/ranges.hpp"
 #include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/state_hash.hpp"
@@ -35,7 +37,7 @@ bool writes_time(const Action& action) {
 }
 
 // Each record once, and a declaration alone.
-bool are_good_actions(const std::vector<Action>& actions) {
+bool are_good_actions(std::span<const Action> actions) {
   for (const Action& action : actions) {
     if (!is_good_record(action.collection, action.key)) return false;
     if (!declares(action)) continue;
@@ -64,7 +66,10 @@ bool is_storable(const Command& command) {
   if (command.checks.size() + command.balances.size() > limits::transaction_checks_max ||
       command.actions.size() > limits::transaction_actions_max)
     return false;
-  return are_good_actions(command.actions);
+  if (!has_valid_ranges_and_steps(command)) return false;
+  for (std::size_t step = 0; step <= command.steps.size(); ++step)
+    if (!are_good_actions(actions_of_step(command, step))) return false;
+  return true;
 }
 
 // A detail goes into every replica's deduplication table: short, and whole characters only.
@@ -139,16 +144,18 @@ class CommandRunner {
       return refusal(Errc::conflict,
                      "regions need cluster version 3. Run `mainstay upgrade finalize` first");
     const auto known = context_.state.find_operation(command.operation);
+    // The other region must not apply a rejected write either.
+    if (command.kind == CommandKind::fence && (!known || known->outcome.refused))
+      commit_fence_marks(draft_, command);
     if (known && !MUTANT(dedup_ignored) && !runs_again(command, *known))
       return repeated(command, *known);
     // Not recorded: it is to be asked again, with another entry, which the gateway does by itself.
     if (command.kind != CommandKind::fence && context_.bytes_read >= limits::entry_read_bytes_max)
       return refusal(Errc::busy, "the commands before it have read too much for one entry");
     if (known) drop_row(command.operation, *known);
-    Outcome outcome =
-        command.kind == CommandKind::fence
-            ? refusal(Errc::operation_fenced, "the operation was fenced before it ran")
-            : run(command);
+    Outcome outcome = command.kind == CommandKind::fence
+                          ? fence_outcome(command, context_.options.version)
+                          : run(command);
     if (outcome.refused && MUTANT(dedup_entry_missing_on_refusal)) return outcome;
     remember_operation(context_, command, outcome);
     return outcome;
@@ -183,10 +190,17 @@ class CommandRunner {
   }
   // The rejection `wrong_region` invites a retry in the other region, so a fence replaces it.
   bool runs_again(const Command& command, const Operation& known) const {
+    if (context_.options.version >= fence_marks_version && is_limited_fence(known))
+      return command.kind == CommandKind::fence ||
+             !covers_writes(fenced_scope(context_.state, command.operation), command.actions);
     if (command.kind == CommandKind::fence)
       return context_.options.version >= distinct_histories_version &&
              answered_form(known.outcome).refused == Errc::wrong_region;
     return MUTANT(fence_ignored) && is_fenced(known);
+  }
+  bool is_fenced_call(const Action& action) const {
+    return context_.options.version >= fence_marks_version &&
+           fenced_call(context_.state, action.collection, action.key, action.value.view());
   }
   void drop_row(const std::string& operation, const Operation& known) {
     context_.subtract_hash(hash_of(operation, known));
@@ -216,9 +230,23 @@ class CommandRunner {
     if ((!outcome.refused || half) && !draft_.is_empty()) {
       const Revision revision = draft_.commit(command.operation);
       if (!half) outcome.revision = revision;
+      if (!half) run_later_steps(command, outcome);
       if (std::ranges::any_of(command.actions, writes_time)) context_.declarations.time_changed();
     }
     return outcome;
+  }
+
+  void run_later_steps(const Command& command, Outcome& outcome) {
+    for (std::size_t step = 1;
+         step <= command.steps.size() && context_.bytes_read < limits::entry_read_bytes_max;
+         ++step) {
+      draft_.clear();
+      const Outcome next = stage(actions_of_step(command, step));
+      context_.bytes_read += draft_.bytes_read();
+      if (next.refused || draft_.is_empty()) return;
+      draft_.commit(command.operation + "/" + std::to_string(step));
+      outcome.results.insert(outcome.results.end(), next.results.begin(), next.results.end());
+    }
   }
 
   Outcome run_for_regions(const Command& command) {
@@ -250,6 +278,10 @@ class CommandRunner {
     for (std::size_t i = 0; i < command.balances.size(); ++i)
       if (auto refused = check_balance(draft_, command.balances[i]); refused)
         return placed(*std::move(refused), Part::balance, i);
+    for (const RangeCheck& check : command.ranges) {
+      if (auto refused = check_range(draft_, check)) return refused;
+      if (reads_too_much()) return too_large(Part::whole, 0);
+    }
     return std::nullopt;
   }
 
@@ -257,10 +289,16 @@ class CommandRunner {
   Outcome draft(const Command& command) {
     if (auto refused = check_homes(command)) return *std::move(refused);
     if (auto refused = check_conditions(command)) return *std::move(refused);
+    return stage(actions_of_step(command, 0));
+  }
+
+  Outcome stage(std::span<const Action> actions) {
     Outcome outcome;
-    outcome.results.reserve(command.actions.size());
-    for (std::size_t i = 0; i < command.actions.size(); ++i) {
-      auto result = run_action(draft_, command.actions[i], i);
+    outcome.results.reserve(actions.size());
+    for (std::size_t i = 0; i < actions.size(); ++i) {
+      if (is_fenced_call(actions[i]))
+        return refusal(Errc::operation_fenced, "the call was fenced before it ran");
+      auto result = run_action(draft_, actions[i], i);
       if (!result)
         return refusal(result.error().code, std::move(result.error().message), Part::action, i);
       if (reads_too_much()) return too_large(Part::action, i);

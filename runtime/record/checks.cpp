@@ -3,6 +3,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/ledger.hpp"
+#include "runtime/record/ranges.hpp"
 
 namespace mainstay::record {
 
@@ -92,6 +93,18 @@ std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
   return not_held(Errc::precondition_failed, "the balance of " + text_of(dimensions) + " is " +
                                                  quantity.to_string() + "; at least " +
                                                  check.at_least.to_string() + " is needed");
+}
+
+// A range that can no longer be read has changed too. Its reader then gets the reason.
+std::optional<Outcome> check_range(Draft& draft, const RangeCheck& check) {
+  const Place& place = draft.context().collections.find(check.range.collection);
+  if (place.declaration() != nullptr) {
+    const auto rows = read_range(draft.context().state, *place.declaration(), check.range);
+    if (rows) draft.charge(rows->cost);
+    if (rows && rows->digest == check.digest) return std::nullopt;
+  }
+  return not_held(Errc::precondition_failed,
+                  "the result of a query of '" + check.range.collection + "' has changed");
 }
 
 Result<ActionResult> run_action(Draft& draft, const Action& action, std::size_t position) {

@@ -159,6 +159,7 @@ void append(Command& command, Command more) {
   };
   move_to(command.checks, more.checks);
   move_to(command.balances, more.balances);
+  move_to(command.ranges, more.ranges);
   move_to(command.actions, more.actions);
 }
 

@@ -80,6 +80,24 @@ struct BalanceCheck {
   bool operator==(const BalanceCheck&) const = default;
 };
 
+// The first rows of a collection that match a query (ranges.hpp).
+enum class RangeKind : std::uint8_t { records = 0, balances = 1, index = 2 };
+struct RowRange {
+  RangeKind kind = RangeKind::records;
+  std::string collection;
+  std::uint32_t limit = 0;
+  std::string match = {};      // The prefix of the records' keys, or the encoded index value.
+  std::string after = {};      // The records' keys are greater.
+  std::string index = {};      // The name of the index.
+  Dimensions dimensions = {};  // The balances have these values.
+  bool operator==(const RowRange&) const = default;
+};
+struct RangeCheck {
+  RowRange range;
+  Hash128 digest{};
+  bool operator==(const RangeCheck&) const = default;
+};
+
 enum class ActionKind : std::uint8_t {
   put = 0,        // the whole value of a document
   patch = 1,      // JSON merge patch (RFC 7396) of a live document; not_found if there is none
@@ -120,6 +138,13 @@ struct Command {
   // Who asks (author.hpp). The node sets it, and replaces whatever a service has put here. It is no
   // part of the request hash, so a retry may use another token.
   Bytes author = {};
+  // The rest needs cluster version 5. These conditions are checked after the others.
+  std::vector<RangeCheck> ranges = {};
+  // The positions in `actions` at which further steps begin. Each step is a transaction with the
+  // next revision, and may change a record again. The command ends before a later step that is
+  // rejected or changes nothing. Its outcome has the first step's revision, and the results of the
+  // actions that were committed.
+  std::vector<std::uint32_t> steps = {};
 
   bool operator==(const Command&) const = default;
 };

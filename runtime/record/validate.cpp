@@ -6,6 +6,8 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/record/declaration_change.hpp"
+#include "runtime/record/fences.hpp"
+#include "runtime/record/ranges.hpp"
 #include "runtime/record/regions/page.hpp"
 #include "runtime/record/state_machine.hpp"
 
@@ -183,7 +185,7 @@ Result<void> check_counts(const Command& command) {
 }
 
 // So that "the record's version afterwards" means one thing.
-Result<void> check_named_once(const std::vector<Action>& actions) {
+Result<void> check_named_once(std::span<const Action> actions) {
   if (actions.size() < 2) return {};
   std::vector<const Action*> sorted;
   for (const Action& action : actions) {
@@ -224,8 +226,11 @@ Result<void> check_region_actions(const std::vector<Action>& actions) {
 
 Result<void> validate(const Command& command) {
   TRY(check_operation(command.operation));
+  if (!has_valid_ranges_and_steps(command))
+    return wrong("the command has invalid steps or range conditions");
   if (command.kind == CommandKind::fence) {
-    const bool bare = command.actions.empty() && command.checks.empty() && command.balances.empty();
+    const bool bare = command.actions.empty() && command.balances.empty() &&
+                      std::ranges::all_of(command.checks, is_fence_pattern);
     if (!bare)
       return wrong(
           "a fence request (which cancels a pending write) must not contain conditions or "
@@ -241,7 +246,9 @@ Result<void> validate(const Command& command) {
   for (const BalanceCheck& check : command.balances) TRY(check_balance(check));
   if (command.kind == CommandKind::region) return check_region_actions(command.actions);
   for (const Action& action : command.actions) TRY(check_action(action));
-  return check_named_once(command.actions);
+  for (std::size_t step = 0; step <= command.steps.size(); ++step)
+    TRY(check_named_once(actions_of_step(command, step)));
+  return {};
 }
 
 }  // namespace mainstay::record

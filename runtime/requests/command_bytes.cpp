@@ -28,6 +28,10 @@ std::size_t bytes_of(const record::Command& command) {
     bytes += check.collection.size() + check.key.size() + bytes_of(check.condition) + part_share;
   for (const record::BalanceCheck& balance : command.balances)
     bytes += balance.collection.size() + bytes_of(balance.dimensions) + part_share;
+  for (const auto& [range, digest] : command.ranges)
+    bytes += range.collection.size() + range.match.size() + range.after.size() +
+             range.index.size() + bytes_of(range.dimensions) + 2 * part_share;
+  bytes += command.steps.size() * sizeof(std::uint32_t);
   for (const record::Action& action : command.actions)
     bytes += action.collection.size() + action.key.size() + action.value.size() + part_share;
   return bytes;

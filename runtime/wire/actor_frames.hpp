@@ -17,10 +17,12 @@ struct ActorCall {
   std::string operation;  // The idempotency key.
   std::string body;       // JSON text.
   bool is_async = false;  // Store the message, and reply before its turn.
-  // The router sets the rest.
+  // The router sets the rest, except for the caller.
   std::uint32_t within_ms = 0;
   std::uint32_t shard = 0;
   std::uint64_t id = 0;
+  std::string caller = {};  // As record::encode_author() writes it, or empty if it is unknown.
+  bool is_relayed = false;  // It travels through a third node.
 
   bool operator==(const ActorCall&) const = default;
 };

@@ -1,8 +1,10 @@
 // Batches of commands, as they travel and stand in the log. Schema: schemas/record.capnp.
+#include <algorithm>
 #include <type_traits>
 
 #include "runtime/base/limits.hpp"
 #include "runtime/record/author.hpp"
+#include "runtime/record/ranges.hpp"
 #include "runtime/wire/codec.hpp"
 #include "runtime/wire/record_words.hpp"
 
@@ -88,21 +90,24 @@ Result<record::RecordCheck> read_check(schema::RecordCheck::Reader in, const Byt
   return check;
 }
 
+std::size_t dimension_words(const record::Dimensions::value_type& dimension) {
+  return text_words(dimension.first) + text_words(dimension.second);
+}
+
+void write_dimension(schema::Dimension::Builder out, const record::Dimensions::value_type& value) {
+  out.setName(text_of(value.first));
+  out.setValue(text_of(value.second));
+}
+
 std::size_t balance_words(const record::BalanceCheck& check) {
   return text_words(check.collection) + words_of<schema::Decimal> +
-         list_words<schema::Dimension>(check.dimensions, [](const auto& dimension) {
-           return text_words(dimension.first) + text_words(dimension.second);
-         });
+         list_words<schema::Dimension>(check.dimensions, dimension_words);
 }
 
 void write_balance(schema::BalanceCheck::Builder out, const record::BalanceCheck& check) {
   out.setCollection(text_of(check.collection));
-  write_list<schema::Dimension>(
-      out.initDimensions(static_cast<unsigned>(check.dimensions.size())), check.dimensions,
-      [](schema::Dimension::Builder dimension, const record::Dimensions::value_type& value) {
-        dimension.setName(text_of(value.first));
-        dimension.setValue(text_of(value.second));
-      });
+  write_list<schema::Dimension>(out.initDimensions(static_cast<unsigned>(check.dimensions.size())),
+                                check.dimensions, write_dimension);
   write_decimal(out.initAtLeast(), check.at_least);
 }
 
@@ -122,6 +127,48 @@ Result<record::BalanceCheck> read_balance_check(schema::BalanceCheck::Reader in)
                                    "balance's dimensions", read_dimension));
   TRY_ASSIGN(check.at_least, read_decimal(in.getAtLeast()));
   return check;
+}
+
+std::size_t range_words(const record::RangeCheck& check) {
+  const record::RowRange& range = check.range;
+  return text_words(range.collection) + data_words(range.match) + text_words(range.after) +
+         text_words(range.index) + list_words<schema::Dimension>(range.dimensions, dimension_words);
+}
+
+void write_range(schema::RangeCheck::Builder out, const record::RangeCheck& check) {
+  const record::RowRange& range = check.range;
+  out.setKind(static_cast<schema::RangeKind>(range.kind));
+  out.setLimit(range.limit);
+  write_hash(out.initDigest(), check.digest);
+  out.setCollection(text_of(range.collection));
+  out.setMatch(data_of(range.match));
+  out.setAfter(text_of(range.after));
+  out.setIndex(text_of(range.index));
+  if (range.dimensions.empty()) return;
+  write_list<schema::Dimension>(out.initDimensions(static_cast<unsigned>(range.dimensions.size())),
+                                range.dimensions, write_dimension);
+}
+
+static_assert(static_cast<int>(schema::RangeKind::INDEX) ==
+              static_cast<int>(record::RangeKind::index));
+
+Result<record::RangeCheck> read_range_check(schema::RangeCheck::Reader in) {
+  if (in.getKind() > schema::RangeKind::INDEX)
+    return fail(Errc::wrong_version,
+                "cannot decode a range condition because this release does not support its type");
+  record::RowRange range;
+  range.kind = static_cast<record::RangeKind>(in.getKind());
+  range.limit = in.getLimit();
+  const auto match = in.getMatch().asChars();
+  range.match.assign(match.begin(), match.end());
+  TRY_ASSIGN(range.collection,
+             read_text(in.getCollection(), limits::collection_name_bytes_max, "collection"));
+  TRY_ASSIGN(range.after, read_text(in.getAfter(), limits::record_key_bytes_max, "key"));
+  TRY_ASSIGN(range.index, read_text(in.getIndex(), limits::index_name_bytes_max, "index"));
+  TRY_ASSIGN(range.dimensions, read_list<record::Dimensions::value_type>(
+                                   in.getDimensions(), limits::ledger_dimensions_max,
+                                   "range's dimensions", read_dimension));
+  return record::RangeCheck{std::move(range), read_hash(in.getDigest())};
 }
 
 std::size_t action_words(const record::Action& action) {
@@ -164,7 +211,9 @@ std::size_t command_words(const record::Command& command) {
   return text_words(command.operation) + data_words(command.author.view()) +
          list_words<schema::RecordCheck>(command.checks, check_words) +
          list_words<schema::BalanceCheck>(command.balances, balance_words) +
-         list_words<schema::Action>(command.actions, action_words);
+         list_words<schema::Action>(command.actions, action_words) +
+         list_words<schema::RangeCheck>(command.ranges, range_words) +
+         (command.steps.size() + 1) / 2;
 }
 
 template <class Schema>
@@ -182,8 +231,15 @@ void write_command(typename Schema::Builder out, const record::Command& command)
   if (!command.actions.empty())
     write_list<schema::Action>(out.initActions(size(command.actions)), command.actions,
                                write_action);
-  if constexpr (std::is_same_v<Schema, schema::AuthoredCommand>) {
+  if constexpr (!std::is_same_v<Schema, schema::Command>) {
     if (!command.author.empty()) out.setAuthor(data_of(command.author.view()));
+  }
+  if constexpr (std::is_same_v<Schema, schema::SteppedCommand>) {
+    if (!command.ranges.empty())
+      write_list<schema::RangeCheck>(out.initRanges(size(command.ranges)), command.ranges,
+                                     write_range);
+    if (!command.steps.empty())
+      out.setSteps(kj::arrayPtr(command.steps.data(), command.steps.size()));
   }
 }
 
@@ -197,7 +253,7 @@ Result<record::CommandKind> read_kind(schema::CommandKind kind) {
 static_assert(static_cast<int>(schema::CommandKind::REGION) ==
               static_cast<int>(record::CommandKind::region));
 
-Result<record::Command> read_command(schema::AuthoredCommand::Reader in, const Bytes& message) {
+Result<record::Command> read_command(schema::SteppedCommand::Reader in, const Bytes& message) {
   record::Command command;
   TRY_ASSIGN(command.kind, read_kind(in.getKind()));
   command.request_hash = read_hash(in.getRequestHash());
@@ -214,6 +270,12 @@ Result<record::Command> read_command(schema::AuthoredCommand::Reader in, const B
                  in.getActions(), limits::transaction_actions_max, "command's actions",
                  [&message](auto action) { return read_action(action, message); }));
   command.author = slice_of(message, in.getAuthor());
+  TRY_ASSIGN(command.ranges,
+             read_list<record::RangeCheck>(in.getRanges(), record::command_ranges_max,
+                                           "command's range checks", read_range_check));
+  TRY_ASSIGN(command.steps, read_list<std::uint32_t>(
+                                in.getSteps(), limits::transaction_actions_max, "command's steps",
+                                [](std::uint32_t start) { return Result<std::uint32_t>{start}; }));
   return command;
 }
 
@@ -231,7 +293,30 @@ std::string seal_batch(const record::Batch& batch) {
   });
 }
 
-Result<record::Batch> read_batch(schema::AuthoredBatch::Reader in, const Bytes& message) {
+std::string seal_without_steps(const record::Batch& batch) {
+  return batch.version >= record::authors_version
+             ? seal_batch<schema::AuthoredBatch, schema::AuthoredCommand>(batch)
+             : seal_batch<schema::Batch, schema::Command>(batch);
+}
+
+// The cluster version can be lowered while a command waits. The command must not run without its
+// ranges and steps, so it gets a condition that never holds. If it has run, its outcome is
+// repeated.
+std::string seal_with_steps(const record::Batch& batch) {
+  if (batch.version >= record::serial_turns_version)
+    return seal_batch<schema::SteppedBatch, schema::SteppedCommand>(batch);
+  record::Condition never;
+  never.must_exist = never.must_be_absent = true;
+  record::Batch lowered = batch;
+  for (record::Command& command : lowered.commands) {
+    if (!has_ranges_or_steps(command)) continue;
+    command.actions.resize(1);
+    command.checks = {{command.actions[0].collection, command.actions[0].key, never}};
+  }
+  return seal_without_steps(lowered);
+}
+
+Result<record::Batch> read_batch(schema::SteppedBatch::Reader in, const Bytes& message) {
   record::Batch batch;
   batch.origin = NodeId{in.getOrigin()};
   batch.origin_boot = BootId{in.getOriginBoot()};
@@ -272,18 +357,18 @@ std::string seal_log_batch(std::uint64_t wall_millis, const std::vector<Bytes>& 
 }  // namespace
 
 std::string encode(const record::Batch& batch) {
-  std::string sealed = batch.version >= record::authors_version
-                           ? seal_batch<schema::AuthoredBatch, schema::AuthoredCommand>(batch)
-                           : seal_batch<schema::Batch, schema::Command>(batch);
+  std::string sealed = std::ranges::any_of(batch.commands, record::has_ranges_or_steps)
+                           ? seal_with_steps(batch)
+                           : seal_without_steps(batch);
   if (batch.version != seal_format) close_seal(SealKind::batch, sealed, batch.version);
   return sealed;
 }
 
 Result<record::Batch> decode_batch(Bytes bytes) {
   const Bytes message = aligned(std::move(bytes));
-  return decode_sealed<schema::AuthoredBatch, record::Batch>(
+  return decode_sealed<schema::SteppedBatch, record::Batch>(
       SealKind::batch, message.view(), batch_sealed_bytes_max,
-      [&message](schema::AuthoredBatch::Reader in) { return read_batch(in, message); });
+      [&message](schema::SteppedBatch::Reader in) { return read_batch(in, message); });
 }
 
 std::string encode_log_batch(std::uint64_t wall_millis, const std::vector<Bytes>& encoded_batches) {

@@ -67,7 +67,8 @@ std::size_t body_words(const ClockReport&) {
 }
 std::size_t body_words(const ActorCall& call) {
   return words_of<schema::ActorCall> + text_words(call.kind) + text_words(call.key) +
-         text_words(call.method) + text_words(call.operation) + text_words(call.body);
+         text_words(call.method) + text_words(call.operation) + text_words(call.body) +
+         data_words(call.caller);
 }
 std::size_t body_words(const ActorReply& reply) {
   return words_of<schema::ActorReply> + 4 + text_words(reply.text);
@@ -217,6 +218,8 @@ void write(schema::Frame::Body::Builder body, const ActorCall& call) {
   out.setBody(text_of(call.body));
   out.setAsync(call.is_async);
   out.setWithinMs(call.within_ms);
+  if (!call.caller.empty()) out.setCaller(data_of(call.caller));
+  out.setRelayed(call.is_relayed);
 }
 
 void write(schema::Frame::Body::Builder body, const ActorReply& reply) {
@@ -378,6 +381,7 @@ Result<Body> read(schema::AdminReply::Reader in) {
 }
 
 Result<Body> read(schema::ActorCall::Reader in) {
+  const auto caller = in.getCaller().asChars();
   return ActorCall{string_of(in.getKind()),
                    string_of(in.getKey()),
                    string_of(in.getMethod()),
@@ -386,7 +390,9 @@ Result<Body> read(schema::ActorCall::Reader in) {
                    in.getAsync(),
                    in.getWithinMs(),
                    in.getShard(),
-                   in.getId()};
+                   in.getId(),
+                   std::string(caller.begin(), caller.end()),
+                   in.getRelayed()};
 }
 
 Result<Body> read(schema::ActorReply::Reader in) {

@@ -17,6 +17,28 @@ TEST(CommandCodec, BatchKeepsEveryField) {
   EXPECT_EQ(*decoded, batch);
 }
 
+TEST(CommandCodec, RangesAndStepsAreKeptOrTheCommandCannotRun) {
+  record::Batch batch = sample_batch();
+  batch.version = 5;
+  batch.commands[0].steps = {1, 2, 3};
+  batch.commands[0].ranges = {{{record::RangeKind::index,
+                                "stock",
+                                7,
+                                std::string{"\xff\0", 2},
+                                "after",
+                                "index",
+                                {{"at", "A"}}},
+                               {1, 2}},
+                              {{record::RangeKind::records, "orders", 1}, {3, 4}}};
+  EXPECT_EQ(decode_batch(Bytes{encode(batch)}).value(), batch);
+  batch.version = 4;
+  const auto lowered = decode_batch(Bytes{encode(batch)}).value().commands;
+  const record::Condition& condition = lowered[0].checks.at(0).condition;
+  EXPECT_TRUE(condition.must_exist && condition.must_be_absent);
+  EXPECT_TRUE(lowered[0].steps.empty() && lowered[0].ranges.empty());
+  EXPECT_EQ(lowered.at(1), batch.commands[1]);
+}
+
 TEST(CommandCodec, BatchValuesShareTheBytesTheyCameIn) {
   const Bytes bytes{encode(sample_batch())};
   const auto decoded = decode_batch(bytes);
