@@ -5013,7 +5013,7 @@ components:
             required: [time, what]
             properties:
               time: {type: string}
-              what: {type: string, enum: [received, written, deleted, intended, sent, acknowledged, refused, parked, resolved, discarded]}
+              what: {type: string, enum: [received, written, deleted, intended, sent, acknowledged, refused, parked, resolved, discarded, message]}
               adapter: {type: string}
               type: {type: string}
               subject: {type: string}

@@ -1,7 +1,6 @@
 #include "runtime/actor/draft.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
@@ -18,18 +17,27 @@ constexpr std::size_t turn_written_bytes_max = 768 * limits::kib;
 constexpr std::size_t batch_written_bytes_max = 900 * limits::kib;
 constexpr std::size_t read_bytes_max = 4 * limits::mib;
 
-template <class T>
-Result<T> or_wait(Result<T> result) {
-  if (!result) result.error().code = Errc::not_ready;
-  return result;
-}
-
 // The planted bugs that leave out one kind of condition.
 bool is_unchecked(const std::string& collection, const std::string& key, bool is_state) {
   if (is_state) return MUTANT(actor_state_unchecked);
   if (!collection.starts_with("hub-")) return MUTANT(actor_record_unchecked);
   if (key.starts_with('c')) return MUTANT(actor_receipt_unchecked);
   return key.starts_with('t') ? MUTANT(actor_timer_unchecked) : MUTANT(actor_message_unchecked);
+}
+
+bool is_unchecked(record::RangeKind kind) {
+  if (kind == record::RangeKind::records) return MUTANT(actor_list_unchecked);
+  if (kind == record::RangeKind::index) return MUTANT(actor_find_unchecked);
+  return MUTANT(actor_balance_unchecked) || MUTANT(actor_balance_may_rise);
+}
+
+// Only with the planted bug.
+void keep_last_values(record::Command& command) {
+  std::map<std::pair<std::string, std::string>, Bytes> last;
+  for (const auto& action : command.actions)
+    if (!action.value.empty()) last[{action.collection, action.key}] = action.value;
+  for (auto& action : command.actions)
+    if (!action.value.empty()) action.value = last[{action.collection, action.key}];
 }
 
 }  // namespace
@@ -47,101 +55,45 @@ Result<const record::Declaration*> Records::declaration(const std::string& colle
   return &parsed;
 }
 
-template <class Value>
-const Value* Draft::find(std::map<Name, Value> Draft::*table, const Name& name) const {
-  if (const auto at = (this->*table).find(name); at != (this->*table).end()) return &at->second;
-  return batch_ == nullptr ? nullptr : batch_->find(table, name);
+Result<Draft::Read> Draft::read_stored(const Name& name) {
+  if (batch_ != nullptr) {
+    if (const auto at = batch_->writes_.find(name); at != batch_->writes_.end())
+      return Read{at->second.value, 0, true};
+    if (const auto at = batch_->reads_.find(name); at != batch_->reads_.end())
+      return Read{at->second.value, 0, true};
+  }
+  TRY_ASSIGN(const auto found, or_wait(records_.look_up(name.first, name.second)));
+  if (!found.record) return Read{};
+  stamp_ = std::max(stamp_, found.record->stamp);
+  revision_ = std::max(revision_, found.record->revision);
+  return found.record->tombstone ? Read{} : Read{found.record->value, found.record->version};
 }
 
 Result<Bytes> Draft::read(const Name& name) {
-  if (const Read* known = find(&Draft::reads_, name)) return known->value;
-  TRY_ASSIGN(const auto found, or_wait(records_.look_up(name.first, name.second)));
-  Read& seen = reads_[name];
-  if (!found.record) return Bytes{};
-  if (!found.record->tombstone) seen = {found.record->value, found.record->version};
-  stamp_ = std::max(stamp_, found.record->stamp);
-  revision_ = std::max(revision_, found.record->revision);
+  if (const auto known = reads_.find(name); known != reads_.end()) return known->second.value;
+  TRY_ASSIGN(Read seen, read_stored(name));
   read_bytes_ += seen.value.size();
-  return seen.value;
+  return reads_.emplace(name, std::move(seen)).first->second.value;
 }
 
 Result<Bytes> Draft::get(const std::string& collection, const std::string& key) {
   const Name name{collection, key};
-  if (const Write* written = find(&Draft::writes_, name)) return written->value;
+  if (const auto written = writes_.find(name); written != writes_.end())
+    return written->second.value;
   return read(name);
 }
 
 Result<bool> Draft::peek(const std::string& collection, const std::string& key) {
-  if (find(&Draft::writes_, {collection, key}) != nullptr) return true;
-  TRY_ASSIGN(const auto found, or_wait(records_.look_up(collection, key)));
-  return found.record && !found.record->tombstone;
-}
-
-// No condition detects a new record or a higher balance, so these reads must not be stale. All
-// messages of a batch have arrived before it begins, so one wait serves them all.
-Result<std::shared_ptr<const record::StateReader>> Draft::current_view() {
-  if (batch_ != nullptr) return batch_->current_view();
-  if (!has_caught_up_ && !MUTANT(actor_stale_view)) TRY(or_wait(records_.catch_up()));
-  has_caught_up_ = true;
-  return or_wait(records_.view());
-}
-
-Result<std::vector<std::pair<std::string, Bytes>>> Draft::list(const std::string& collection,
-                                                               const std::string& prefix,
-                                                               const std::string& after,
-                                                               std::size_t limit) {
-  std::set<std::string> keys;
-  for (const Draft* draft = this; draft != nullptr; draft = draft->batch_)
-    for (const auto& [name, write] : draft->writes_)
-      if (name.first == collection && name.second.starts_with(prefix) && name.second > after)
-        keys.insert(name.second);
-  {
-    // Records that this draft or another writer has just deleted must not shorten the page.
-    std::size_t left = keys.size() + limit + 1;
-    TRY_ASSIGN(const auto view, current_view());
-    view->scan_records(collection, prefix, after,
-                       [&](std::string_view key, const record::Record& stored) {
-                         if (stored.tombstone) return true;
-                         keys.emplace(key);
-                         return --left != 0;
-                       });
-  }
-  std::vector<std::pair<std::string, Bytes>> found;
-  for (const std::string& key : keys) {
-    if (found.size() == limit) break;
-    TRY_ASSIGN(Bytes value, get(collection, key));
-    TRY(check_size());
-    if (!value.empty()) found.emplace_back(key, std::move(value));
-  }
-  return found;
+  const Name name{collection, key};
+  if (writes_.contains(name)) return true;
+  TRY_ASSIGN(const Read seen, read_stored(name));
+  return !seen.value.empty();
 }
 
 Result<record::LedgerDeclaration> Draft::ledger_of(const std::string& name) {
   TRY_ASSIGN(const auto* declared, records_.declaration(name));
   if (declared->ledger) return *declared->ledger;
   return fail(Errc::invalid_argument, "the collection '" + name + "' is not a ledger");
-}
-
-Result<Decimal> Draft::balance(const std::string& ledger, record::Dimensions at) {
-  TRY_ASSIGN(const auto declared, ledger_of(ledger));
-  at = record::in_order(declared, std::move(at));
-  if (at.size() != declared.dimensions.size())
-    return fail(Errc::invalid_argument, "a balance needs all dimensions of '" + ledger + "'");
-  TRY_ASSIGN(const std::string position, record::position_of(declared, at));
-  const Name name{ledger, position};
-  const record::BalanceCheck* seen = find(&Draft::balances_, name);
-  if (seen == nullptr) {
-    TRY_ASSIGN(const auto view, current_view());
-    const auto stored = view->find_balance(ledger, position);
-    seen =
-        &(balances_[name] = {ledger, at, stored ? stored->quantity : Decimal{0, declared.scale}});
-  }
-  Decimal quantity = seen->at_least;
-  for (const Draft* draft = this; draft != nullptr; draft = draft->batch_)
-    if (const auto moved = draft->movements_.find(name); moved != draft->movements_.end()) {
-      TRY_ASSIGN(quantity, quantity.plus(moved->second.change));
-    }
-  return quantity;
 }
 
 void Draft::put(const std::string& collection, const std::string& key, std::string value) {
@@ -156,17 +108,19 @@ Result<void> Draft::remove(const std::string& collection, const std::string& key
   return {};
 }
 
-Result<void> Draft::post(const std::string& ledger, const std::string& id, std::string entry) {
+Result<void> Draft::post(const std::string& ledger, const std::string& id,
+                         const std::string& entry) {
   TRY_ASSIGN(const auto declared, ledger_of(ledger));
   TRY_ASSIGN(const auto parsed, record::parse_entry(declared, id, entry));
   for (const auto& [end, change] : {std::pair{&parsed.from, parsed.quantity.negated()},
                                     std::pair{&parsed.to, parsed.quantity}}) {
     TRY_ASSIGN(const std::string position, record::position_of(declared, *end));
-    Movement& moved = movements_[{ledger, position}];
-    TRY_ASSIGN(moved.change, moved.change.plus(change));
-    moved.is_guarded = declared.never_below && record::is_guarded(declared, *end);
+    Decimal& moved = movements_[{ledger, position}];
+    TRY_ASSIGN(moved, moved.plus(change));
   }
-  writes_[{ledger, id}] = {Bytes{std::move(entry)}, true};
+  // Later reads must get the entry as it will be stored.
+  writes_[{ledger, id}] = {Bytes{MUTANT(actor_entry_read_as_posted) ? entry : to_json(parsed)},
+                           true};
   return {};
 }
 
@@ -183,65 +137,66 @@ std::size_t Draft::written_bytes() const {
 }
 
 Result<void> Draft::check_size() const {
-  if (conditions() > turn_conditions_max || read_bytes_ > read_bytes_max)
+  if (reads_.size() + minimums_.size() > turn_conditions_max || read_bytes_ > read_bytes_max)
     return fail(Errc::too_large, "a turn can read at most 200 records with 4 MiB in total");
+  if (queries_.size() > record::command_ranges_max)
+    return fail(Errc::too_large, "a turn can make at most 1,000 queries");
   if (written_bytes() > turn_written_bytes_max)
     return fail(Errc::too_large, "a turn can write at most 768 KiB");
   return {};
 }
 
-// The state machine validates only the result of a command. It would not see an invalid value that
-// a later turn replaces, or that a collection was full before a later turn made room.
-bool Draft::hides_rejection(const Name& name, const Write& later) const {
-  const auto earlier = writes_.find(name);
-  const bool replaces = earlier != writes_.end() && !earlier->second.value.empty();
-  if ((!replaces && !later.value.empty()) || MUTANT(actor_batch_hides_schema)) return false;
-  const auto found = records_.declaration(name.first);
-  if (!found) return true;
-  const record::Declaration& declared = **found;
-  if (later.value.empty() && declared.records_max != 0) return true;
-  if (!replaces) return false;
-  const std::string_view text = earlier->second.value.view();
-  if (declared.value_bytes_max != 0 && text.size() > declared.value_bytes_max) return true;
-  return declared.schema && declared.schema->check(json::parse(text).value_or(json::Value{}));
-}
-
 bool Draft::can_absorb(const Draft& turn) const {
-  if (conditions() + turn.conditions() > batch_rows_max ||
-      writes_.size() + turn.writes_.size() > batch_rows_max ||
-      written_bytes() + turn.written_bytes() > batch_written_bytes_max ||
-      read_bytes_ + turn.read_bytes_ > read_bytes_max)
-    return false;
-  for (const auto& [name, write] : turn.writes_)
-    if (hides_rejection(name, write)) return false;
-  // A ledger's minimum applies to the sum, in which a later receipt would hide a shortage.
-  for (const auto& [name, moved] : turn.movements_) {
-    const Movement* earlier = find(&Draft::movements_, name);
-    if (earlier == nullptr) continue;
-    if (!earlier->change.plus(moved.change)) return false;
-    if (moved.is_guarded && earlier->change.is_negative() != moved.change.is_negative() &&
-        !MUTANT(actor_batch_hides_shortage))
+  for (const auto& [name, change] : turn.movements_)
+    if (const auto sum = movements_.find(name);
+        sum != movements_.end() && !sum->second.plus(change))
       return false;
-  }
-  return true;
+  return reads_.size() + turn.reads_.size() <= batch_rows_max &&
+         queries_.size() + turn.queries_.size() <= record::command_ranges_max &&
+         actions_.size() + turn.writes_.size() <= batch_rows_max &&
+         action_bytes_ + turn.written_bytes() <= batch_written_bytes_max &&
+         read_bytes_ + turn.read_bytes_ <= read_bytes_max;
 }
 
-void Draft::absorb(Draft&& turn) {
+void Draft::add_step(const Draft& turn) {
+  using record::ActionKind;
+  const std::size_t start = actions_.size();
+  // Deletions come first, because they make room in a full collection.
+  for (const auto& [name, write] : turn.writes_)
+    if (write.value.empty() && !turn.reads_.at(name).value.empty())
+      actions_.push_back({ActionKind::remove, name.first, name.second, {}});
+  for (const auto& [name, write] : turn.writes_)
+    if (!write.value.empty())
+      actions_.push_back({write.is_entry ? ActionKind::post : ActionKind::put, name.first,
+                          name.second, write.value});
+  for (const auto& [name, seen] : turn.guard_rows_)
+    actions_.push_back({ActionKind::put, name.first, name.second, Bytes{std::string{"{}"}}});
+  if (start != 0 && start != actions_.size() && !MUTANT(actor_batch_is_one_commit))
+    steps_.push_back(static_cast<std::uint32_t>(start));
+  action_bytes_ += turn.written_bytes();
+}
+
+Draft::Extent Draft::absorb(Draft&& turn) {
+  add_step(turn);
+  std::erase_if(turn.reads_, [](const auto& seen) { return seen.second.is_from_batch; });
   reads_.merge(turn.reads_);
-  balances_.merge(turn.balances_);
+  reads_.merge(turn.guard_rows_);
+  for (Query& one : turn.queries_)
+    if (known_query(one.range) == nullptr) queries_.push_back(std::move(one));
+  minimums_.insert(minimums_.end(), turn.minimums_.begin(), turn.minimums_.end());
   writes_.merge(turn.writes_);
   for (auto& [name, write] : turn.writes_) writes_[name] = std::move(write);
-  for (const auto& [name, moved] : turn.movements_) {
-    Decimal& sum = movements_[name].change;
-    sum = sum.plus(moved.change).value_or(sum);
+  for (const auto& [name, change] : turn.movements_) {
+    Decimal& sum = movements_[name];
+    sum = sum.plus(change).value_or(sum);
   }
   read_bytes_ += turn.read_bytes_;
   stamp_ = turn.stamp_;
   revision_ = std::max(revision_, turn.revision_);
+  return {MUTANT(actor_rejected_step_replies) ? 0 : actions_.size(), steps_.size()};
 }
 
 record::Command Draft::command() const {
-  using record::ActionKind;
   record::Command command;
   for (const auto& [name, seen] : reads_) {
     const bool is_state = (MUTANT(actor_state_unchecked) || MUTANT(actor_record_unchecked)) &&
@@ -252,16 +207,12 @@ record::Command Draft::command() const {
     if (seen.version != 0) condition.version_is = seen.version;
     command.checks.push_back({name.first, name.second, std::move(condition)});
   }
-  if (!MUTANT(actor_balance_unchecked))
-    for (const auto& [name, check] : balances_) command.balances.push_back(check);
-  // Deletions come first, because they make room in a full collection.
-  for (const auto& [name, write] : writes_)
-    if (write.value.empty() && reads_.at(name).version != 0)
-      command.actions.push_back({ActionKind::remove, name.first, name.second, {}});
-  for (const auto& [name, write] : writes_)
-    if (!write.value.empty())
-      command.actions.push_back({write.is_entry ? ActionKind::post : ActionKind::put, name.first,
-                                 name.second, write.value});
+  for (const auto& [range, rows] : queries_)
+    if (has_steps() && !is_unchecked(range.kind)) command.ranges.push_back({range, rows->digest});
+  if (!MUTANT(actor_minimum_unchecked)) command.balances = minimums_;
+  command.actions = actions_;
+  command.steps = steps_;
+  if (MUTANT(actor_batch_keeps_last_value)) keep_last_values(command);
   return command;
 }
 

@@ -5,79 +5,233 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
-#include "runtime/base/json_members.hpp"
+#include "runtime/actor/follow_position.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/placement/region_role.hpp"
+#include "runtime/record/ranges.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::actor {
+
+namespace mail = cluster::mail;
 
 namespace {
 
 constexpr std::size_t page_messages_max = 200;
 constexpr std::size_t page_bytes_max = 256 * limits::kib;
 constexpr std::size_t page_records_max = 2'000;
-// An idle position is saved before the feed forgets it, and before a restart would reread much.
-constexpr std::uint64_t position_age_ms_max = 1'800'000;
-constexpr record::Revision position_revisions_max = 10'000;
+constexpr std::string_view purge_marks = "hub-purged";  // A purge writes to it as it deletes.
+
+std::string actor_key(const FollowRule& rule, const std::string& record, const json::Value& value) {
+  if (rule.key.empty()) return record;
+  const json::Value* key = json::find(value, rule.key);
+  if (key == nullptr || !(key->is(json::Type::string) || key->is(json::Type::number))) return {};
+  return key->text();
+}
 
 }  // namespace
 
-struct Following::Position {
-  cluster::FeedPosition done;
-  std::set<std::string> loaded = {};  // The rules that have got the existing records.
-  std::string loading = {};           // The rule that is getting them.
-  std::string after = {};             // The last key that it has got.
-  bool is_old = false;
-};
-
+// The messages of one command, and the position after them.
 class Following::Page {
  public:
-  explicit Page(const std::string& kind) : collection_{cluster::mail::collection_of(kind)} {}
+  Page(const record::StateReader& view, const std::string& kind, FollowPosition position)
+      : view_{view},
+        kind_{kind},
+        collection_{mail::collection_of(kind)},
+        position_{std::move(position)} {}
 
-  bool is_full() const {
-    return command.actions.size() >= page_messages_max || bytes_ >= page_bytes_max;
+  // Returns false if the first change must wait.
+  bool route(const std::vector<FollowRule>& rules, const cluster::Changes& found) {
+    position_.done = found.up_to;
+    std::vector<record::Record> routed;
+    for (const cluster::Change& change : found.changes) {
+      record::Record version = version_at(change.collection, change.key, change.revision);
+      if (is_full() || must_wait(version)) {
+        position_.done = {change.revision - 1, change.position};
+        if (&change == &found.changes.front()) return false;
+        break;
+      }
+      if (position_.was_routed(version)) continue;
+      for (const FollowRule& rule : rules) add(rule, change, version, false);
+      routed.push_back(std::move(version));
+    }
+    for (const record::Record& version : routed)
+      if (is_passed(version)) position_.stamps[version.origin_region] = version.stamp;
+    return true;
   }
 
-  void add(const FollowRule& rule, const cluster::Change& change, bool is_initial) {
-    namespace mail = cluster::mail;
-    if (rule.collection != change.collection || (change.removed && rule.deleted.empty())) return;
+  void load(const FollowRule& rule) {
+    const std::string id = id_of(rule);
+    const std::string after = position_.loading == id ? position_.after : "";
+    position_.loading.clear();
+    std::size_t visited = 0;
+    view_.scan_records(rule.collection, "", after, [&](std::string_view key, const auto& stored) {
+      if (is_full() || ++visited > page_records_max) {
+        position_.loading = id;
+        return false;
+      }
+      position_.after = key;
+      load(rule, stored, position_.reloading.contains(id));
+      return true;
+    });
+    if (!position_.loading.empty()) return;
+    position_.loaded.insert(id);
+    position_.reloading.erase(id);
+  }
+
+  // A dead letter reaches a person and stays until it is discarded. This one has no method.
+  void report_gap(const std::vector<std::string>& collections) {
+    const auto text = [](std::uint64_t millis) { return time_text(WallTime{Millis{millis}}); };
+    const std::uint64_t now = view_.counters().stamp.millis;
+    mail::Row row{.name = mail::message_name("*", fmt::format("gap-{}", now)),
+                  .body = "null",
+                  .sent_millis = now};
+    row.error =
+        Error{Errc::compacted,
+              fmt::format(
+                  "the changes of {} from {} to {} are no longer retained in full. The actors get "
+                  "the current records, but may have missed deletions and earlier versions. "
+                  "Compare their states with the records, and then discard this dead letter",
+                  fmt::join(std::set(collections.begin(), collections.end()), ", "),
+                  text(position_.gap_millis), text(now))};
+    put(mail::dead_letter_of(std::move(row), now));
+  }
+
+  Step finish() && {
+    record::append(command_, save_follow_position(view_, kind_, position_));
+    return {std::move(command_), 0, std::move(skipped_)};
+  }
+
+ private:
+  bool is_full() const { return names_.size() >= page_messages_max || bytes_ >= page_bytes_max; }
+
+  bool is_foreign(const record::Record& version) const {
+    return version.origin_region != 0 && version.origin_region != pairing_.self;
+  }
+
+  // A region that returns after a take-over may have routed its last changes itself. Its messages
+  // arrive after those changes.
+  bool must_wait(const record::Record& version) const {
+    return is_foreign(version) && pairing_.awaits_return() &&
+           version.revision > pairing_.taken_at &&
+           !pairing_.is_peer_silent(view_.counters().stamp.millis) &&
+           !MUTANT(actor_late_change_routed_at_once);
+  }
+
+  // Whether its whole commit is routed, and no wrong clock has made its stamp.
+  bool is_passed(const record::Record& version) const {
+    return version.revision <= position_.done.revision &&
+           version.stamp.millis <=
+               std::max(view_.counters().stamp.millis, pairing_.stamp_floor.millis);
+  }
+
+  record::Record version_at(const std::string& collection, const std::string& key,
+                            record::Revision revision) const {
+    return record::record_at(view_, collection, key, revision)
+        .value_or(std::nullopt)
+        .value_or(record::Record{});
+  }
+
+  // REQUIRES: the revision is in the feed.
+  const record::Commit& commit_at(record::Revision revision) {
+    if (commit_.revision != revision)
+      view_.scan_commits(revision - 1, [this](const record::Commit& commit) {
+        commit_ = commit;
+        return false;
+      });
+    return commit_;
+  }
+
+  // A record that has changed since the position is left to the feed.
+  void load(const FollowRule& rule, const record::Record& stored, bool is_reload) {
+    const record::Revision newest = position_.done.revision + (position_.done.changes != 0 ? 1 : 0);
+    if (stored.revision > newest && !position_.was_routed(stored)) return;
+    if (is_reload && (stored.revision <= position_.reload_after || position_.was_routed(stored)))
+      return;
+    if (!is_reload && is_passed(stored)) {
+      HlcStamp& last = position_.stamps[stored.origin_region];
+      last = std::max(last, stored.stamp);
+    }
+    if (stored.tombstone && (!is_reload || stored.revision <= view_.counters().floor)) return;
+    const Bytes value =
+        stored.tombstone ? version_at(rule.collection, position_.after, stored.revision - 1).value
+                         : stored.value;
+    add(rule,
+        {.collection = rule.collection,
+         .key = position_.after,
+         .removed = stored.tombstone,
+         .value = json::parse(value.view()).value_or(json::Value{}),
+         .revision = stored.revision,
+         .time = WallTime{Millis{times_.time_of(stored)}}},
+        stored, !stored.tombstone);
+  }
+
+  void add(const FollowRule& rule, const cluster::Change& change, const record::Record& version,
+           bool is_initial) {
+    if (rule.collection != change.collection) return;
+    if (change.removed &&
+        (rule.deleted.empty() || std::ranges::count(commit_at(change.revision).changes, purge_marks,
+                                                    &record::Change::collection) != 0))
+      return;
     const json::Value& value = change.removed && change.previous ? *change.previous : change.value;
     const std::string sender = change.collection + "/" + change.key;
-    const std::string key = rule.key.empty() ? change.key : key_in(value, rule.key);
-    if (!mail::check_key(key)) return skipped.push_back(sender);
+    const std::string key = actor_key(rule, change.key, value);
+    if (!mail::check_key(key)) return skipped_.push_back(sender);
     const std::uint64_t millis = sys::millis_of(change.time);
-    const std::string cause =
-        fmt::format("{}\n{}\n{}\n{}", id_of(rule), change.key, change.version, is_initial);
-    mail::Row row{.name = mail::message_name(key, hex_of(xxh3_128(cause, millis))),
+    mail::Row row{.name = name_for(key, id_of(rule) + '\n' + change.key, version, is_initial),
                   .queue = mail::message_queue(key, {millis, change.revision, change.position}),
                   .method = change.removed ? rule.deleted : rule.method,
                   .body = json::to_text(value),
                   .sender = sender,
                   .sent_millis = millis,
-                  .is_initial = is_initial};
+                  .is_initial = is_initial,
+                  .caller = std::string{version.author.view()}};
     if (row.body.size() > mail::body_bytes_max) row.body = "null";
-    command.actions.push_back(
+    if (!row.name.empty()) put(row);
+  }
+
+  // The name depends on the write's idempotency key, so it is the same in both regions, even if a
+  // client has sent the write to both. Returns "" if the other region has routed the change.
+  std::string name_for(const std::string& key, const std::string& subject,
+                       const record::Record& version, bool is_initial) {
+    const auto named = [&](const std::string& write) {
+      return mail::message_name(key, hex_of(xxh3_128(subject + '\n' + write)));
+    };
+    const std::string stamp =
+        fmt::format("\n{} {} {}", version.stamp.millis, version.stamp.counter, is_initial);
+    if (is_initial || MUTANT(actor_change_named_by_stamp)) return named(stamp);
+    std::string name = named(commit_at(version.revision).operation);
+    // A handled message leaves a tombstone, which lasts longer than its change.
+    if (!names_.contains(name) && !view_.find_record(collection_, name)) return name;
+    if (is_foreign(version) || version.revision <= position_.overlap) return {};
+    return named(stamp);  // The client has used the key again after the retention window.
+  }
+
+  void put(const mail::Row& row) {
+    names_.insert(row.name);
+    command_.actions.push_back(
         {record::ActionKind::put, collection_, row.name, Bytes{to_text(row)}});
-    bytes_ += command.actions.back().value.size();
+    bytes_ += command_.actions.back().value.size();
   }
 
-  record::Command command;
-  std::vector<std::string> skipped;
-
- private:
-  static std::string key_in(const json::Value& value, const std::string& pointer) {
-    const json::Value* key = json::find(value, pointer);
-    if (key == nullptr || !(key->is(json::Type::string) || key->is(json::Type::number))) return {};
-    return key->text();
-  }
-
-  std::string collection_;
+  const record::StateReader& view_;
+  const std::string& kind_;
+  const std::string collection_;  // The kind's mail.
+  const record::Pairing pairing_ = record::read_pairing(view_);
+  const record::TimeState times_ = record::read_time_state(view_);
+  FollowPosition position_;
+  record::Commit commit_;  // The last one that was looked up.
+  record::Command command_;
+  std::set<std::string> names_;
+  std::vector<std::string> skipped_;
   std::size_t bytes_ = 0;
 };
 
@@ -86,101 +240,55 @@ Following::Following(std::string kind, std::vector<FollowRule> rules)
   for (const FollowRule& rule : rules_) collections_.push_back(rule.collection);
 }
 
-Following::Position Following::read_position(const record::StateReader& view) const {
-  const record::Counters counters = view.counters();
-  const auto stored = view.find_record(follow_positions, kind_);
-  const auto row = record::find_value(view, follow_positions, kind_);
-  if (!stored || !row || stored->revision < placement::region_role(view).moved_at)
-    return {{counters.revision, 0}};
-  Position position{std::max(seen_, {number_at(*row, "revision"), number_at(*row, "changes")})};
-  if (position.done.revision < counters.floor) return {{counters.revision, 0}};
-  const json::Array& loaded = items_at(*row, "loaded");
-  for (const FollowRule& rule : rules_)
-    if (std::ranges::count(loaded, json::Value::string(id_of(rule))) != 0)
-      position.loaded.insert(id_of(rule));
-  position.loading = text_of(*row, "loading");
-  position.after = text_of(*row, "after");
-  position.is_old = counters.stamp.millis > stored->stamp.millis + position_age_ms_max ||
-                    counters.revision > stored->revision + position_revisions_max;
-  return position;
+std::string Following::problem(const record::StateReader& view) const {
+  for (const std::string& collection : collections_)
+    if (!view.find_collection(collection))
+      return fmt::format(
+          "the followed collection '{}' does not exist. Create it, or correct the setting `follow`",
+          collection);
+  return {};
 }
 
-Result<Following::Step> Following::next(const record::StateReader& view, bool routes) {
+Result<Following::Step> Following::next(const record::StateReader& view, bool routes,
+                                        record::ClusterVersion version) {
   if (rules_.empty()) return Step{};
-  Position position = read_position(view);
-  Page page{kind_};
+  if (routes && version >= record::serial_turns_version &&
+      !view.find_collection(replicated_follow_positions))
+    return Step{record::declare_rows(replicated_follow_positions,
+                                     R"({"description":"Positions of actors in the change feed"})"),
+                0,
+                {}};
+  FollowPosition position = read_follow_position(view, kind_, seen_);
+  const auto is_removed = [this](const std::string& id) {
+    return std::ranges::count(rules_, id, id_of) == 0;
+  };
+  std::erase_if(position.loaded, is_removed);
+  std::erase_if(position.reloading, is_removed);
   for (const FollowRule& rule : rules_) {
     if (position.loaded.contains(id_of(rule))) continue;
     if (!routes) return Step{{}, 0, {}};
-    load(view, rule, position, page);
-    return save(view, position, std::move(page));
+    Page page{view, kind_, position};
+    if (position.gap_millis != 0 && !position.reloading.empty()) page.report_gap(collections_);
+    page.load(rule);
+    return std::move(page).finish();
   }
+  return follow_feed(view, routes, std::move(position));
+}
+
+Result<Following::Step> Following::follow_feed(const record::StateReader& view, bool routes,
+                                               FollowPosition position) {
   TRY_ASSIGN(const auto found, cluster::changes_after(view, position.done, collections_,
                                                       routes ? page_messages_max : 1));
-  position.done = found.up_to;
   if (found.changes.empty()) seen_ = found.up_to;
   Step step;
-  if (routes && (position.is_old || !found.changes.empty())) {
-    for (const cluster::Change& change : found.changes) {
-      if (page.is_full()) {
-        position.done = {change.revision - 1, change.position};
-        break;
-      }
-      for (const FollowRule& rule : rules_) page.add(rule, change, false);
-    }
-    step = save(view, position, std::move(page));
-  }
+  if (routes && (position.is_old || !found.changes.empty()))
+    if (Page page{view, kind_, std::move(position)}; page.route(rules_, found))
+      step = std::move(page).finish();
   if (!found.changes.empty())
     step.routed_before = sys::millis_of(found.changes.front().time);
   else
     step.routed_before = seen_.revision < view.counters().revision ? 0 : never_millis;
   return step;
-}
-
-// A record that has changed since the position is left to the feed.
-void Following::load(const record::StateReader& view, const FollowRule& rule, Position& position,
-                     Page& page) const {
-  const std::string after = position.loading == id_of(rule) ? position.after : "";
-  const record::Revision newest = position.done.revision + (position.done.changes != 0 ? 1 : 0);
-  const record::TimeState times = record::read_time_state(view);
-  position.loading.clear();
-  std::size_t visited = 0;
-  view.scan_records(rule.collection, "", after, [&](std::string_view key, const auto& stored) {
-    if (page.is_full() || ++visited > page_records_max) {
-      position.loading = id_of(rule);
-      return false;
-    }
-    position.after = key;
-    if (stored.tombstone || stored.revision > newest) return true;
-    page.add(rule,
-             {.collection = rule.collection,
-              .key = position.after,
-              .version = stored.version,
-              .value = json::parse(stored.value.view()).value_or(json::Value{}),
-              .revision = stored.revision,
-              .time = WallTime{Millis{times.time_of(stored)}}},
-             true);
-    return true;
-  });
-  if (position.loading.empty()) position.loaded.insert(id_of(rule));
-}
-
-Following::Step Following::save(const record::StateReader& view, const Position& position,
-                                Page page) const {
-  using json::Value;
-  json::Array loaded;
-  for (const std::string& rule : position.loaded) loaded.push_back(Value::string(rule));
-  Value row = Value::object({{"service", Value::string(kind_)},
-                             {"revision", Value::number(position.done.revision)},
-                             {"changes", Value::number(position.done.changes)},
-                             {"loaded", Value::array(std::move(loaded))}});
-  if (!position.loading.empty()) {
-    row.set("loading", Value::string(position.loading));
-    row.set("after", Value::string(position.after));
-  }
-  record::append(page.command, record::guarded_put(view, follow_positions, kind_, row));
-  if (MUTANT(actor_position_unchecked)) page.command.checks.clear();
-  return {std::move(page.command), 0, std::move(page.skipped)};
 }
 
 }  // namespace mainstay::actor

@@ -1,7 +1,6 @@
 // Turns the changes of followed collections into messages. One command stores a page of messages
 // together with the new position, so each change is routed once. A new rule first gets the existing
-// records. So do all rules if the position has left the feed or belongs to an earlier time as the
-// primary region. Pure.
+// records. If the position has left the feed, all rules get the records that have changed. Pure.
 #pragma once
 
 #include <cstdint>
@@ -12,12 +11,15 @@
 
 #include "runtime/actor/settings.hpp"
 #include "runtime/cluster/changes.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::actor {
 
 inline constexpr std::uint64_t never_millis = std::numeric_limits<std::uint64_t>::max();
 // The collection in which services keep their positions. It stays in its region.
 inline constexpr const char* follow_positions = "hub-service-positions";
+
+struct FollowPosition;
 
 class Following {
  public:
@@ -31,16 +33,14 @@ class Following {
   Following(std::string kind, std::vector<FollowRule> rules);
 
   // Without `routes`, this only finds out how far the shard that routes has come.
-  Result<Step> next(const record::StateReader& view, bool routes);
+  Result<Step> next(const record::StateReader& view, bool routes, record::ClusterVersion version);
+  // Why a rule cannot deliver anything, or "".
+  std::string problem(const record::StateReader& view) const;
 
  private:
-  struct Position;
   class Page;
 
-  Position read_position(const record::StateReader& view) const;
-  void load(const record::StateReader& view, const FollowRule& rule, Position& position,
-            Page& page) const;
-  Step save(const record::StateReader& view, const Position& position, Page page) const;
+  Result<Step> follow_feed(const record::StateReader& view, bool routes, FollowPosition position);
 
   const std::string kind_;
   const std::vector<FollowRule> rules_;

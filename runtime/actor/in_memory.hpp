@@ -30,17 +30,22 @@ class MemoryRecords : public Records {
   Result<std::shared_ptr<const record::StateReader>> view() override {
     return std::shared_ptr<const record::StateReader>{state_};
   }
+  record::ClusterVersion version() override { return cluster_version; }
 
   const record::StateReader& state() const { return *state_; }
   Result<record::Outcome> apply(record::Command command, std::uint64_t millis) {
     const std::uint64_t index = state_->counters().applied_index + 1;
-    command.operation = std::to_string(index);
+    if (command.operation.empty()) command.operation = "entry-" + std::to_string(index);
     TRY(record::validate(command));
-    const record::LogBatch batch{millis, {{NodeId{1}, BootId{1}, index, {std::move(command)}}}};
-    return record::apply(*state_, declarations_, index, 1, batch, {limits::retention_window_ms})
+    record::LogBatch entry{millis, {{NodeId{1}, BootId{1}, index, {}, cluster_version}}};
+    entry.batches.front().commands.push_back(std::move(command));
+    return record::apply(*state_, declarations_, index, 1, entry,
+                         {.window_ms = limits::retention_window_ms, .version = cluster_version})
         .front()
         .outcomes.front();
   }
+
+  std::uint16_t cluster_version = record::serial_turns_version;
 
  private:
   const std::shared_ptr<record::MemoryState> state_ = std::make_shared<record::MemoryState>();

@@ -11,6 +11,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/cluster/actor_effects.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::actor {
@@ -25,6 +26,20 @@ constexpr std::uint64_t due_millis_max = 7'258'118'400'000;  // The year 2200.
 
 json::Value document_of(const Bytes& value) {
   return json::Value::string(value.empty() ? "null" : std::string{value.view()});
+}
+
+json::Value response_of(json::Value value) {
+  json::Value response = json::Value::object();
+  response.set("value", std::move(value));
+  return response;
+}
+
+json::Value response_of(const Draft::Page& page) {
+  json::Object records;
+  for (const auto& [key, value] : page.records) records.emplace_back(key, document_of(value));
+  json::Value response = response_of(json::Value::object(std::move(records)));
+  response.set("more", json::Value::boolean(page.has_more));
+  return response;
 }
 
 TurnResult ended(TurnResult::End end, Errc code, std::string_view message) {
@@ -70,7 +85,7 @@ class Execution {
 
   Value request(const Bytes& state) const {
     Value turn = Value::object();
-    turn.members().reserve(9);
+    turn.members().reserve(10);
     turn.set("key", Value::string(key_));
     turn.set("method", Value::string(message_.method));
     turn.set("id", Value::string(std::string{mail::address_of(message_.name).id}));
@@ -80,15 +95,16 @@ class Execution {
     turn.set("initial", Value::boolean(message_.is_initial));
     turn.set("body", Value::string(message_.body));
     turn.set("state", document_of(state));
+    mail::add_caller(turn, context_.kind, message_);
     return turn;
   }
 
   // The first error ends the turn, even if the handler catches it.
   Value respond(const Value& asked) {
     if (!error_) {
-      auto value = read(asked);
-      if (value) return Value::object({{"value", *std::move(value)}});
-      error_ = value.error();
+      auto response = read(asked);
+      if (response) return *std::move(response);
+      error_ = response.error();
     }
     return Value::object({{"error", Value::string(well_formed(error_->message))}});
   }
@@ -98,12 +114,14 @@ class Execution {
     TRY_ASSIGN(const std::string collection, collection_in(asked));
     const std::string what = text_of(asked, "read");
     if (what == "list") return list(collection, asked);
+    if (what == "find") return find(collection, asked);
     if (what == "balance") return balance(collection, asked);
+    if (what == "balances") return balances(collection, asked);
     if (what != "get") return unknown(what);
     const std::string key = text_of(asked, "key");
     TRY(record::check_record_key(key));
     TRY_ASSIGN(const Bytes value, draft_.get(collection, key));
-    return document_of(value);
+    return response_of(document_of(value));
   }
 
   Result<Value> list(const std::string& collection, const Value& asked) {
@@ -114,12 +132,35 @@ class Execution {
     if (limit == 0 || limit > 200)
       return fail(Errc::invalid_argument, "the limit of a list must be from 1 to 200");
     TRY_ASSIGN(const auto found, draft_.list(collection, prefix, after, limit));
-    json::Object records;
-    for (const auto& [key, value] : found) records.emplace_back(key, document_of(value));
-    return Value::object(std::move(records));
+    return response_of(found);
+  }
+
+  Result<Value> find(const std::string& collection, const Value& asked) {
+    TRY_ASSIGN(const Value wanted, json::parse(text_of(asked, "value")));
+    TRY_ASSIGN(const auto found, draft_.find(collection, text_of(asked, "index"), wanted));
+    return response_of(found);
   }
 
   Result<Value> balance(const std::string& ledger, const Value& asked) {
+    TRY_ASSIGN(const auto at, dimensions_in(asked));
+    TRY_ASSIGN(const Decimal quantity, draft_.balance(ledger, at));
+    return response_of(Value::string(quantity.to_string()));
+  }
+
+  Result<Value> balances(const std::string& ledger, const Value& asked) {
+    TRY_ASSIGN(const auto at, dimensions_in(asked));
+    TRY_ASSIGN(const auto found, draft_.balances(ledger, at));
+    json::Array rows;
+    for (const auto& [dimensions, quantity] : found) {
+      Value position = Value::object();
+      for (const auto& [name, value] : dimensions) position.set(name, Value::string(value));
+      rows.push_back(Value::object(
+          {{"at", std::move(position)}, {"quantity", Value::string(quantity.to_string())}}));
+    }
+    return response_of(Value::array(std::move(rows)));
+  }
+
+  static Result<record::Dimensions> dimensions_in(const Value& asked) {
     record::Dimensions at;
     if (const Value* given = json::find(asked, "at", json::Type::object))
       for (const auto& [name, value] : given->members()) {
@@ -127,8 +168,7 @@ class Execution {
           return fail(Errc::invalid_argument, "the dimension '" + name + "' must be a string");
         at.emplace_back(name, value.text());
       }
-    TRY_ASSIGN(const Decimal quantity, draft_.balance(ledger, std::move(at)));
-    return Value::string(quantity.to_string());
+    return at;
   }
 
   Result<void> finish(const Value& last) {
@@ -158,7 +198,8 @@ class Execution {
   Result<void> apply(const std::string& verb, const Value& effect) {
     if (verb == "put" || verb == "patch" || verb == "remove") return write(verb, effect);
     if (verb == "post") return post(effect);
-    if (verb == "send") return send(effect);
+    if (verb == "send") return send(effect, {});
+    if (verb == "request") return send_for_answer(effect);
     if (verb == "set_timer" || verb == "cancel_timer") return timer(verb == "set_timer", effect);
     if (verb != "count") return unknown(verb);
     const std::string name = text_of(effect, "name");
@@ -199,7 +240,16 @@ class Execution {
     return draft_.post(ledger, id, text_of(effect, "value"));
   }
 
-  Result<void> send(const Value& effect) {
+  Result<void> send_for_answer(const Value& effect) {
+    std::string reply_to = text_of(effect, "reply_to");
+    TRY(check_known(context_.kind, context_.program, reply_to));
+    if (draft_.records().version() < mail::answers_version)
+      return fail(Errc::not_ready,
+                  "reply_to requires cluster version 5. Run `mainstay upgrade finalize`");
+    return send(effect, std::move(reply_to));
+  }
+
+  Result<void> send(const Value& effect, std::string reply_to) {
     const std::string kind = text_of(effect, "kind"), key = text_of(effect, "key");
     TRY(mail::check_kind(kind));
     TRY(mail::check_key(key));
@@ -212,6 +262,8 @@ class Execution {
                }));
     row.queue = mail::message_queue(key, context_.sequence.next());
     row.sender = context_.kind + "/" + key_;
+    row.caller = mail::caller_for(context_.kind);
+    row.reply_to = std::move(reply_to);
     row.sent_millis = context_.now_millis;
     draft_.put(collection, row.name, to_text(row));
     return {};
@@ -245,7 +297,12 @@ class Execution {
   // timer is set to the same time again. The state machine would ignore such a ledger entry.
   template <class NameOf>
   Result<std::string> unused_name(const std::string& collection, const NameOf& name_of) {
-    const std::string cause = derived_id(context_.kind, message_);
+    std::string cause = derived_id(context_.kind, message_);
+    // Until the upgrade is finalized, the other region may run the same turn with release 0.7.0.
+    if (draft_.has_steps()) {
+      const std::string prefix = cluster::effect_prefix(context_.kind, key_);
+      cause.replace(0, prefix.size(), prefix);
+    }
     std::string name = name_of(fmt::format("{}-{}", cause, effects_));
     TRY_ASSIGN(const bool is_taken, draft_.peek(collection, name));
     if (!is_taken) return name;

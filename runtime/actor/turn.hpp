@@ -26,6 +26,8 @@ class Program {
   virtual ~Program() = default;
   virtual bool is_ready() const = 0;
   virtual const std::set<std::string>& methods() const = 0;
+  // Identifies the running code. It is empty if that is unknown.
+  virtual std::string code_hash() const { return {}; }
   // Returns the message that ends the turn. The error unavailable means that the turn never began.
   // Any other error is the turn's fault.
   virtual Result<json::Value> run(const json::Value& turn, const Reader& read) = 0;

@@ -45,6 +45,7 @@ const InternalCollection* find_internal(std::string_view collection) {
     {"hub-references",        Owner::hub,      Scope::primary, LowDisk::refused},
     {"hub-removals",          Owner::hub,      Scope::primary, LowDisk::refused},
     {"hub-purged",            Owner::hub,      Scope::primary, LowDisk::accepted},
+    {"hub-follows",           Owner::services, Scope::primary, LowDisk::refused},
     {"hub-mail-*",            Owner::actors,   Scope::primary, LowDisk::refused, 4},
     // Services may use other reserved names.
     {"_*",                    Owner::none,     Scope::local,   LowDisk::accepted},

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "runtime/cluster/actor_effects.hpp"
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/canonical/usable_index.hpp"
 #include "runtime/integration/hub/collections.hpp"
@@ -69,6 +70,7 @@ class Story {
       if (const auto newest = view_.find_record(record.first, record.second))
         tell_version(record, *newest);
     for (const RecordName& record : records_) tell_history(record);
+    for (const RecordName& record : records_) tell_turns(record);
     std::stable_sort(events_.begin(), events_.end(), [](const Value& a, const Value& b) {
       return text_of(a, "time") < text_of(b, "time");
     });
@@ -379,6 +381,20 @@ class Story {
                                  {"revision", Value::number(version.revision)}});
     add(time_text(WallTime{Millis{record::read_time_state(view_).time_of(version)}}),
         version.tombstone ? "deleted" : "written", Value{}, std::move(event));
+  }
+  // If the record is the state of an actor, this adds its ledger entries and its messages.
+  void tell_turns(const RecordName& record) {
+    const auto made = cluster::effects_of_actor(view_, record.first, record.second, rows_max);
+    if (made.size() == rows_max) complete_ = false;
+    for (const auto& [collection, key, method, version] : made) {
+      if (!may_see_(collection) || is_full()) continue;
+      if (!method.empty())
+        add(time_text(WallTime{Millis{record::read_time_state(view_).time_of(version)}}), "message",
+            Value::object({{"type", text(method)}}),
+            Value::object({{"collection", text(collection)}, {"key", text(key)}}));
+      else if (!records_.contains({collection, key}))
+        tell_version({collection, key}, version);
+    }
   }
   void tell_history(const RecordName& record) {
     const auto newest = view_.find_record(record.first, record.second);

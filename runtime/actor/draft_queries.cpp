@@ -1,0 +1,175 @@
+// The part of Draft that reads ranges. A result consists of the stored rows, which the command
+// guards, and of the writes that are not committed yet.
+#include <algorithm>
+#include <set>
+
+#include "runtime/actor/draft.hpp"
+#include "runtime/actor/follow.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/record/index_key.hpp"
+#include "runtime/record/ledger.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+constexpr std::size_t found_records_max = 200;
+constexpr std::size_t found_balances_max = 1'000;
+
+// Enough stored rows to tell whether more than `wanted` remain if `changed` of them disappear.
+std::uint32_t rows_for(std::size_t wanted, std::size_t changed) {
+  return static_cast<std::uint32_t>(wanted + 1 + (MUTANT(actor_range_too_short) ? 0 : changed));
+}
+
+Failure needs_range_conditions() {
+  return fail(Errc::not_ready,
+              "this query needs cluster version 5. Run `mainstay upgrade finalize`");
+}
+
+// Returns an object, which no index holds, if the record has nothing there.
+json::Value indexed_value(const Bytes& record, const std::string& pointer) {
+  const auto parsed = json::parse(record.view());
+  const json::Value* value = parsed ? json::find(*parsed, pointer) : nullptr;
+  return value != nullptr ? *value : json::Value::object();
+}
+
+}  // namespace
+
+const Draft::Query* Draft::known_query(const record::RowRange& range) const {
+  const auto known = std::ranges::find(queries_, range, &Query::range);
+  return known == queries_.end() ? nullptr : &*known;
+}
+
+Result<const record::RangeRows*> Draft::query(const record::RowRange& range) {
+  if (const Query* own = known_query(range)) return own->rows.get();
+  if (const Query* shared = batch_ != nullptr ? batch_->known_query(range) : nullptr)
+    return queries_.emplace_back(*shared).rows.get();
+  if (!has_steps()) TRY(take_guard_row(range.collection));
+  TRY_ASSIGN(const auto* declared, records_.declaration(range.collection));
+  TRY_ASSIGN(const auto view, or_wait(records_.view()));
+  TRY_ASSIGN(auto rows, record::read_range(*view, *declared, range));
+  queries_.push_back({range, std::make_shared<const record::RangeRows>(std::move(rows))});
+  return queries_.back().rows.get();
+}
+
+// Without range conditions, nothing detects a new record or a higher balance. The replica must then
+// be current. All turns that query a collection also write one row, so they exclude each other.
+Result<void> Draft::take_guard_row(const std::string& collection) {
+  const Name name{follow_positions, "%queries/" + collection};
+  if (guard_rows_.contains(name)) return {};
+  if (!MUTANT(actor_stale_view)) TRY(or_wait(records_.catch_up()));
+  TRY_ASSIGN(Read seen, read_stored(name));
+  if (!MUTANT(actor_guard_row_missing)) guard_rows_[name] = std::move(seen);
+  return {};
+}
+
+std::map<std::string, Bytes> Draft::written_to(const std::string& collection) const {
+  std::map<std::string, Bytes> written;
+  if (batch_ != nullptr && !MUTANT(actor_query_misses_batch))
+    written = batch_->written_to(collection);
+  for (auto at = writes_.lower_bound({collection, ""});
+       at != writes_.end() && at->first.first == collection; ++at)
+    written[at->first.second] = at->second.value;
+  return written;
+}
+
+Result<Draft::Page> Draft::list(const std::string& collection, const std::string& prefix,
+                                const std::string& after, std::size_t limit) {
+  std::set<std::string> keys, deleted;
+  for (const auto& [key, value] : written_to(collection))
+    if (key.starts_with(prefix) && key > after) (value.empty() ? deleted : keys).insert(key);
+  TRY_ASSIGN(const auto* stored, query({record::RangeKind::records, collection,
+                                        rows_for(limit, deleted.size()), prefix, after}));
+  for (const std::string& key : stored->keys)
+    if (!deleted.contains(key)) keys.insert(key);
+  Page page{{}, keys.size() > limit};
+  for (const std::string& key : keys) {
+    if (page.records.size() == limit) break;
+    TRY_ASSIGN(Bytes value, get(collection, key));
+    TRY(check_size());
+    if (!value.empty()) page.records.emplace_back(key, std::move(value));
+  }
+  return page;
+}
+
+Result<Draft::Page> Draft::find(const std::string& collection, const std::string& index,
+                                const json::Value& value) {
+  if (!has_steps()) return needs_range_conditions();
+  const auto encoded = record::index_key(value);
+  if (!encoded) return fail(Errc::invalid_argument, "an index has no arrays or objects to find");
+  const auto written = written_to(collection);
+  const record::RowRange range{record::RangeKind::index,
+                               collection,
+                               rows_for(found_records_max, written.size()),
+                               *encoded,
+                               "",
+                               index};
+  // A refusal depends on the declaration, which may have got the index by now.
+  if (!query(range)) TRY(read({record::system_collection::collections, collection}));
+  TRY_ASSIGN(const auto* stored, query(range));
+  std::set<std::string> keys;
+  for (const std::string& key : stored->keys)
+    if (!written.contains(key)) keys.insert(key);
+  for (const auto& [key, text] : written)
+    if (record::index_key(indexed_value(text, stored->pointer)) == encoded) keys.insert(key);
+  if (keys.size() > found_records_max)
+    return fail(Errc::too_large, "more than 200 records of '" + collection + "' have this value");
+  Page page;
+  for (const std::string& key : keys) {
+    TRY_ASSIGN(Bytes text, get(collection, key));
+    TRY(check_size());
+    // The index has only the beginning of a long string.
+    if (indexed_value(text, stored->pointer) == value)
+      page.records.emplace_back(key, std::move(text));
+  }
+  return page;
+}
+
+Result<Draft::Balances> Draft::read_balances(const std::string& ledger,
+                                             const record::Dimensions& at) {
+  TRY_ASSIGN(const auto declared, ledger_of(ledger));
+  std::map<std::string, Decimal> sums;
+  for (const Draft* draft = this; draft != nullptr;
+       draft = MUTANT(actor_balance_misses_batch) ? nullptr : draft->batch_)
+    for (const auto& [name, change] : draft->movements_)
+      if (name.first == ledger && record::has_dimensions(declared, name.second, at)) {
+        TRY_ASSIGN(sums[name.second], sums[name.second].plus(change));
+      }
+  const bool is_single = at.size() == declared.dimensions.size();
+  const record::RowRange range{.kind = record::RangeKind::balances,
+                               .collection = ledger,
+                               .limit = is_single ? 1 : rows_for(found_balances_max, sums.size()),
+                               .dimensions = record::in_order(declared, at)};
+  const bool is_new = known_query(range) == nullptr;
+  TRY_ASSIGN(const auto* stored, query(range));
+  if (is_new && is_single && (!has_steps() || MUTANT(actor_balance_may_rise)))
+    minimums_.push_back({ledger, at, stored->keys.empty() ? Decimal{} : stored->quantities[0]});
+  for (std::size_t row = 0; row < stored->keys.size(); ++row) {
+    Decimal& sum = sums[stored->keys[row]];
+    TRY_ASSIGN(sum, sum.plus(stored->quantities[row]));
+  }
+  Balances found;
+  for (const auto& [position, sum] : sums)
+    if (!sum.is_zero()) found.emplace_back(record::dimensions_of(declared, position), sum);
+  if (found.size() <= found_balances_max) return found;
+  return fail(Errc::too_large,
+              "more than 1,000 balances of '" + ledger + "' match. Give more dimensions");
+}
+
+Result<Draft::Balances> Draft::balances(const std::string& ledger, const record::Dimensions& at) {
+  if (!has_steps()) return needs_range_conditions();
+  return read_balances(ledger, at);
+}
+
+Result<Decimal> Draft::balance(const std::string& ledger, const record::Dimensions& at) {
+  TRY_ASSIGN(const auto declared, ledger_of(ledger));
+  if (!has_steps() && at.size() < declared.dimensions.size()) return needs_range_conditions();
+  TRY_ASSIGN(const Balances found, read_balances(ledger, at));
+  Decimal sum{0, declared.scale};
+  for (const auto& [dimensions, quantity] : found) {
+    TRY_ASSIGN(sum, sum.plus(quantity));
+  }
+  return sum;
+}
+
+}  // namespace mainstay::actor

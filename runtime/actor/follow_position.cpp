@@ -1,0 +1,153 @@
+#include "runtime/actor/follow_position.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "runtime/actor/follow.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/mutant.hpp"
+#include "runtime/placement/region_role.hpp"
+#include "runtime/record/ranges.hpp"
+#include "runtime/record/regions/pairing.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+// An idle position is saved before either region's feed forgets it, and before a restart would
+// reread much.
+constexpr std::uint64_t position_age_ms_max = 1'800'000;
+constexpr record::Revision position_revisions_max = 10'000, position_peer_revisions_max = 1'000;
+
+std::set<std::string> rules_at(const json::Value& row, const char* field) {
+  std::set<std::string> rules;
+  for (const json::Value& rule : items_at(row, field))
+    if (rule.is(json::Type::string)) rules.insert(rule.text());
+  return rules;
+}
+
+json::Value rules_value(const std::set<std::string>& rules) {
+  json::Array items;
+  for (const std::string& rule : rules) items.push_back(json::Value::string(rule));
+  return json::Value::array(std::move(items));
+}
+
+std::uint32_t small_number_at(const json::Value& row, const char* field) {
+  return static_cast<std::uint32_t>(number_at(row, field));
+}
+
+FollowPosition position_in(const json::Value& row) {
+  FollowPosition position{.done = {number_at(row, "revision"), number_at(row, "changes")},
+                          .loaded = rules_at(row, "loaded"),
+                          .loading = text_of(row, "loading"),
+                          .after = text_of(row, "after"),
+                          .reloading = rules_at(row, "reloading"),
+                          .reload_after = number_at(row, "reload_after"),
+                          .overlap = number_at(row, "overlap")};
+  for (const json::Value& one : items_at(row, "stamps"))
+    position.stamps[small_number_at(one, "region")] = {number_at(one, "millis"),
+                                                       small_number_at(one, "counter")};
+  return position;
+}
+
+record::FeedMark mark_in(const json::Value& row) {
+  return {small_number_at(row, "region"), number_at(row, "revision"), small_number_at(row, "peer"),
+          number_at(row, "peer_revision")};
+}
+
+// The row's writer cannot have seen anything that arrived here after the row itself.
+void translate(FollowPosition& position, const record::StateReader& view, const json::Value& row,
+               record::Revision arrived) {
+  const record::Revision resumed = record::resume_after(view, mark_in(row));
+  if (resumed != position.done.revision) {
+    position.done = {resumed, 0};
+    position.reload_after = 0;
+  }
+  position.overlap = arrived;
+  position.is_old = true;
+}
+
+void skip_gap(FollowPosition& position, record::Revision newest) {
+  if (position.reloading.empty()) position.reload_after = position.done.revision;
+  position.reloading.merge(std::exchange(position.loaded, {}));
+  position.loading.clear();
+  position.done = {newest, 0};
+}
+
+}  // namespace
+
+bool FollowPosition::was_routed(const record::Record& version) const {
+  const auto last = stamps.find(version.origin_region);
+  return version.revision <= overlap && last != stamps.end() && version.stamp <= last->second &&
+         !MUTANT(actor_overlap_routed_again);
+}
+
+FollowPosition read_follow_position(const record::StateReader& view, const std::string& kind,
+                                    const cluster::FeedPosition& seen) {
+  const record::Counters counters = view.counters();
+  const record::Pairing pairing = record::read_pairing(view);
+  const auto own = view.find_record(follow_positions, kind).value_or(record::Record{});
+  const auto shared =
+      view.find_record(replicated_follow_positions, kind).value_or(record::Record{});
+  const bool has_moved =
+      own.revision < std::max(shared.revision, placement::region_role(view).moved_at);
+  // Release 0.7.0 follows without writing the replicated row, in this region or in the other.
+  const bool is_shared_stale =
+      shared.revision < own.revision ||
+      (pairing.has_heard_peer() && pairing.peer_newest_version < record::serial_turns_version);
+  const record::Record& stored = has_moved ? shared : own;
+  const auto row = json::parse(stored.value.view());
+  if (!row || (has_moved && is_shared_stale)) return {{counters.revision, 0}};
+
+  FollowPosition position = position_in(*row);
+  position.is_old =
+      counters.stamp.millis > stored.stamp.millis + position_age_ms_max ||
+      counters.revision > stored.revision + position_revisions_max ||
+      (pairing.is_paired() &&
+       pairing.position > mark_in(*row).peer_revision + position_peer_revisions_max) ||
+      (shared.revision < own.revision && view.find_collection(replicated_follow_positions));
+  if (has_moved) translate(position, view, *row, shared.revision);
+  position.done = std::max(position.done, seen);
+  if (position.done.revision < counters.floor) {
+    skip_gap(position, counters.revision);
+    position.gap_millis = stored.stamp.millis;
+  }
+  return position;
+}
+
+record::Command save_follow_position(const record::StateReader& view, const std::string& kind,
+                                     const FollowPosition& position) {
+  using json::Value;
+  json::Array stamps;
+  for (const auto& [region, stamp] : position.stamps)
+    stamps.push_back(Value::object({{"region", Value::number(region)},
+                                    {"millis", Value::number(stamp.millis)},
+                                    {"counter", Value::number(stamp.counter)}}));
+  const record::FeedMark mark = record::mark_at(view, position.done.revision);
+  Value row = Value::object({{"service", Value::string(kind)},
+                             {"revision", Value::number(position.done.revision)},
+                             {"changes", Value::number(position.done.changes)},
+                             {"loaded", rules_value(position.loaded)},
+                             {"region", Value::number(mark.region)},
+                             {"peer", Value::number(mark.peer)},
+                             {"peer_revision", Value::number(mark.peer_revision)},
+                             {"stamps", Value::array(std::move(stamps))},
+                             {"overlap", Value::number(position.overlap)}});
+  if (!position.loading.empty()) {
+    row.set("loading", Value::string(position.loading));
+    row.set("after", Value::string(position.after));
+  }
+  if (!position.reloading.empty()) {
+    row.set("reloading", rules_value(position.reloading));
+    row.set("reload_after", Value::number(position.reload_after));
+  }
+  record::Command command = record::guarded_put(view, follow_positions, kind, row);
+  if (view.find_collection(replicated_follow_positions))
+    record::append(command, record::guarded_put(view, replicated_follow_positions, kind, row));
+  if (MUTANT(actor_position_unchecked)) command.checks.clear();
+  return command;
+}
+
+}  // namespace mainstay::actor

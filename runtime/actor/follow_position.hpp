@@ -1,0 +1,45 @@
+// How far a kind of actors has followed the change feed. The position is stored twice: in a row
+// that stays in its region, which release 0.7.0 also uses, and in a replicated row, from which the
+// other region continues. docs/formats/actors.md lists the fields. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "runtime/cluster/changes.hpp"
+
+namespace mainstay::actor {
+
+inline constexpr const char* replicated_follow_positions = "hub-follows";
+
+struct FollowPosition {
+  cluster::FeedPosition done;
+  std::set<std::string> loaded = {};  // The rules that have got the existing records.
+  std::string loading = {};           // The rule that is getting them.
+  std::string after = {};             // The last key that it has got.
+  // After a gap, these rules get only the records that changed after this revision.
+  std::set<std::string> reloading = {};
+  record::Revision reload_after = 0;
+  // Regions number their commits differently, so the next region begins somewhat early. Up to the
+  // revision `overlap`, it skips what is not newer than the last routed stamp of the same origin.
+  std::map<std::uint32_t, HlcStamp> stamps = {};
+  record::Revision overlap = 0;
+
+  // The rest is not stored.
+  bool is_old = false;  // It should be saved even if there is nothing to route.
+  // If the position has just left the feed, this is when it was saved. Otherwise, it is 0.
+  std::uint64_t gap_millis = 0;
+
+  bool was_routed(const record::Record& version) const;
+};
+
+// No followed change lies between the stored position and `seen`.
+FollowPosition read_follow_position(const record::StateReader& view, const std::string& kind,
+                                    const cluster::FeedPosition& seen);
+// The command is rejected if the position has changed since `view`.
+record::Command save_follow_position(const record::StateReader& view, const std::string& kind,
+                                     const FollowPosition& position);
+
+}  // namespace mainstay::actor
