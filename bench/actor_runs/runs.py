@@ -129,9 +129,9 @@ def speed(sizes: Sizes, alone: bool) -> Iterator[Row]:
             peer.start()
             warmed = dataclasses.replace(many_keys, warmup=2 * sizes.warmup)  # Node.js compiles the handler while it runs.
             rate = yield from speed_of("many keys: Restate", *calls(peer, restate.PATH, warmed))
-            yield Row("many keys: actors / Restate", spread / rate, at_least=1)
+            yield Row("many keys: actors / Restate", spread / rate, at_least=5)
             rate = yield from speed_of("one key: Restate", *calls(peer, restate.PATH, one_key))
-            yield Row("one key: actors / Restate", hot / rate, at_least=3)
+            yield Row("one key: actors / Restate", hot / rate, at_least=5)
             yield from speed_of("one client: Restate", *calls(peer, restate.PATH, one_client))
         finally:
             peer.stop()

@@ -19,6 +19,16 @@ std::int64_t add_to(actor::Turn& turn, const std::string& field, std::int64_t mo
   return turn.state.integer(field);
 }
 
+// All accounts compete for one dock, whose bookings are records beside their states.
+void book_or_free_dock(actor::Turn& turn) {
+  const auto bookings = turn.list(account_kind, "dock/");
+  if (bookings.size() > 1) turn.refuse("two turns found the dock free, and both booked it");
+  if (bookings.empty())
+    turn.put(account_kind, "dock/" + turn.key, true);
+  else
+    turn.remove(account_kind, bookings.begin()->first);
+}
+
 void on_transfer(actor::Turn& turn) {
   const std::string to = turn.body.text("to");
   const std::int64_t amount = turn.body.integer("amount"), number = add_to(turn, "calls", 1);
@@ -46,6 +56,8 @@ int serve_accounts() {
     if (add_to(turn, "from " + turn.sender, 1) != turn.body.integer("number"))
       turn.refuse("a message was lost, repeated or overtaken");
     add_to(turn, "balance", turn.body.integer("amount"));
+    add_to(turn, "credits", 1);
+    book_or_free_dock(turn);
   });
   kind.on("tick", [](actor::Turn& turn) {
     if (turn.now < turn.body.time("due")) turn.refuse("a timer fired early");

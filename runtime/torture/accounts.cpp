@@ -61,7 +61,7 @@ class AccountCaller final : public Worker {
     began_ = sys::monotonic_now();
   }
 
-  // A call cannot be fenced, so it stays open until a retry gets its reply.
+  // A call stays open until a retry gets its reply.
   void attempt(Millis patience) {
     const Answer answer = courier_.ask_quietly(*call_, patience);
     if (answer.status == 0 || answer.status >= 500) return;
@@ -125,6 +125,9 @@ std::string AccountBook::difference(std::size_t account, const json::Value& acto
         found != expected)
       return fmt::format("{} is {} instead of {}", field, found, expected);
   }
+  const std::uint64_t turns = 2 * numbers_.at(account).size() + number_at(*state, "credits");
+  if (const std::uint64_t versions = number_at(actor, "version"); versions != turns)
+    return fmt::format("{} turns changed its state, which has {} versions", turns, versions);
   return {};
 }
 

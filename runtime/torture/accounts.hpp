@@ -1,5 +1,5 @@
 // The workload of durable actors. Each actor is an account that numbers its calls, sends money to
-// other accounts, and sets timers. The tool itself is their worker program.
+// other accounts, books a dock and sets timers. The tool itself is their worker program.
 #pragma once
 
 #include <array>

@@ -10,10 +10,10 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/actor/in_memory.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/record/rows.hpp"
+#include "tests/unit/actor/replica.hpp"
 
 namespace mainstay::actor {
 namespace {
@@ -92,24 +92,12 @@ struct Model {
   std::int64_t shared = 0, stored = 0, shipped = 0;
 };
 
-using Log = std::vector<std::pair<record::Command, std::uint64_t>>;
-
-struct Replica final : MemoryRecords {
-  explicit Replica(const Log& entries) : log{entries} {}
-  void apply_up_to(std::size_t end) {
-    for (; applied < end; ++applied) apply(log[applied].first, log[applied].second).value();
-  }
-  Result<void> catch_up() override {
-    apply_up_to(log.size());
-    return {};
-  }
-  const Log& log;
-  std::size_t applied = 0;
-};
-
 class World {
  public:
   explicit World(std::uint64_t seed) : random_{seed} {
+    if (seed % 5 == 0)
+      leader_.cluster_version = runners_[0].replica.cluster_version =
+          runners_[1].replica.cluster_version = 4;
     for (const char* name : {follow_positions, "journal", "shared", "payments"})
       commit(record::declare_rows(name, "{}"));
     commit(record::declare_rows(
@@ -292,9 +280,10 @@ class World {
     record::Outcome outcome = leader_.apply(command, clock_.millis).value();
     log_.emplace_back(command, clock_.millis);
     if (outcome.refused) return outcome;
-    for (const record::Action& action : command.actions)
+    const auto committed = std::span{command.actions}.first(outcome.results.size());
+    for (const record::Action& action : committed)
       if (action.collection == "hub-mail-account" && !action.value.empty()) note_mail(action);
-    for (const record::Action& action : command.actions)
+    for (const record::Action& action : committed)
       if (action.collection == "journal")
         model_.replay(std::stoll(action.key), attempts_.at(std::stoll(action.key)), clock_.millis);
     check_total();
@@ -493,14 +482,6 @@ TEST_F(ActorShardTest, ALoadedTimerWaitsIfTheTimeStepsBack) {
   EXPECT_EQ(drain(shard), 0);
   clock.millis += 1;
   EXPECT_EQ(drain(shard), 1);
-}
-
-TEST_F(ActorShardTest, AListHasRecordsThatTheReplicaHadNotApplied) {
-  Log log{{record::declare_rows("things", "{}"), clock.millis}};
-  Replica replica{log};
-  replica.apply_up_to(1);
-  log.emplace_back(record::single(record::put_action("things", "new", Json(1))), clock.millis);
-  EXPECT_EQ(Draft{replica}.list("things", "", "", 10).value().size(), 1U);
 }
 
 }  // namespace

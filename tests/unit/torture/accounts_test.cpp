@@ -29,11 +29,14 @@ TEST_F(AccountBookTest, ACallMayWaitForAMoveButNotForMinutes) {
 
 TEST_F(AccountBookTest, LostAndRepeatedTurnsAreDifferences) {
   book.acknowledge({0, 1, 5, 0}, 1);
-  EXPECT_EQ(book.difference(0, object_in(R"({"state":{"calls":1,"ticks":1,"balance":-5}})")), "");
+  EXPECT_EQ(
+      book.difference(0, object_in(R"({"state":{"calls":1,"ticks":1,"balance":-5},"version":2})")),
+      "");
   EXPECT_EQ(book.difference(1, object_in(R"({"state":{"balance":5}})")), "");
   EXPECT_EQ(book.difference(2, object_in(R"({"state":null})")), "");
   for (const char* actor :
        {"", R"({"state":null})", R"({"state":{"balance":10}})",
+        R"({"state":{"balance":5,"credits":2},"version":1})",
         R"({"state":{"balance":5,"calls":1}})", R"({"state":{"balance":5,"ticks":1}})",
         R"({"state":{"balance":5},"dead_letters":[{}]})"})
     EXPECT_NE(book.difference(1, object_in(actor)), "") << actor;

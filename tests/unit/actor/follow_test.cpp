@@ -1,0 +1,185 @@
+#include "runtime/actor/follow.hpp"
+
+#include "runtime/base/random.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/record/rows.hpp"
+#include "tests/unit/record/two_regions.hpp"
+
+namespace mainstay::actor {
+namespace {
+
+using record::deleting;
+using record::TestRegion;
+using record::writing;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class FollowTest : public record::TwoRegions {
+ protected:
+  FollowTest() {
+    finalize();
+    north.must(record::declare_rows("hub-mail-tally", cluster::mail::declaration));
+    for (TestRegion* region : {&north, &south})
+      region->must(record::declare_rows(follow_positions, "{}"));
+  }
+
+  // Routes pages as a new runner would, and handles their messages.
+  void follow(TestRegion& region, int pages = 20) {
+    Following following{"tally", {{"orders", "", "put", "deleted"}}};
+    for (; pages != 0; --pages) {
+      const auto step = following.next(region.state, true, region.options.version).value();
+      if (!step.command) return;
+      region.must(*step.command);
+      for (const record::Action& action : step.command->actions) {
+        if (action.collection != "hub-mail-tally") continue;
+        const auto row = cluster::mail::row_of(action.key, action.value.view());
+        names.insert(row.name);
+        got.push_back(row.error ? row.error->message
+                                : (row.is_initial ? "initial" : row.method) + " " + row.body);
+        region.must(deleting(action.collection, action.key));
+      }
+    }
+  }
+
+  void hand_over(TestRegion& from) {
+    exchange();
+    from.must(record::hand_over(&from == &south));
+    exchange();
+  }
+
+  std::vector<std::string> got;
+  std::set<std::string> names;
+};
+
+class FollowSeedTest : public FollowTest, public testing::WithParamInterface<std::uint64_t> {};
+
+TEST_P(FollowSeedTest, EachChangeOfEitherRegionArrivesOnceThroughHandOvers) {
+  SeededRandom random{GetParam()};
+  TestRegion *primary = &north, *standby = &south;
+  follow(north);
+  std::multiset<std::string> written;
+  for (int step = 0; step < 60; ++step) {
+    wait(random.between(0, 2));
+    const std::uint64_t dice = random.between(0, 9);
+    if (dice < 4) {
+      TestRegion& writer = dice == 0 ? *standby : *primary;
+      record::Command command;
+      std::string key;
+      // A page ends inside a large commit.
+      for (int left = random.between(0, 15) == 0 ? 230 : 1; left != 0; --left) {
+        key = std::to_string(written.size());
+        record::append(command, writing("orders", key, key));
+        written.insert("put " + key);
+      }
+      writer.must(command);
+      if (dice < 2 && !writer.refusal(deleting("orders", key))) written.insert("deleted " + key);
+    }
+    if (dice == 4 || dice == 5) follow(*primary, 1);
+    if (dice == 6) pull(*primary, *standby, random.between(1, 9));
+    if (dice == 7) pull(*standby, *primary, random.between(1, 9));
+    if (dice < 8) continue;
+    hand_over(*primary);
+    std::swap(primary, standby);
+  }
+  exchange();
+  follow(*primary);
+  EXPECT_EQ(std::multiset(got.begin(), got.end()), written);
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, FollowSeedTest, testing::Range<std::uint64_t>(1, 13));
+
+TEST_F(FollowTest, AHandOverRepeatsNothingFromBeforeTheRuleAndContinuesItsLoad) {
+  for (const char* value : {"1", "2"}) north.must(writing("orders", "0", value));
+  for (int key = 300; key > 0; --key) north.must(writing("orders", std::to_string(key), "2"));
+  follow(north, 2);
+  ASSERT_EQ(got.size(), 200U);
+  hand_over(north);
+  follow(south);
+  EXPECT_EQ(got, std::vector<std::string>(301, "initial 2"));
+}
+
+TEST_F(FollowTest, AWriteThatIsRepeatedAfterATakeOverHasOneIdentity) {
+  follow(north);
+  exchange();
+  for (TestRegion* region : {&north, &south}) {
+    region->must(record::named("pay-1", writing("orders", "A", "1")));
+    follow(*region);
+    if (region == &north) lose_north();
+  }
+  EXPECT_THAT(got, ElementsAre("put 1", "put 1"));
+  EXPECT_EQ(names.size(), 1U);
+}
+
+TEST_F(FollowTest, LateChangesAreRoutedUnlessTheLostRegionHasDoneSo) {
+  follow(north);
+  exchange();
+  north.must(writing("orders", "A", "1"));
+  follow(north);
+  north.must(writing("orders", "B", "2"));
+  lose_north();
+  for (int page = 0; page < 9; ++page) {
+    follow(south);
+    pull(south, north, 1);
+  }
+  exchange();
+  follow(south);
+  EXPECT_THAT(got, ElementsAre("put 1", "put 2"));
+}
+
+TEST_F(FollowTest, AStandbyThatBecomesAClusterOfItsOwnContinues) {
+  north.must(writing("orders", "A", "1"));
+  follow(north);
+  north.must(deleting("orders", "A"));
+  exchange();
+  wait(30 * second);
+  south.must(record::remove_region());
+  follow(south);
+  EXPECT_THAT(got, ElementsAre("initial 1", "deleted 1"));
+}
+
+TEST_F(FollowTest, APeerWithAnEarlierReleaseCausesAnInitialLoad) {
+  follow(north);
+  north.options.version = south.options.version = south.newest = 4;
+  hand_over(north);
+  south.must(writing("orders", "A", "1"));
+  hand_over(south);
+  follow(north);
+  EXPECT_THAT(got, ElementsAre("initial 1"));
+}
+
+TEST_F(FollowTest, AGapIsReportedAndOnlyWhatHasChangedIsDelivered) {
+  north.must(record::remove_region());
+  for (const char* key : {"1", "2", "3", "4"}) north.must(writing("orders", key, key));
+  follow(north);
+  got.clear();
+  north.must(deleting("orders", "1"));
+  north.must(writing("orders", "2", "22"));
+  for (int hours = 0; hours < 60; ++hours) {
+    wait(hour);
+    north.must(writing("drafts", "A", "1"));
+  }
+  north.must(deleting("orders", "3"));
+  follow(north);
+  EXPECT_THAT(got, ElementsAre(HasSubstr("the changes of orders"), "initial 22", "deleted 3"));
+}
+
+TEST_F(FollowTest, APurgeIsNoDeletion) {
+  north.must(record::declare_rows("hub-purged", "{}"));
+  north.must(writing("orders", "A", "1"));
+  follow(north);
+  record::Command purge = deleting("orders", "A");
+  record::append(purge, writing("hub-purged", "orders/A", "{}"));
+  north.must(purge);
+  follow(north);
+  EXPECT_THAT(got, ElementsAre("initial 1"));
+}
+
+TEST_F(FollowTest, AMissingCollectionIsAProblemUntilItIsDeclared) {
+  const Following following{"tally", {{"orders", "", "put", ""}, {"payment", "", "put", ""}}};
+  EXPECT_THAT(following.problem(north.state), HasSubstr("'payment'"));
+  north.must(record::declare_rows("payment", "{}"));
+  EXPECT_EQ(following.problem(north.state), "");
+}
+
+}  // namespace
+}  // namespace mainstay::actor

@@ -1,0 +1,279 @@
+// Two runners with lagging replicas run random scripts, while a client writes to the same records.
+// Commands overlap, change their order and lose their outcomes. Each commit of the change feed is
+// then replayed alone in a model, which must give the same changes, replies and final records.
+// ACTOR_SEEDS sets the number of runs.
+#include <array>
+#include <cstdlib>
+#include <stdexcept>
+
+#include <gtest/gtest.h>
+
+#include "runtime/actor/shard.hpp"
+#include "runtime/record/balances.hpp"
+#include "runtime/record/rows.hpp"
+#include "tests/unit/actor/replica.hpp"
+#include "tests/unit/actor/serial_model.hpp"
+
+namespace mainstay::actor::script {
+namespace {
+
+void demand(bool holds, const char* property) {
+  if (!holds) throw std::logic_error{property};
+}
+
+Json state_after(std::int64_t turns, const Json& steps, const Array& seen) {
+  return {{"turns", turns}, {"steps", steps}, {"seen", Json::array(seen)}};
+}
+
+Kind script_kind() {
+  Kind kind{"script"};
+  kind.on("run", [](Turn& turn) {
+    Array seen;
+    for (const auto& step : turn.body.items()) seen.push_back(run_step(turn, step.items()));
+    turn.state = state_after(turn.state.integer("turns", 0) + 1, turn.body, seen);
+    turn.reply(Json::array(std::move(seen)));
+  });
+  return kind;
+}
+
+// Reads the feed, and runs the turn of each commit in the model.
+class Replay {
+ public:
+  void expect_call(const std::string& id, const Generator::Call& call) {
+    calls_[id] = call;
+    waiting_.insert(name_of(call));
+  }
+  bool is_idle() const { return waiting_.empty(); }
+
+  void on_client_write(const Json& steps, const record::Outcome& outcome) {
+    if (!outcome.refused) store_ = SerialTurn{store_, steps}.after;
+  }
+
+  // A turn that the cluster rejects has its place in the order here. Its error is stored later.
+  void on_rejection(const record::Command& command, Errc code) {
+    for (const record::Action& action : record::actions_of_step(command, 0)) {
+      if (action.collection != "script") continue;
+      const Json steps = Json::parse(action.value.view()).at("steps");
+      demand(SerialTurn{store_, steps}.error == code, "a rejected turn is also rejected alone");
+      rejected_.emplace(name_of({action.key, steps}), code);
+    }
+  }
+
+  void on_commits(const record::StateReader& view, record::Revision after) {
+    std::map<record::Revision, Observed> commits;
+    const auto read =
+        record::scan_changes(view, after, 0, [&commits](const record::ChangeView& seen) {
+          commits[seen.commit->revision].add(*seen.change, seen.record);
+          return true;
+        });
+    demand(read.has_value(), "the history has each version in the feed");
+    for (const auto& [revision, commit] : commits) replay(revision, commit);
+  }
+
+  void on_reply(const std::string& id, const wire::ActorReply& reply) const {
+    demand(replies_.contains(id), "a reply follows its commit");
+    const wire::ActorReply& serial = replies_.at(id);
+    demand(reply.error == serial.error && (reply.error || reply.text == serial.text),
+           "a reply is that of the serial run");
+    demand(
+        reply.is_replayed ? reply.revision >= serial.revision : reply.revision == serial.revision,
+        "a reply has the revision of its turn");
+  }
+
+  void compare_records(const record::StateReader& view) const {
+    std::map<std::string, Json> things;
+    record::scan_rows(view, "things", "", [&things](std::string_view key, const Json& value) {
+      return things.emplace(key, value).second;
+    });
+    demand(things == store_.things, "the records are those of the serial run");
+    for (const auto& [at, quantity] : store_.stock)
+      demand(record::balance_of(view, "stock", {{"lot", at.first}, {"at", at.second}}) == quantity,
+             "the balances are those of the serial run");
+  }
+
+ private:
+  struct Observed {
+    void add(const record::Change& change, const record::Record& version) {
+      if (change.collection == "hub-mail-script") {
+        if (version.tombstone) return;
+        const mail::Row row = mail::row_of(change.key, version.value.view());
+        if (!row.is(mail::Lane::message)) end = row;
+        return;
+      }
+      const Json value = version.tombstone ? Json{} : Json::parse(version.value.view());
+      changes.insert(change_line(change.collection, change.key, value));
+      if (change.collection == "script") call = {change.key, value.at("steps")};
+    }
+
+    std::multiset<std::string> changes;
+    Generator::Call call;  // As its state names it.
+    mail::Row end;         // A receipt or dead letter.
+  };
+
+  static std::string name_of(const Generator::Call& call) { return call.key + call.steps.dump(); }
+
+  void replay(record::Revision revision, const Observed& commit) {
+    const mail::Address address = mail::address_of(commit.end.name);
+    const std::string id{address.id};
+    Generator::Call call = commit.call;
+    if (commit.end.is(mail::Lane::receipt)) call = calls_.at(id);
+    if (commit.end.is(mail::Lane::dead))
+      call = {std::string{address.key}, Json::parse(commit.end.body)};
+    demand(!waiting_.extract(name_of(call)).empty(), "each commit is one turn, which runs once");
+    SerialTurn turn{store_, call.steps};
+    const auto error = commit.end.error ? std::optional{commit.end.error->code} : std::nullopt;
+    demand(error == turn.error || (error && rejected_.contains({name_of(call), *error})),
+           "a turn ends as in the serial run");
+    replies_[id] = {
+        .error = error, .text = json::to_text(Json::array(turn.seen)), .revision = revision};
+    if (error) return demand(commit.changes.empty(), "a refused turn changes nothing");
+    store_ = std::move(turn.after);
+    turn.changes.insert(change_line("script", call.key,
+                                    state_after(++store_.turns[call.key], call.steps, turn.seen)));
+    demand(commit.changes == turn.changes, "the feed is that of the serial run");
+    for (const Generator::Call& message : turn.sent) waiting_.insert(name_of(message));
+  }
+
+  Store store_;
+  std::map<std::string, Generator::Call> calls_;
+  std::multiset<std::string> waiting_;
+  std::set<std::pair<std::string, Errc>> rejected_;
+  std::map<std::string, wire::ActorReply> replies_;
+};
+
+class ConcurrentRun {
+ public:
+  explicit ConcurrentRun(std::uint64_t seed) : scripts_{seed}, random_{~seed} {
+    commit(record::declare_rows("hub-mail-script", mail::declaration));
+    commit(record::declare_rows("script", R"({"conflict":"home_region"})"));
+    commit(record::declare_rows("things", R"({"indexes":[{"name":"by-tag","pointer":"/tag"}],
+        "schema":{"properties":{"n":{"maximum":)" +
+                                              std::to_string(SerialTurn::n_max) + "}}}}"));
+    commit(record::declare_rows("stock", R"({"kind":"ledger","ledger":{"dimensions":["lot","at"],
+        "scale":1,"never_below":"0","except":[{"at":"OUT"}]}})"));
+    for (Runner& runner : runners_) scan(runner);
+  }
+
+  void run() {
+    for (int count = 0; count < 60; ++count) step();
+    for (int round = 0; !replay_.is_idle() || unanswered_ != 0; ++round) {
+      demand(round < 500, "all calls and messages are handled in the end");
+      clock_.millis += 20;
+      for (Runner& runner : runners_) {
+        scan(runner);
+        work(runner);
+      }
+      while (!flights_.empty()) land();
+    }
+    replay_.compare_records(leader_.state());
+  }
+
+ private:
+  struct Runner {
+    explicit Runner(ConcurrentRun& run)
+        : replica{run.log_}, shard{{"script"}, replica, run.program_, run.clock_} {}
+    Replica replica;
+    Shard shard;
+  };
+  struct Flight {
+    Runner* runner;  // Null if nobody waits for the outcome.
+    Shard::Submission submission;
+  };
+
+  std::size_t below(std::size_t count) { return random_.between(0, count - 1); }
+
+  void step() {
+    Runner& runner = runners_[below(4) == 0 ? 1 : 0];
+    clock_.millis += below(60);
+    const std::size_t dice = below(100);
+    if (dice < 35) return call(runner);
+    if (dice < 62) return work(runner);
+    if (dice < 67) return scan(runner);
+    if (dice < 73) return write_as_client();
+    if (flights_.empty()) return;
+    if (dice < 98) return land();
+    if (Runner* waiting = std::exchange(flights_.back().runner, nullptr))
+      waiting->shard.finish(flights_.back().submission.ticket, fail(Errc::outcome_unknown, "lost"));
+  }
+
+  void call(Runner& runner) {
+    const Generator::Call next = scripts_.call();
+    const std::string id = std::to_string(++calls_);
+    replay_.expect_call(id, next);
+    ++unanswered_;
+    runner.shard.call({"script", next.key, "run", id, next.steps.dump(), false, 60'000},
+                      [this, id](const wire::ActorReply& reply) {
+                        replay_.on_reply(id, reply);
+                        --unanswered_;
+                      });
+  }
+
+  void write_as_client() {
+    const Array step = scripts_.call().steps.items().front().items();
+    const auto write = [&](record::Action action) {
+      replay_.on_client_write(Json::array({Json::array(step)}),
+                              commit(record::single(std::move(action))));
+    };
+    const std::string& verb = step[0].text();
+    if (verb == "put") write(record::put_action("things", step[2].text(), step[3]));
+    if (verb == "remove") write(record::remove_action("things", step[2].text()));
+    if (verb == "post")
+      write(record::post_action("stock", std::to_string(log_.size()),
+                                Json{{"quantity", step[2]}, {"from", step[3]}, {"to", step[4]}}));
+  }
+
+  void scan(Runner& runner) const {
+    runner.replica.apply_up_to(log_.size());
+    runner.shard.scan(runner.replica.state(), clock_.millis);
+  }
+
+  void work(Runner& runner) {
+    if (auto made = runner.shard.next()) flights_.push_back({&runner, *std::move(made)});
+  }
+
+  void land() {
+    std::swap(flights_[below(flights_.size())], flights_.back());
+    const Flight flight = std::move(flights_.back());
+    flights_.pop_back();
+    const record::Revision before = leader_.state().counters().revision;
+    const record::Outcome outcome = commit(flight.submission.command);
+    replay_.on_commits(leader_.state(), before);
+    if (outcome.refused && outcome.refused != Errc::precondition_failed)
+      replay_.on_rejection(flight.submission.command, *outcome.refused);
+    if (flight.runner == nullptr) return;
+    flight.runner->replica.apply_up_to(log_.size());
+    flight.runner->shard.finish(flight.submission.ticket, outcome);
+  }
+
+  record::Outcome commit(const record::Command& command) {
+    const auto outcome = leader_.apply(command, clock_.millis);
+    demand(outcome.has_value(), "each command is valid");
+    if (!outcome->refused) log_.emplace_back(command, clock_.millis);
+    return *outcome;
+  }
+
+  Generator scripts_;
+  SeededRandom random_;
+  SteppedClock clock_;
+  LocalProgram program_{script_kind(), {}};
+  Log log_;
+  MemoryRecords leader_;
+  std::array<Runner, 2> runners_{Runner{*this}, Runner{*this}};
+  std::vector<Flight> flights_;
+  Replay replay_;
+  std::size_t calls_ = 0, unanswered_ = 0;
+};
+
+TEST(SerialReplay, ConcurrentTurnsGiveTheRepliesRecordsAndFeedOfOneAtATime) {
+  const char* seeds = std::getenv("ACTOR_SEEDS");
+  for (std::uint64_t seed = 1; seed <= std::stoull(seeds ? seeds : "150"); ++seed) {
+    try {
+      ConcurrentRun{seed}.run();
+    } catch (const std::logic_error& broken) {
+      FAIL() << "seed " << seed << " breaks: " << broken.what();
+    }
+  }
+}
+
+}  // namespace
+}  // namespace mainstay::actor::script
