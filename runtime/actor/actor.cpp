@@ -46,6 +46,13 @@ Json object_of(const Position& position) {
   return object;
 }
 
+std::map<std::string, Json> records_in(const Json& response) {
+  std::map<std::string, Json> records;
+  for (const auto& [name, value] : response.find("value")->members())
+    records[name] = Json::parse(value.text());
+  return records;
+}
+
 // The connection to the node. The program ends with it.
 class Connection {
  public:
@@ -135,7 +142,7 @@ void Json::set(std::string field, Json value) {
   json::Value::set(std::move(field), std::move(value));
 }
 
-Turn::Turn(const json::Value& request, const Json& own_settings, const Ask& ask)
+Turn::Turn(const json::Value& request, const Json& own_settings, const Ask& ask, Json& early_end)
     : key{text_of(request, "key")},
       id{text_of(request, "id")},
       sender{text_of(request, "sender")},
@@ -143,46 +150,71 @@ Turn::Turn(const json::Value& request, const Json& own_settings, const Ask& ask)
       sent_at{Millis{number_at(request, "sent")}},
       initial{flag_at(request, "initial")},
       settings(own_settings),
+      caller(request.find("caller") ? *request.find("caller") : json::Value{}),
       body(Json::parse(text_of(request, "body"))),
       state(Json::parse(text_of(request, "state"))),
-      ask_{ask} {
+      ask_{ask},
+      early_end_(early_end) {
   if (state.is_null()) state = Json::object();
 }
 
+void Turn::end_early(const char* how, const std::string& reason) const {
+  if (early_end_.is_null()) early_end_ = {{"end", how}, {"reason", reason}};
+  throw TurnEnded{how, reason};
+}
+
 void Turn::refuse(std::string reason) const {
-  throw TurnEnded{"refused", reason};
+  end_early("refused", reason);
 }
 
 void Turn::retry_later(std::string reason) const {
-  throw TurnEnded{"later", reason};
+  end_early("later", reason);
 }
 
 Json Turn::read(Json request) {
   request.set("effects", Json::array(std::exchange(effects_, {})));
   json::Value response = ask_(request);
-  if (json::Value* value = response.find("value")) return std::move(*value);
+  if (response.find("value") != nullptr) return response;
   refuse(text_of(response, "error"));
 }
 
 Json Turn::get(const std::string& collection, const std::string& record) {
-  return Json::parse(read({{"read", "get"}, {"collection", collection}, {"key", record}}).text());
+  return Json::parse(
+      read({{"read", "get"}, {"collection", collection}, {"key", record}}).text("value"));
 }
 
-std::map<std::string, Json> Turn::list(const std::string& collection, const std::string& prefix,
-                                       const std::string& after, std::size_t limit) {
+Turn::Page Turn::list(const std::string& collection, const std::string& prefix,
+                      const std::string& after, std::size_t limit) {
   const Json found = read({{"read", "list"},
                            {"collection", collection},
                            {"prefix", prefix},
                            {"after", after},
                            {"limit", limit}});
-  std::map<std::string, Json> records;
-  for (const auto& [name, value] : found.members()) records[name] = Json::parse(value.text());
-  return records;
+  Page page{records_in(found)};
+  page.more = found.flag("more", page.size() == limit);  // Release 0.7.0 does not tell.
+  return page;
+}
+
+std::map<std::string, Json> Turn::find(const std::string& collection, const std::string& index,
+                                       const Json& value) {
+  return records_in(read(
+      {{"read", "find"}, {"collection", collection}, {"index", index}, {"value", value.dump()}}));
+}
+
+std::vector<Turn::Balance> Turn::balances(const std::string& ledger, const Position& at) {
+  const Json found = read({{"read", "balances"}, {"collection", ledger}, {"at", object_of(at)}});
+  std::vector<Balance> rows;
+  for (const json::Value& row : items_at(found, "value")) {
+    Balance& added = rows.emplace_back();
+    added.quantity = Decimal::parse(text_of(row, "quantity")).value();
+    for (const auto& [name, value] : row.find("at")->members()) added.at[name] = value.text();
+  }
+  return rows;
 }
 
 Decimal Turn::balance(const std::string& ledger, const Position& at) {
   const Json found = read({{"read", "balance"}, {"collection", ledger}, {"at", object_of(at)}});
-  return Decimal::parse(found.text()).value();
+  return found.decimal("value");
 }
 
 void Turn::put(const std::string& collection, const std::string& record, const Json& value) {
@@ -205,12 +237,14 @@ void Turn::post(const std::string& ledger, const Decimal& quantity, const Positi
 }
 
 void Turn::send(const std::string& kind, const std::string& receiver, const std::string& method,
-                const Json& message) {
-  add({{"do", "send"},
-       {"kind", kind},
-       {"key", receiver},
-       {"method", method},
-       {"value", message.dump()}});
+                const Json& message, const std::string& reply_to) {
+  Json effect{{"do", reply_to.empty() ? "send" : "request"},
+              {"kind", kind},
+              {"key", receiver},
+              {"method", method},
+              {"value", message.dump()}};
+  if (!reply_to.empty()) effect.set("reply_to", reply_to);
+  add(std::move(effect));
 }
 
 void Turn::set_timer(const std::string& name, WallTime due, const Json& message) {
@@ -237,9 +271,10 @@ void Turn::log(std::string_view text) const {
 json::Value Kind::run(const json::Value& request, const Json& settings,
                       const Turn::Ask& ask) const {
   bool is_out_of_memory = false;
+  Json early_end;
   const auto handle = [&]() -> Json {
     try {
-      Turn turn{request, settings, ask};
+      Turn turn{request, settings, ask, early_end};
       const std::string before = turn.state.dump();
       handlers_.at(text_of(request, "method"))(turn);
       Json last{{"end", "done"}};
@@ -259,6 +294,7 @@ json::Value Kind::run(const json::Value& request, const Json& settings,
     return Json{{"end", "failed"}, {"reason", what}};
   });
   if (is_out_of_memory) throw std::bad_alloc{};
+  if (!early_end.is_null()) last = std::move(early_end);
   return last;
 }
 

@@ -67,7 +67,7 @@ class Json : public json::Value {
   std::string dump() const { return json::to_text(*this); }
 };
 
-// The values of all dimensions of a ledger.
+// The values of a ledger's dimensions. An entry needs all of them.
 using Position = std::map<std::string, std::string>;
 
 // One message to one actor. Its state and all its effects commit together after the handler
@@ -76,6 +76,15 @@ class Turn {
  public:
   // Internal. It sends a request to the node and returns the response.
   using Ask = std::function<json::Value(const json::Value&)>;
+  struct Balance {
+    Position at;
+    Decimal quantity;
+  };
+  // Records by their keys. If `more` is set, pass the last key as `after` to get the next page.
+  struct Page : std::map<std::string, Json> {
+    using map::operator=;
+    bool more = false;
+  };
 
   const std::string key;
   const std::string id;      // The idempotency key, the message's ID or the timer's name.
@@ -84,21 +93,28 @@ class Turn {
   const WallTime sent_at;    // When the message was sent, the record changed or the timer was due.
   const bool initial;        // The followed record existed before the following began.
   const Json& settings;      // The table [settings.values] of the definition.
+  const Json caller;         // It has `kind`, `name` and perhaps `note`. Null means unknown.
   const Json body;
   Json state;  // A new actor has an empty object. Null deletes the actor's record.
 
   void reply(const Json& value) { reply_ = value.dump(); }
-  // Discards all effects. A caller gets the error conflict, and stored mail becomes a dead letter.
+  // Discards all effects, even if the handler catches the exception. A caller, or a sender with
+  // `reply_to`, gets the error conflict. Other mail becomes a dead letter.
   [[noreturn]] void refuse(std::string reason) const;
   // Discards all effects. A caller gets the error not_ready, and stored mail waits and is retried.
   [[noreturn]] void retry_later(std::string reason) const;
 
-  // Reads see the turn's earlier writes. If a record changes before the commit, the turn runs
+  // Reads see the turn's earlier writes. If a result changes before the commit, the turn runs
   // again.
   Json get(const std::string& collection, const std::string& record);  // Null if it is missing.
-  std::map<std::string, Json> list(const std::string& collection, const std::string& prefix = {},
-                                   const std::string& after = {}, std::size_t limit = 100);
-  // The turn runs again if the balance falls before the commit.
+  Page list(const std::string& collection, const std::string& prefix = {},
+            const std::string& after = {}, std::size_t limit = 100);
+  // All records that have this value in the index.
+  std::map<std::string, Json> find(const std::string& collection, const std::string& index,
+                                   const Json& value);
+  // The balances that match `at` and are not zero, sorted by the ledger's dimensions.
+  std::vector<Balance> balances(const std::string& ledger, const Position& at);
+  // The sum over the dimensions that `at` leaves out.
   Decimal balance(const std::string& ledger, const Position& at);
 
   void put(const std::string& collection, const std::string& record, const Json& value);
@@ -107,8 +123,10 @@ class Turn {
   void remove(const std::string& collection, const std::string& record);
   void post(const std::string& ledger, const Decimal& quantity, const Position& from,
             const Position& to, const Json& data = {});
+  // This actor's method `reply_to` later gets {"reply": ...}, or {"error": {"code": ...,
+  // "message": ...}} after a refusal.
   void send(const std::string& kind, const std::string& receiver, const std::string& method,
-            const Json& message = {});
+            const Json& message = {}, const std::string& reply_to = {});
   // The name is METHOD or METHOD/SUFFIX. A timer replaces the actor's timer of the same name.
   void set_timer(const std::string& name, WallTime due, const Json& message = {});
   void set_timer(const std::string& name, Millis delay, const Json& message = {});
@@ -120,11 +138,13 @@ class Turn {
 
  private:
   friend class Kind;
-  Turn(const json::Value& request, const Json& own_settings, const Ask& ask);
+  Turn(const json::Value& request, const Json& own_settings, const Ask& ask, Json& early_end);
+  [[noreturn]] void end_early(const char* how, const std::string& reason) const;
   Json read(Json request);
   void add(Json effect) { effects_.push_back(std::move(effect)); }
 
   const Ask& ask_;
+  Json& early_end_;      // It outlives the turn and any exception.
   json::Array effects_;  // Those that the node has not got yet.
   std::string reply_;
 };

@@ -7,6 +7,7 @@
 
 #include "runtime/actor/in_memory.hpp"
 #include "runtime/actor/shard.hpp"
+#include "runtime/record/author.hpp"
 #include "runtime/record/balances.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -37,6 +38,7 @@ struct Sandbox::Impl {
   };
 
   void commit(record::Command command) {
+    command.author = author;
     const record::Outcome outcome = accepted(records.apply(std::move(command), clock.millis));
     if (outcome.refused) throw Refused{{*outcome.refused, outcome.detail}};
   }
@@ -68,6 +70,7 @@ struct Sandbox::Impl {
     accepted(mail::check_key(call.key));
     accepted(mail::check_json(call.body, "body", mail::body_bytes_max));
     if (call.operation.empty()) call.operation = "sandbox-" + std::to_string(++operations);
+    call.caller = author.view();
     call.within_ms = limits::request_ms_max;
     const auto reply = std::make_shared<std::optional<wire::ActorReply>>();
     running->second.shard.call(call, [reply](wire::ActorReply one) { *reply = std::move(one); });
@@ -91,6 +94,7 @@ struct Sandbox::Impl {
     return rows;
   }
 
+  Bytes author;
   SteppedClock clock;
   MemoryRecords records;
   std::map<std::string, Running> kinds;
@@ -120,6 +124,14 @@ Json Sandbox::call(const std::string& kind, const std::string& key, const std::s
 void Sandbox::send(const std::string& kind, const std::string& key, const std::string& method,
                    const Json& body, const std::string& id) {
   impl_->request({kind, key, method, id, body.dump(), true});
+}
+
+void Sandbox::act_as(const std::string& name, const std::string& note, const std::string& kind) {
+  if (kind != "token" && kind != "person")
+    throw std::invalid_argument{"a caller's kind must be 'token' or 'person'"};
+  using record::AuthorKind;
+  impl_->author = record::encode_author(
+      {kind == "token" ? AuthorKind::token : AuthorKind::person, name, {}, note});
 }
 
 void Sandbox::run(Millis time) {

@@ -39,6 +39,10 @@ class Sandbox {
             const Json& body = {}, const std::string& id = {});
   void send(const std::string& kind, const std::string& key, const std::string& method,
             const Json& body = {}, const std::string& id = {});
+  // Sets `turn.caller` for later calls, messages and followed writes. `kind` is "token" or
+  // "person".
+  void act_as(const std::string& name, const std::string& note = {},
+              const std::string& kind = "token");
   // Advances the clock. Meanwhile timers fire, and changes and messages are delivered.
   void run(Millis time = Millis{0});
   WallTime now() const;

@@ -1,19 +1,24 @@
 """Durable actors for Mainstay. Deploy this file next to your program. It needs only Python 3.11.
 
 A handler may run more than once, but its effects commit once. It must therefore change nothing except through its Turn.
-JSON numbers with a fraction are Decimal. A datetime is written as an RFC 3339 string.
+JSON numbers with a fraction are Decimal. A datetime is written as an RFC 3339 string, a dataclass as an object, a set as a
+sorted array, an Enum as its value and a UUID as a string. They are read back in these forms.
 """
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 import re
 import sys
 import threading
-from collections.abc import Callable, Coroutine, Mapping
+import traceback
+from collections.abc import Callable, Coroutine, Mapping, Set
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
-from typing import Any, NoReturn
+from enum import Enum
+from typing import Any, NamedTuple, NoReturn
+from uuid import UUID
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _MILLISECOND = timedelta(milliseconds=1)
@@ -37,6 +42,29 @@ def _accept_floats(name: str) -> None:
 for _name in "add radd sub rsub mul rmul truediv rtruediv floordiv rfloordiv mod rmod pow rpow neg abs round lt le gt ge eq ne".split():
     _accept_floats(f"__{_name}__")
 loads = json.JSONDecoder(parse_float=_Fraction).decode
+_loads_decimals = json.JSONDecoder(parse_float=_Fraction, parse_int=_Fraction).decode
+
+
+def _name_of(key: Any) -> str:
+    if isinstance(key, str):
+        return key
+    return _encode(key) if key is None or isinstance(key, (int, float)) else str(key)
+
+
+def _simplified(value: Any) -> Any:
+    if isinstance(value, datetime):
+        return value.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+    if isinstance(value, date):
+        return value.isoformat()
+    if isinstance(value, UUID):
+        return str(value)
+    if isinstance(value, Enum):
+        return value.value
+    if isinstance(value, Set):  # The order must not depend on the process.
+        return sorted(value, key=lambda item: (0, item) if isinstance(item, (int, float, Decimal)) else (1, dumps(item)))
+    if dataclasses.is_dataclass(value):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    raise TypeError(f"a value of the type {type(value).__name__} cannot be written as JSON")
 
 
 def dumps(value: Any) -> str:
@@ -44,48 +72,66 @@ def dumps(value: Any) -> str:
     try:
         return _encode(value)
     except TypeError:
-        if isinstance(value, Decimal) and value.is_finite():
-            return str(value)
-        if isinstance(value, datetime):
-            return _encode(value.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z"))
-        if isinstance(value, date):
-            return _encode(value.isoformat())
-        if not isinstance(value, (dict, list, tuple)):
-            raise
-    if isinstance(value, dict):
-        return "{" + ",".join(f"{_encode(str(name))}:{dumps(item)}" for name, item in value.items()) + "}"
-    return "[" + ",".join(map(dumps, value)) + "]"
+        pass
+    if isinstance(value, Decimal) and value.is_finite():
+        return str(value)
+    if isinstance(value, Mapping):
+        return "{" + ",".join(f"{_encode(_name_of(key))}:{dumps(item)}" for key, item in value.items()) + "}"
+    if isinstance(value, (list, tuple)):
+        return "[" + ",".join(map(dumps, value)) + "]"
+    return dumps(_simplified(value))
 
 
 class _Ended(BaseException):
     """Has the kind of end and its reason. `except Exception` in a handler does not catch it."""
 
 
+def _end_in(error: BaseException) -> _Ended | None:
+    if isinstance(error, BaseExceptionGroup):  # A task group of asyncio wraps the exceptions of its tasks.
+        return next(filter(None, map(_end_in, error.exceptions)), None)
+    return error if isinstance(error, _Ended) else None
+
+
+class Page(dict[str, Any]):
+    """Records by their keys. If `more` is set, pass the last key as `after` to get the next page."""
+
+    more = False
+
+
+class Balance(NamedTuple):
+    at: dict[str, str]
+    quantity: Decimal
+
+
 class Turn:
     """One message to one actor. Its state and all its effects commit together after the handler returns."""
 
-    def __init__(self, request: Message, settings: Any, ask: Callable[[Message], Message]) -> None:
+    def __init__(self, request: Message, settings: Any, ask: Callable[[Message], Message], decimals: bool = False) -> None:
+        self._loads = _loads_decimals if decimals else loads
         self.key: str = request["key"]
         self.id: str = request["id"]  # The idempotency key, the message's ID or the timer's name.
         self.sender: str = request["sender"]  # KIND/KEY of an actor, COLLECTION/KEY of a followed record, or "".
+        self.caller: dict[str, str] | None = request.get("caller")  # It has `kind`, `name` and perhaps `note`. None means unknown.
         self.now: datetime = _EPOCH + request["now"] * _MILLISECOND  # The cluster time.
         self.sent_at: datetime = _EPOCH + request["sent"] * _MILLISECOND  # For a timer, this is when it was due.
         self.initial: bool = request["initial"]  # The followed record existed before the following began.
         self.settings: Any = settings  # The table [settings.values] of the definition.
         self.body: Any = loads(request["body"])
-        state = loads(request["state"])
+        state = self._loads(request["state"])
         self.state: Any = {} if state is None else state  # None deletes the actor's record.
         self._ask = ask
         self._lock = threading.Lock()  # A handler may use threads.
         self._effects: list[Message] = []
+        self._ended: _Ended | None = None
 
     def refuse(self, reason: str) -> NoReturn:
-        """Discards all effects. A caller gets the error conflict, and stored mail becomes a dead letter."""
-        raise _Ended("refused", str(reason))
+        """Discards all effects, even if the handler catches the exception. A caller, or a sender with `reply_to`, gets the error conflict.
+        Other mail becomes a dead letter."""
+        self._end("refused", reason)
 
     def retry_later(self, reason: str) -> NoReturn:
         """Discards all effects. A caller gets the error not_ready, and stored mail waits and is retried."""
-        raise _Ended("later", str(reason))
+        self._end("later", reason)
 
     def field(self, name: str, kind: type) -> Any:
         """Returns a field of the body, or ends the turn with the error invalid_argument. Decimal and float also accept 2 and "1.5"."""
@@ -98,17 +144,28 @@ class Turn:
         return value
 
     def get(self, collection: str, key: str) -> Any:
-        """Returns a record or None. Reads see the turn's earlier writes. If a record changes before the commit, the turn runs again."""
-        return loads(self._read(read="get", collection=collection, key=key))
+        """Returns a record or None. Reads see the turn's earlier writes. If a result changes before the commit, the turn runs again."""
+        return self._loads(self._read(read="get", collection=collection, key=key)["value"])
 
     def balance(self, ledger: str, at: Mapping[str, str]) -> Decimal:
-        """Needs all dimensions. The turn runs again if the balance falls before the commit."""
-        return _Fraction(self._read(read="balance", collection=ledger, at=dict(at)))
+        """Returns the sum over the dimensions that `at` leaves out."""
+        return _Fraction(self._read(read="balance", collection=ledger, at=dict(at))["value"])
 
-    def list(self, collection: str, prefix: str = "", after: str = "", limit: int = 100) -> dict[str, Any]:
+    def balances(self, ledger: str, at: Mapping[str, str]) -> list[Balance]:
+        """Returns the balances that match `at` and are not zero, sorted by the ledger's dimensions."""
+        rows = self._read(read="balances", collection=ledger, at=dict(at))["value"]
+        return [Balance(row["at"], _Fraction(row["quantity"])) for row in rows]
+
+    def find(self, collection: str, index: str, value: Any) -> dict[str, Any]:
+        """Returns all records that have this value in the index, in the order of their keys."""
+        return self._records(self._read(read="find", collection=collection, index=index, value=dumps(value)))
+
+    def list(self, collection: str, prefix: str = "", after: str = "", limit: int = 100) -> Page:
         """Returns records in the order of their keys."""
-        found = self._read(read="list", collection=collection, prefix=prefix, after=after, limit=limit)
-        return {key: loads(value) for key, value in found.items()}
+        response = self._read(read="list", collection=collection, prefix=prefix, after=after, limit=limit)
+        page = Page(self._records(response))
+        page.more = response.get("more", len(page) == limit)  # Release 0.7.0 does not tell.
+        return page
 
     def put(self, collection: str, key: str, value: Any) -> None:
         self._add(do="put", collection=collection, key=key, value=dumps(value))
@@ -125,8 +182,10 @@ class Turn:
         entry = {"quantity": quantity, "from": dict(source), "to": dict(target)}
         self._add(do="post", collection=ledger, value=dumps(entry if data is None else entry | {"data": data}))
 
-    def send(self, kind: str, key: str, method: str, body: Any = None) -> None:
-        self._add(do="send", kind=kind, key=key, method=method, value=dumps(body))
+    def send(self, kind: str, key: str, method: str, body: Any = None, reply_to: str | None = None) -> None:
+        """This actor's method `reply_to` later gets {"reply": ...}, or {"error": {"code": ..., "message": ...}} after a refusal."""
+        verb = {"do": "send"} if reply_to is None else {"do": "request", "reply_to": reply_to}
+        self._add(**verb, kind=kind, key=key, method=method, value=dumps(body))
 
     def set_timer(self, name: str, when: datetime | timedelta | Decimal | float, body: Any = None) -> None:
         """The name is METHOD or METHOD/SUFFIX, and replaces the actor's timer of that name. A number is a delay in seconds."""
@@ -145,6 +204,13 @@ class Turn:
         """Writes to the node's log at once."""
         print(f"{self.key}: {text}", file=sys.stderr)
 
+    def _end(self, how: str, reason: str) -> NoReturn:
+        self._ended = self._ended or _Ended(how, str(reason))
+        raise self._ended
+
+    def _records(self, response: Message) -> dict[str, Any]:
+        return {key: self._loads(value) for key, value in response["value"].items()}
+
     def _add(self, *numbers: tuple[str, int], **effect: Any) -> None:
         for name, value in effect.items():
             if not isinstance(value, str):
@@ -152,13 +218,13 @@ class Turn:
         with self._lock:
             self._effects.append(effect | dict(numbers))
 
-    def _read(self, **request: Any) -> Any:
+    def _read(self, **request: Any) -> Message:
         with self._lock:
             response = self._ask(request | {"effects": self._effects})
             self._effects = []
         if "error" in response:
             self.refuse(response["error"])
-        return response["value"]
+        return response
 
 
 Handler = Callable[[Turn], Any]
@@ -167,8 +233,9 @@ Handler = Callable[[Turn], Any]
 class Kind:
     """The methods of one kind of actors. A handler's return value is its reply."""
 
-    def __init__(self, name: str) -> None:
-        self.name = name
+    def __init__(self, name: str, *, decimals: bool = False) -> None:
+        """With `decimals`, the whole numbers in states and records are Decimal too, so that dividing them gives no float."""
+        self.name, self._decimals = name, decimals
         self.handlers: dict[str, Handler] = {}
 
     def on(self, handler: Handler, name: str | None = None) -> Handler:
@@ -178,11 +245,15 @@ class Kind:
 
     def run(self, request: Message, settings: Any, ask: Callable[[Message], Message]) -> Message:
         """Internal. It runs a turn and returns the message that ends it."""
-        turn = Turn(request, settings, ask)
+        turn = Turn(request, settings, ask, self._decimals)
         try:
             reply = self.handlers[request["method"]](turn)
-        except _Ended as ended:
-            return {"end": ended.args[0], "reason": ended.args[1]}
+        except BaseException as error:
+            turn._ended = turn._ended or _end_in(error)
+            if not turn._ended or isinstance(error, (MemoryError, SystemExit, KeyboardInterrupt)):
+                raise
+        if turn._ended:
+            return {"end": turn._ended.args[0], "reason": turn._ended.args[1]}
         if isinstance(reply, Coroutine):
             reply.close()
             raise TypeError("a handler cannot be async. Define it with a plain def")
@@ -214,7 +285,7 @@ def serve(*kinds: Kind) -> NoReturn:
     start = receive()
     settings = loads(start["settings"])
     kind = next((one for one in kinds if one.name == start["kind"]), Kind(""))
-    # The node starts the program again when one of its own modules changes.
+    # A node of release 0.7.0 watches these files. Later releases watch the whole directory.
     paths = {str(getattr(module, "__file__", "")) for module in list(sys.modules.values())}
     files = sorted(path for path in paths if path.startswith(sys.path[0] + os.sep) and "site-packages" not in path)
     last: Message = {"protocol": 1, "methods": list(kind.handlers), "files": files}
@@ -225,6 +296,8 @@ def serve(*kinds: Kind) -> NoReturn:
         except MemoryError:
             os.write(_NODE, b'{"end":"out_of_memory"}\n')
             os._exit(1)
-        except Exception as error:
-            sys.excepthook(type(error), error, error.__traceback__)
+        except (SystemExit, KeyboardInterrupt):
+            raise
+        except BaseException as error:  # A cancelled task of asyncio is no Exception.
+            sys.stderr.write(traceback.format_exc())
             last = {"end": "failed", "reason": f"{type(error).__name__}: {error}"}

@@ -2,6 +2,7 @@ add_executable(probe_actor probe_actor.cpp)
 target_link_libraries(probe_actor PRIVATE mainstay_options mainstay_actor)
 mainstay_use_pch(probe_actor runtime)
 mainstay_system_test(system_actors_test MODULE tests.system.actors.actors_test EACH_CASE LABELS system)
+mainstay_system_test(system_actor_callers_test MODULE tests.system.actors.callers_test EACH_CASE LABELS system)
 if(MAINSTAY_SANITIZE) # Such a build does not limit the memory of workers.
   set_tests_properties(system_actors_test.a_broken_cpp_worker_costs_one_call system_actors_test.a_broken_python_worker_costs_one_call
                        PROPERTIES DISABLED TRUE)
@@ -12,3 +13,7 @@ if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND 
   set_tests_properties(system_actors_manual_test.cpp_project PROPERTIES FIXTURES_REQUIRED installed_package)
 endif()
 mainstay_add_test(actors_python_library_test COMMAND python3 -B -m unittest tests.system.actors.library_test)
+add_executable(script_actor script_actor.cpp)
+target_link_libraries(script_actor PRIVATE mainstay_options mainstay_actor_sandbox)
+mainstay_use_pch(script_actor runtime)
+mainstay_system_test(system_actors_agreement_test MODULE tests.system.actors.agreement_test EACH_CASE LABELS system)

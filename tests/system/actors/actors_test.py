@@ -143,30 +143,6 @@ class ActorsTest(unittest.TestCase):
         wait_until(lambda: not is_running(worker), 30, "the worker has ended")
         self.assertIn("is paused", self.http("POST", "/v1/actors/probe/A/echo").json()["detail"])
 
-    def test_the_python_sandbox_agrees_with_a_node(self):
-        self.start(1)
-        sandbox = Sandbox(probe_actor.probe)
-        sandbox.declare("notes")
-        sandbox.declare("stock", 0, [{"at": "SUPPLIER"}])
-        sandbox.put("notes", "old", 1)
-        self.cluster.declare("notes")
-        self.cluster.declare("stock", kind="ledger",
-                             ledger={"dimensions": ["at"], "scale": 1, "never_below": "0", "except": [{"at": "SUPPLIER"}]})
-        self.client.collection("notes").put("old", 1)
-        receipt = {"quantity": Decimal("1.5"), "from": "SUPPLIER", "to": "STORE"}
-        for caller in (sandbox, self.client):
-            self.assertEqual(caller.call("probe", "A", "move", receipt), [Decimal("1.5"), {"new": {"b": 2, "moved": receipt}}, None])
-            with self.assertRaisesRegex((Refused, mainstay.Conflict), "would become -0.5"):
-                caller.call("probe", "A", "move", {"quantity": 2, "from": "STORE", "to": "DOCK"})
-            for key, method, body in (("A", "arm", 600), ("A", "arm", None), ("A", "give", "B"), ("B", "arm", 0)):
-                caller.call("probe", key, method, body)
-        sandbox.run(3600)
-        self.wait_total("B", 101)
-        for collection, key in (("probe", "A"), ("probe", "B"), ("notes", "new")):
-            self.assertEqual(sandbox.get(collection, key), self.client.collection(collection).get(key).value)
-        self.assertEqual(self.client.actor("probe", "A")["timers"], [])
-        self.assertNotIn("reject", self.cluster.run_tool("service", "list"))
-
     def check_containment(self, program):
         self.start(1, 'turn_within = "1s"', 'memory = "64MiB"', program=program)
         term = self.cluster.view(1)["term"]

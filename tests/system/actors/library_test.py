@@ -1,16 +1,22 @@
 """The values that Python handlers read and write."""
+import asyncio
+import contextlib
+import dataclasses
+import enum
+import json
 import sys
 import unittest
+import uuid
 from datetime import date, datetime
 from decimal import Decimal
 
 sys.path.insert(0, "clients/actor/python")
-from mainstay_actor import Kind  # noqa: E402
+from mainstay_actor import Kind, dumps  # noqa: E402
 from mainstay_sandbox import Refused, Sandbox  # noqa: E402
 
 
-def replies(handler, *bodies):
-    kind = Kind("probe")
+def replies(handler, *bodies, **options):
+    kind = Kind("probe", **options)
     kind.on(handler, "do")
     sandbox = Sandbox(kind)
     return [sandbox.call("probe", "A", "do", body) for body in bodies]
@@ -42,3 +48,48 @@ class LibraryTest(unittest.TestCase):
         async def wait(turn):
             pass
         self.assertRaisesRegex(TypeError, "cannot be async", replies, wait, None)
+
+    def test_keys_do_not_depend_on_the_values(self):
+        for key in (enum.Enum("Grade", {"GOOD": "good"}, type=str).GOOD, enum.Enum("Shift", "EARLY", type=int).EARLY, True, None, 7, 1.5):
+            self.assertEqual(dumps({key: Decimal("2.5")}), json.dumps({key: 2.5}, separators=(",", ":")))
+
+    def test_common_types_are_written(self):
+        line = dataclasses.make_dataclass("Line", ["price", "tags"])(Decimal("0.10"), {"b", 10, "a", 9})
+        self.assertEqual(dumps([line, uuid.UUID(int=1), enum.Enum("Shift", "EARLY").EARLY]),
+                         '[{"price":0.10,"tags":[9,10,"a","b"]},"00000000-0000-0000-0000-000000000001",1]')
+        for wrong in (object(), Decimal("NaN"), b"bytes"):
+            self.assertRaises(TypeError, dumps, [wrong])
+
+    def test_whole_numbers_stay_exact_on_request(self):
+        def share(turn):
+            return turn.state.setdefault("price", Decimal(3)) / 10 * turn.field("parts", int)
+        self.assertEqual(replies(share, {"parts": 3}, {"parts": 3}, decimals=True), [Decimal("0.9")] * 2)
+
+    def test_a_caught_or_wrapped_end_still_ends_the_turn(self):
+        def swallow(turn):
+            with contextlib.suppress(BaseException):
+                getattr(turn, turn.body[0])(*turn.body[1:])
+
+        def wrap(turn):
+            swallow(turn)
+            raise ValueError("another error")
+        for handler in (swallow, wrap):
+            for body in (["refuse", "planted"], ["retry_later", "planted"], ["find", "probe", "planted", 1]):
+                self.assertRaisesRegex(Refused, "planted", replies, handler, body)
+
+    def test_a_task_group_passes_on_the_end_of_the_turn(self):
+        async def task(turn):
+            turn.refuse(turn.field("reason", str))
+
+        async def group(turn):
+            async with asyncio.TaskGroup() as tasks:
+                tasks.create_task(task(turn))
+        for body, reason in (({"reason": "planted"}, "planted"), ({}, "the field 'reason'")):
+            self.assertRaisesRegex(Refused, reason, replies, lambda turn: asyncio.run(group(turn)), body)
+
+    def test_the_first_entry_shapes_a_ledger_without_declared_dimensions(self):
+        sandbox = Sandbox()
+        sandbox.declare("stock")
+        sandbox.post("stock", "0.00001", {"at": "A"}, {"at": "B"})
+        self.assertRaisesRegex(Refused, "dimensions", sandbox.post, "stock", 1, {"bin": "A"}, {"bin": "B"})
+        self.assertRaisesRegex(Refused, "is a ledger", sandbox.put, "stock", "A", 1)

@@ -152,7 +152,8 @@ TEST_F(ActorSandboxTest, AnObstacleHoldsUpOnlyItsKey) {
 
 TEST_F(ActorSandboxTest, FailingKeysWaitAtTheLimitOfDeadLetters) {
   start([](Turn& turn) {
-    for (int at = 0; at < 200; ++at) turn.send("probe", "B", "missing");
+    if (turn.key == "B") turn.refuse("planted");
+    for (int at = 0; at < 200; ++at) turn.send("probe", "B", "do");
   });
   for (int at = 0; at < 6; ++at) call();
   EXPECT_EQ(cluster::mail::count_dead(sandbox.view(), "probe"), 1'000U);
@@ -187,6 +188,35 @@ TEST_F(ActorSandboxTest, TheUsersDeclarationIsKeptOrRefused) {
   sandbox.run();
   EXPECT_THAT(call(1), HasSubstr("invalid_argument"));
   EXPECT_EQ(call("text"), "null");
+}
+
+TEST_F(ActorSandboxTest, ACaughtRefusalStillDiscardsTheEffects) {
+  start([](Turn& turn) {
+    turn.state.set("count", 1);
+    try {
+      if (turn.body.flag("waits")) turn.retry_later("not yet");
+      turn.refuse("never");
+    } catch (const std::exception&) {
+      if (turn.body.flag("wraps", false)) throw std::logic_error{"wrapped"};
+    }
+  });
+  EXPECT_THAT(call({{"waits", true}}), HasSubstr("not yet"));
+  EXPECT_THAT(call({{"waits", false}}), HasSubstr("never"));
+  EXPECT_THAT(call({{"waits", false}, {"wraps", true}}), HasSubstr("never"));
+  EXPECT_EQ(count("A"), 0);
+  EXPECT_EQ(call(), "null") << "a handler may recover from a missing field";
+  EXPECT_EQ(count("A"), 1);
+}
+
+TEST_F(ActorSandboxTest, CallsAndFollowedWritesHaveTheChosenCaller) {
+  start([](Turn& turn) { turn.state = turn.caller; },
+        R"({"follow":[{"collection":"things","method":"do"}]})");
+  sandbox.act_as("wei", "ticket 7", "person");
+  sandbox.put("things", "B", 1);
+  call();
+  for (const char* key : {"A", "B"})
+    EXPECT_EQ(sandbox.get("probe", key).dump(),
+              R"({"kind":"person","name":"wei","note":"ticket 7"})");
 }
 
 TEST_F(ActorSandboxTest, WrongSettingsAreRefused) {
