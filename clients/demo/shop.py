@@ -32,7 +32,7 @@ def install_example(name: str, services: pathlib.Path) -> None:
 def shop_setup(*items: str) -> list[tuple[str, str, Document]]:
     """Returns the requests that declare the order example's collections, and put 10,000 of each item into its store."""
     ledger = json.loads((EXAMPLES / "shop_stock.json").read_text(encoding="utf-8"))
-    declarations = {"shop_stock": ledger, "payments": {}, "refunds": {}, "blocked_items": {}}
+    declarations = {"shop_stock": ledger, **{name: {} for name in ("payments", "refunds", "blocked_items", "bookings", "booking_results")}}
     entries = [{"id": f"opening-{item}", "quantity": "10000",
                 "from": {"item": item, "location": "SUPPLIER"}, "to": {"item": item, "location": "STORE"}} for item in items]
     return [*(("PUT", f"/v1/collections/{name}", declaration) for name, declaration in declarations.items()),
@@ -103,7 +103,7 @@ class Shop:
 
         def outcome() -> str | None:
             status = self.api.get(f"/v1/actors/order/{order}")["state"]["status"]
-            return None if status in ("reserved", "paid") else str(status)
+            return None if status in ("reserved", "packing") else str(status)
         status = wait_until(outcome, "a new worker to finish the order")
         say(f"A new worker continued, and the order was {status} after {time.monotonic() - began:.1f} s.")
         say(f"To see the actor, open {self.cluster.running()[0].url}#/services/order/{order}")

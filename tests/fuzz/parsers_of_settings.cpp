@@ -221,7 +221,8 @@ Parsers definition_parsers() {
   return {
       {"adapter", feed_adapter, definitions_below("config/examples/adapters")},
       {"service", feed_service, service_files},
-      {"actor", feed_service, definitions_below("clients/actor/examples", "kind = \"actor\"\n")},
+      {"actor", feed_service,
+       definitions_below("clients/actor/examples/machine", "kind = \"actor\"\n")},
       {"alerts", feed_alerts, {R"(language = "zh-CN"
 delay = "1m"
 [channels.mail]

@@ -1,11 +1,15 @@
-"""The examples of durable actors on a real node."""
+"""The examples of durable actors on real nodes."""
 import argparse
 import json
 import os
 import pathlib
+import shutil
+import threading
 import time
 import unittest
+from http.server import ThreadingHTTPServer
 
+from clients.actor.examples.order.carrier.mock_carrier import Carrier
 from clients.demo.hub_view import HubView
 from clients.demo.shop import EXAMPLES, install_example
 from tests.system.docs_commands.docs_commands import commands, execute, plain_environment
@@ -14,6 +18,7 @@ from tests.system.lab.backups import time_of
 from tests.system.lab.cases import run_tests
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
+from tests.system.records.harness import mainstay
 
 OPTIONS = argparse.Namespace(build="build/check")
 SECONDS = 60 * SLOWNESS
@@ -22,17 +27,71 @@ SECONDS = 60 * SLOWNESS
 class ExamplesTest(unittest.TestCase):
     def setUp(self):
         self.place = pathlib.Path(self.enterContext(scratch.directory("examples"))).resolve()
-        self.services = self.place / "services"
+        self.services, self.adapters = self.place / "services", self.place / "adapters"
         self.services.mkdir()
-        self.cluster = Cluster(self.place / "cluster", 1, OPTIONS.build, {"services.directory": str(self.services)})
+        self.adapters.mkdir()
+
+    def start(self, nodes=1, **more):
+        directories = {"services.directory": str(self.services), "adapters.directory": str(self.adapters)}
+        self.cluster = Cluster(self.place / "cluster", nodes, OPTIONS.build, directories, **more)
         self.addCleanup(self.cluster.stop)
+        self.cluster.start(SECONDS)
+
+    def start_carrier(self):
+        """Returns a copy of the installed directory, in which the adapter has the mock's port."""
+        server = self.enterContext(ThreadingHTTPServer(("127.0.0.1", 0), Carrier))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        copy = shutil.copytree(EXAMPLES.parent, self.place / "installed")
+        definition = copy / "examples/order/carrier/carrier.toml"
+        definition.write_text(definition.read_text().replace("8099", str(server.server_port)))
+        return copy
+
+    def test_orders_ship_or_are_compensated_while_a_node_is_lost(self):
+        shutil.copytree(self.start_carrier() / "examples/order/carrier", self.adapters, dirs_exist_ok=True)
+        install_example("order", self.services)
+        self.start(3, token="bootstrap-token")
+
+        def connect(token):
+            return self.enterContext(mainstay.Client(self.cluster.endpoints, token=token, timeout=SECONDS))
+        admin = connect("bootstrap-token")
+        shop, manager = (connect(admin.make_token(name, calls=[grant]).secret)
+                         for name, grant in (("shop", "order/place"), ("manager", "order/approve")))
+        for name in ("payments", "refunds", "blocked_items", "bookings", "booking_results"):
+            self.cluster.declare(name)
+        self.cluster.declare("lot_stock", **json.loads((EXAMPLES / "order/lot_stock.json").read_text()))
+        stock = admin.ledger("lot_stock")
+        for lot in ("L1", "L2"):
+            stock.post(mainstay.Entry(lot, 6, {"item": "GLUE", "lot": lot}, {"location": "SUPPLIER"}, {"location": "STORE"}))
+        admin.call("credit", "C", "set_limit", {"amount": 2000})
+
+        def reaches(key, status):
+            orders = admin.collection("order")
+            wait_until(lambda: orders.get(key).value["status"] == status, SECONDS, lambda: f"{status}: {orders.get(key)}")
+            return orders.get(key).value
+        for key, quantity, amount, postcode, status in (("A", 7, 1400, "200120", "approving"), ("B", 2, 400, "none", "booking"),
+                                                        ("C", 2, 400, "200120", "rejected")):
+            shop.call("order", key, "place", dict(item="GLUE", quantity=quantity, amount=amount, customer="C", postcode=postcode))
+            reaches(key, status)
+        self.assertRaises(mainstay.Forbidden, shop.call, "order", "A", "approve")
+        self.cluster.kill(admin.actor("order", "A")["node"])
+        manager.call("order", "A", "approve")
+        shipped = reaches("A", "shipped")
+        self.assertEqual((shipped["approved_by"]["name"], shipped["tracking"]), ("manager", "TRACK-A"))
+        letter = wait_until(lambda: self.cluster.run_tool("flow", "dead-letters", "carrier", "--json"), SECONDS, "the carrier rejects B")
+        reaches("B", "booking")
+        self.cluster.run_tool("flow", "discard", "carrier", json.loads(letter)["letter"])
+        reaches("B", "rejected")
+        wait_until(lambda: admin.actor("credit", "C")["state"]["held"] == {"A": 1400}, SECONDS, "the credit of B is released")
+        found = {(one.dimensions["location"], one.dimensions["lot"]): one.quantity for one in stock.balances() if one.quantity > 0}
+        self.assertEqual(found, {("CUSTOMER", "L1"): 6, ("CUSTOMER", "L2"): 1, ("STORE", "L2"): 5})
 
     def test_the_page_works_as_typed(self):
-        self.cluster.start(SECONDS)
+        self.start()
         (self.place / "build").symlink_to(self.cluster.build / "tests/system/actor_examples/allocator")
         environment = {**plain_environment(), "PATH": f"{self.cluster.tool.parent}:{os.environ['PATH']}", "SERVICES": str(self.services),
-                       "MAINSTAY_ENDPOINTS": self.cluster.endpoint(1)}
-        installed = [("/usr/share/mainstay/actor", str(EXAMPLES.parent))]
+                       "ADAPTERS": str(self.adapters), "MAINSTAY_ENDPOINTS": self.cluster.endpoint(1)}
+        installed = [("/usr/share/mainstay/actor", str(self.start_carrier()))]
         for command, expected in commands(pathlib.Path("docs/actor-examples.md").read_text(encoding="utf-8")):
             self.assertIsNone(execute(command, expected, self.place, environment, SECONDS, installed), command)
 
@@ -40,7 +99,7 @@ class ExamplesTest(unittest.TestCase):
         install_example("machine", self.services)
         definition = self.services / "actors/machine.toml"
         definition.write_text(definition.read_text(encoding="utf-8").replace("3600", "1").replace("= 60", "= 3600"), encoding="utf-8")
-        self.cluster.start(SECONDS)
+        self.start()
         hub = HubView(self.cluster.endpoints)
         for name in ("machine_signals", "machine_oee"):
             self.cluster.declare(name)

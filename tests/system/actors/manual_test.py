@@ -3,15 +3,19 @@ import argparse
 import os
 import pathlib
 import re
-import shutil
 import sys
 import unittest
+from unittest import mock
 
 from tests.system.install.package import Package, run
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import wait_until
+
+sys.path.insert(0, "clients/actor/python")
+import mainstay_actor  # noqa: E402
+from mainstay_sandbox import Sandbox  # noqa: E402
 
 OPTIONS = argparse.Namespace(build="build/check")
 
@@ -57,17 +61,35 @@ class ManualTest(unittest.TestCase):
         self.follow(blocks("docs/actors.md", "console")[1], Package(OPTIONS.build).prefix / "bin")
         self.assertNotRegex(run("ldd", self.services / "actors/tally_actor"), "boost|fmt|spdlog|xxhash")
 
-    def test_readme(self):
-        folder = self.services / "actors"
-        folder.mkdir()
-        shutil.copy("clients/actor/python/mainstay_actor.py", folder)
-        (folder / "reservation.py").write_text(blocks("README.md", "python")[0].replace("30 * 60", "1"))
-        (folder / "reservation.toml").write_text('[settings]\nprogram = ["python3", "reservation.py"]\n')
-        self.cluster.declare("stock", kind="ledger", ledger={"dimensions": ["location"], "scale": 0})
-        self.wait_defined("reservation")
-        self.assertEqual(self.cluster.run_tool("actor", "call", "reservation", "R-1", "hold", '{"quantity": 4}'), '{"quantity":4}\n')
-        wait_until(lambda: self.cluster.run_tool("get", "reservation", "R-1", check=False).returncode == 3, 60, "the reservation ends")
-        self.assertEqual(len(self.cluster.run_tool("ledger", "entries", "stock", "--json").splitlines()), 2)
+
+class SnippetTest(unittest.TestCase):
+    """The demo's test runs the README's commands."""
+
+    def load(self, *sources):
+        names = {name: mainstay_actor.Kind(name) for name in ("order", "credit", "shift")}
+        with mock.patch("mainstay_actor.serve"):
+            exec("\n".join(sources), names)
+        return Sandbox(*(one for one in names.values() if isinstance(one, mainstay_actor.Kind)))
+
+    def test_only_an_unconfirmed_reservation_expires(self):
+        sandbox = self.load(*blocks("README.md", "python"))
+        sandbox.declare("shop_stock", dimensions=["item", "location"])
+        for key in "AB":
+            sandbox.call("reservation", key, "hold", {"item": "BOLT", "quantity": 4})
+        sandbox.call("reservation", "A", "confirm")
+        sandbox.run(1800)
+        self.assertEqual([sandbox.balance("shop_stock", {"location": at}) for at in ("RESERVED", "CUSTOMER")], [0, 4])
+        self.assertEqual(sandbox.dead_letters, [])
+
+    def test_the_credit_check_and_the_shift_job(self):
+        sandbox = self.load(*blocks("docs/actors.md", "python")[1:])
+        for key, amount, status in (("A", 1000, "accepted"), ("B", 1001, "rejected")):
+            sandbox.call("order", key, "place", {"customer": "C", "amount": amount})
+            self.assertEqual(sandbox.get("order", key), {"status": status})
+        sandbox.declare("shifts")
+        sandbox.call("shift", "early", "schedule")
+        sandbox.run(91 * 86400)
+        self.assertEqual([sandbox.get("shifts", f"2030-03-{day}")["start"][11:16] for day in (30, 31)], ["05:00", "04:00"])
 
 
 if __name__ == "__main__":

@@ -70,6 +70,7 @@ void on_request(Turn& turn) {
 void on_cancel(Turn& turn) {
   const Json request = turn.get("allocations", record_of(turn, turn.body));
   if (request.is_null()) turn.refuse("the order has not requested this item");
+  if (request.text("status") == "shipped") turn.refuse("the order has been shipped");
   if (request.text("status") == "allocated")
     turn.post("shop_stock", request.decimal("quantity"), at(turn, "ALLOCATED"), at(turn, "STORE"));
   std::erase_if(waiting(turn), [&request](const Json& other) {
@@ -77,6 +78,13 @@ void on_cancel(Turn& turn) {
   });
   turn.remove("allocations", record_of(turn, request));
   allocate(turn);
+}
+
+void on_ship(Turn& turn) {
+  const Json request = turn.get("allocations", record_of(turn, turn.body));
+  if (request.text("status", "") != "allocated") turn.refuse("the order has no allocated stock");
+  turn.post("shop_stock", request.decimal("quantity"), at(turn, "ALLOCATED"), at(turn, "CUSTOMER"));
+  publish(turn, request, "shipped");
 }
 
 void on_receive(Turn& turn) {
@@ -91,6 +99,7 @@ mainstay::actor::Kind make_allocator() {
   mainstay::actor::Kind kind{"allocator"};
   kind.on("request", on_request);
   kind.on("cancel", on_cancel);
+  kind.on("ship", on_ship);
   kind.on("receive", on_receive);
   kind.on("allocate", allocate);
   return kind;

@@ -72,6 +72,18 @@ void wrong_requests_take_no_stock() {
   ASSERT(shop.dead_letters("allocator").size() == 2 && shop.has_free(8));
 }
 
+void a_shipped_order_leaves_the_stock_of_others_alone() {
+  Shop shop;
+  shop.receive(10);
+  shop.request("A", 4);
+  shop.request("B", 6);
+  for (const char* method : {"ship", "ship", "cancel"})
+    shop.send("allocator", "BOLT", method, {{"order", "A"}});
+  ASSERT(shop.dead_letters("allocator").size() == 2 && shop.has_free(0));
+  ASSERT(shop.balance("shop_stock", {{"item", "BOLT"}, {"location", "ALLOCATED"}}) ==
+         mainstay::Decimal(6, 0));
+}
+
 }  // namespace
 
 int main() {
@@ -79,5 +91,6 @@ int main() {
   a_long_queue_takes_several_turns();
   stock_that_others_book_is_found();
   wrong_requests_take_no_stock();
+  a_shipped_order_leaves_the_stock_of_others_alone();
   std::puts("All tests passed.");
 }

@@ -75,9 +75,8 @@ def signal(turn: Turn) -> None:
         open_period(turn)
     catch_up(turn)
     before = turn.state["counters"]
-    was_reset = any(count < before[name] for name, count in counters.items())
     for name, count in counters.items():
-        turn.state["period"][name] += count if was_reset else count - before[name]
+        turn.state["period"][name] += count if count < before[name] else count - before[name]  # Each counter can be reset alone.
     turn.state.update(status=status, counters=counters)
     due = turn.state["due_ms"]
     due.pop("offline", None)

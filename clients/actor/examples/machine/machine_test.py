@@ -30,8 +30,13 @@ class MachineTest(unittest.TestCase):
         self.assertEqual(self.figures(0), [0.75, 0, None, 0])
 
     def test_counters_start_again_after_a_reset(self) -> None:
-        self.signal("running", 5000, 100, minutes=30)
+        self.signal("running", 5000, 400, minutes=30)
         self.signal("running", 900, 300, minutes=30)
+        self.assertEqual(self.figures(0), [1, 0.5, 0.75, 0.375])
+
+    def test_a_reset_of_one_counter_leaves_the_other_alone(self) -> None:
+        self.signal("running", 5000, 400, minutes=30)
+        self.signal("running", 5900, 300, minutes=30)
         self.assertEqual(self.figures(0), [1, 0.5, 0.75, 0.375])
 
     def test_an_unknown_status_becomes_a_dead_letter(self) -> None:

@@ -7,17 +7,19 @@ const table = (page, name) => page.getByRole('table', { name, exact: true });
 
 test('an actor shows its state, mail, timers and dead letters in both languages', async () => {
   for (const [method, address, body] of await lab.call('install_order_example')) await api(method, address.slice(1), body);
-  await api('PUT', 'v1/collections/payments/records/P1', `{"order":"${key}","serial":12345678901234567891}`);
+  await api('PUT', 'v1/collections/payments/records/P1', `{"order":"${key}","amount":"unknown","serial":12345678901234567891}`);
   await until(async () => (await api('GET', path)).json.dead_letters.length === 1);
   await api('POST', `${path}/place`, { item: 'BOLT', quantity: 4 });
 
-  const page = await open('#/services/order', { role: 'operator' });
+  const page = await open('#/overview', { role: 'operator' });
+  await page.getByRole('navigation').getByRole('link', { name: 'Actors and services' }).click();
+  await table(page, 'Kinds of actors').getByRole('link', { name: 'order', exact: true }).click();
   await see(table(page, 'Dead letters'), `order/${key}`);
   await checkAccessibility(page);
   await table(page, 'Actors').getByRole('link', { name: key }).click();
   await see(table(page, 'Timers'), 'expire');
   await see(page, '"reserved"');
-  await see(table(page, 'Dead letters'), 'the order does not exist');
+  await see(table(page, 'Dead letters'), "the field 'amount'");
   await page.getByText('pay · payments/P1').click();
   await see(page, '12345678901234567891');
   await checkAccessibility(page);
@@ -34,6 +36,7 @@ test('an actor shows its state, mail, timers and dead letters in both languages'
   assert.equal(await chinese.getByRole('heading', { level: 1 }).innerText(), key);
   await chinese.close();
 
+  await api('PUT', 'v1/collections/payments/records/P1', { order: key });
   await api('POST', 'v1/services/order/resume');
   for (const text of ['"shipped"', 'No timers are set', 'No messages are waiting']) await see(page, text);
 
