@@ -184,11 +184,6 @@ Result<backup::Rebuilt> read_records(const Run& run, const config::Config& confi
   return rebuild.run([&] { return store::RowImport::begin(options, run.world.random); });
 }
 
-std::string cluster_loss(const OpenedSource& source, const std::optional<backup::Hole>& hole) {
-  const std::string loss = loss_text(source, hole);
-  return loss.empty() ? source.successor : loss;
-}
-
 // All nodes must pause the same adapters and services, so with a plan, this host's files do not
 // count.
 std::vector<record::Action> pause_actions(const Run& run, const config::Config& config,
@@ -211,6 +206,8 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   const backup::Position offered =
       plan != nullptr ? plan->offered : backup::archived_position(*source.repository, origin);
   TRY_ASSIGN(const backup::Rebuilt rebuilt, read_records(run, config, source.rebuild));
+  // A drill replaces no data, and has no way to accept the doubt about a clone.
+  if (options == nullptr) source.rival.clear();
   // A corrupted file shows only when it is read.
   std::string loss = cluster_loss(source, rebuilt.hole);
   if (plan != nullptr) TRY(check_loss_is_planned(*plan, missing_since_plan(*plan, source)));
@@ -447,6 +444,12 @@ void add_restore_plan_command(CLI::App& restore, Run& run) {
 
 }  // namespace
 
+std::string cluster_loss(const OpenedSource& source, const std::optional<backup::Hole>& hole) {
+  std::string loss = loss_text(source, hole);
+  if (loss.empty()) loss = source.successor;
+  return loss + (loss.empty() || source.rival.empty() ? "" : ". Also, ") + source.rival;
+}
+
 Result<RestoredCluster> restore_cluster(const Run& run, const config::Config& config,
                                         OpenedSource& source, const RestoreSource* options,
                                         const RestorePlan* plan) {
@@ -456,6 +459,12 @@ Result<RestoredCluster> restore_cluster(const Run& run, const config::Config& co
   // Even a failed restore leaves a lock file, which the node must be able to open.
   const auto given = give_to_owner(config.data_directory);
   if (restored) TRY(given);
+  if (restored && options != nullptr && !restored->has_joined &&
+      (plan != nullptr ? !plan->is_latest : !moment_text(source.moment).empty()))
+    tell_notice(run,
+                "when they resume, adapters read everything again that arrived after the restore "
+                "point. If a bad file or row caused the restore, first move the file out of the "
+                "adapter's archive directory, or correct the row");
   return restored;
 }
 

@@ -21,6 +21,9 @@ struct RestoredCluster {
   bool has_joined = false;  // as `source_peer`; otherwise the new cluster is not paired
 };
 
+// What a cluster from this source would lack, for check_loss(). Empty if it lacks nothing.
+std::string cluster_loss(const OpenedSource& source, const std::optional<backup::Hole>& hole);
+
 // Makes the data directory that `config` names, so that its node can be started; the others of
 // cluster.peers can join it. Tells notices. Errors: conflict, storage_full: nothing is written;
 // those of Rebuild and of check_loss(). `options` is null for a drill, which measures any loss.

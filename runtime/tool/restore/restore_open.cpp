@@ -148,8 +148,11 @@ http::Server::Handler with_token(const http::Router& router, const std::string& 
   };
 }
 
+using WhileServing =
+    std::function<Result<void>(PastNode&, const std::string& address, const record::Counters&)>;
+
 Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::Endpoint& listen,
-                          const std::string& token) {
+                          const std::string& token, const WhileServing& work) {
   const record::Counters moment = node.records().read().value()->state().counters();
   const std::string last_write = mainstay::time_text(backup::last_write_of(moment));
   PastNode past{
@@ -160,7 +163,15 @@ Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::
   http::Router router;
   api::add_routes(router, past, run.world.clock, options);
   TRY_ASSIGN(const auto server, listen_at(listen, run.world.clock, with_token(router, token)));
-  const std::string address = to_string(server->endpoint());
+  auto done = work(past, to_string(server->endpoint()), moment);
+  server->stop(Millis{0});
+  past.end_waits(MonotonicTime::max());
+  return done;
+}
+
+Result<void> serve_until_ended(const Run& run, PastNode& past, const std::string& address,
+                               const record::Counters& moment) {
+  const std::string last_write = mainstay::time_text(backup::last_write_of(moment));
   print(run,
         json::Value::object({{"endpoint", text(address)},
                              {"last_write", text(last_write)},
@@ -172,8 +183,6 @@ Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::
     run.world.pause(look_for_end_every);
     past.end_waits(run.world.clock.monotonic());
   }
-  server->stop(Millis{0});
-  past.end_waits(MonotonicTime::max());
   return {};
 }
 
@@ -189,12 +198,25 @@ Result<int> restore_open(const Run& run, const OpenOptions& options) {
     TRY(check_loss(options.source, loss_text(source, source.rebuild.plan().hole)));
     return tell_plan(run, "show " + work_text(source));
   }
-  TRY(open_backup(run, options.source, options.scratch,
-                  [&](store::NodeStore& node) { return answer_reads(run, node, listen, token); }));
+  TRY(open_backup(run, options.source, options.scratch, [&](store::NodeStore& node) {
+    return answer_reads(run, node, listen, token,
+                        std::bind_front(serve_until_ended, std::cref(run)));
+  }));
   return 0;
 }
 
 }  // namespace
+
+Result<void> query_backup(const Run& run, const RestoreSource& source, const std::string& token,
+                          const BackupQuery& query) {
+  const auto work = [&query](PastNode&, const std::string& address,
+                             const record::Counters& moment) {
+    return query(address, mainstay::time_text(backup::last_write_of(moment)));
+  };
+  return open_backup(run, source, "", [&](store::NodeStore& node) {
+    return answer_reads(run, node, {"127.0.0.1", 0}, token, work);
+  });
+}
 
 void add_restore_open_command(CLI::App& restore, Run& run) {
   const auto options = std::make_shared<OpenOptions>();

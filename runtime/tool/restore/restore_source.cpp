@@ -99,16 +99,14 @@ void note_later_clusters(backup::Place& repository, const backup::Clusters& all,
   }
 }
 
-void tell_of_refused_cluster(const Run& run, backup::Place& repository, ClusterId cluster) {
-  const auto entry = backup::read_refusal(repository, cluster).value_or(std::nullopt);
-  if (!entry) return;
-  tell_notice(
-      run,
-      "two clusters with this ID have used the repository, and it has the writes of only one. If a "
-      "cloned host or a test came first, these are not your production data" +
-          (*entry == 0 ? ""
-                       : fmt::format(". To restore a state that both clusters had, add --entry {}",
-                                     *entry)));
+// Both clusters had the entries up to `common`.
+std::string refused_cluster_text(std::uint64_t common) {
+  return "two clusters with this ID have used the repository, and it has the writes of only one. "
+         "If a "
+         "cloned host or a test came first, these are not your production data" +
+         (common == 0
+              ? ""
+              : fmt::format(". To restore a state that both clusters had, add --entry {}", common));
 }
 
 Result<void> keep_related(const backup::Place& repository, const RestoreSource& source,
@@ -253,7 +251,9 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   TRY_ASSIGN(ChosenCluster chosen, choose_cluster(*repository, source));
   if (!chosen.notice.empty()) tell_notice(run, chosen.notice);
   std::vector<SetName>& sets = chosen.sets;
-  tell_of_refused_cluster(run, *repository, sets.front().cluster);
+  const auto common =
+      backup::read_refusal(*repository, sets.front().cluster).value_or(std::nullopt);
+  if (common) tell_notice(run, refused_cluster_text(*common));
   if (!source.max_age.empty()) {
     TRY_ASSIGN(const auto archive, backup::read_archive(*repository, sets.front().cluster, sets));
     TRY_ASSIGN(const WallTime until, backup::current_until(*repository, archive, keys));
@@ -265,6 +265,7 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   const bool misses_successor = chosen.succeeded_at && source.place.set.empty() &&
                                 (is_set_alone || (asked.at && *asked.at > *chosen.succeeded_at));
   if (!source.place.set.empty() && is_set_alone) moment.entry = sets.front().entry;
+  const auto last_entry = moment.entry;
   const auto damage = std::make_shared<std::string>();
   backup::Watcher watcher = watcher_of(run, look);
   watcher.damaged = [damage, tell = std::move(watcher.damaged)](const Error& error) {
@@ -274,8 +275,14 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   TRY_ASSIGN(backup::Rebuild rebuild,
              backup::Rebuild::prepare(*repository, std::move(keys), std::move(sets),
                                       std::move(moment), std::move(watcher)));
-  return OpenedSource{std::move(repository), asked, std::move(rebuild), damage,
-                      misses_successor ? chosen.notice : ""};
+  const bool may_be_clone =
+      common && source.history == 0 && last_entry.value_or(rebuild.plan().end.entry) > *common;
+  return OpenedSource{std::move(repository),
+                      asked,
+                      std::move(rebuild),
+                      damage,
+                      misses_successor ? chosen.notice : "",
+                      may_be_clone ? refused_cluster_text(*common) : ""};
 }
 
 std::string work_text(const OpenedSource& source) {

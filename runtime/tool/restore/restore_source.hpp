@@ -59,6 +59,7 @@ struct OpenedSource {
   backup::Rebuild rebuild;
   std::shared_ptr<const std::string> damage;  // the first file that was gone around; "": none
   std::string successor = {};  // if a later cluster has the latest state, a text that names it
+  std::string rival = {};      // if the state may be that of a clone, a text that says so
 };
 // Finds out what leads to the moment, watched as above, also when it runs. Errors: those of
 // Rebuild; invalid_argument: of several clusters.
@@ -73,6 +74,12 @@ std::string loss_text(const OpenedSource& source, const std::optional<backup::Ho
 Result<void> check_loss(const RestoreSource& source, const std::string& loss);
 // If the requested time is after the last archived write, a text that says so; otherwise "".
 std::string end_text(const OpenedSource& source);
+
+// Serves a backup as `restore open --require-token` does, until `query` returns.
+using BackupQuery =
+    std::function<Result<void>(const std::string& address, const std::string& last_write)>;
+Result<void> query_backup(const Run& run, const RestoreSource& source, const std::string& token,
+                          const BackupQuery& query);
 
 void add_restore_open_command(CLI::App& restore, Run& run);
 void add_restore_record_commands(CLI::App& restore, Run& run);  // restore record, collection

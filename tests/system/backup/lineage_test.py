@@ -7,6 +7,7 @@ import datetime
 import json
 import os
 import pathlib
+import re
 import shutil
 import time
 import unittest
@@ -104,7 +105,13 @@ class LineageTest(unittest.TestCase):
         self.assertIn(b'restorable_until_timestamp_seconds{service="backup"} 0\n', self.client.request("GET", "/metrics").body)
         self.assertTrue(files and all(path.read_bytes() == content for path, content in files.items()))
         plan = self.cluster.run_tool("restore", "plan", *self.source, "--nodes", 1, "--out", self.place / "plan.json", check=False)
-        self.assertRegex(plan.stderr, "two clusters with this ID .* add --entry")
+        self.assertEqual(4, plan.returncode)
+        common = re.search(r"two clusters with this ID .* add --entry (\d+)", plan.stderr)[1]
+        for number, (code, *words) in enumerate([(4,), (0, "--accept-loss"), (0, "--entry", common)]):
+            node = self.place / "other.toml"
+            node.write_text(f'node.id = 1\nauth.enabled = false\ndata.directory = "{self.place}/other-{number}"\n', encoding="utf-8")
+            done = self.cluster.run_tool("restore", "cluster", *self.source, "--config", node, *words, check=False)
+            self.assertEqual(code, done.returncode, done.stderr)
         saved.rename(self.place / "set-aside")
         self.backups.wait_restorable(time.time(), 90)
         self.backups.lose_site()
