@@ -229,6 +229,7 @@ debian_packages() {
     (cd build/packages && sha256sum --check --quiet SHA256SUMS && cd ../image && sha256sum --check --quiet SHA256SUMS) &&
     tests/system/packages/fresh_debian.sh build/packages build/next/bin/mainstayd &&
     tests/system/packages/unit.sh build/check &&
+    /usr/bin/python3 -B -m tests.system.deploy.pair_test -k destroyed_region &&
     tests/system/packages/archive.sh build/packages/mainstay-*-linux-*.tar.gz
 }
 

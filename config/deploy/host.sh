@@ -1,24 +1,28 @@
 #!/bin/sh
-# host.sh plan|apply NODE DATA-DIRECTORY API-ADDRESS: installs or updates a Mainstay node on this Debian or Ubuntu host. Run it as root.
-# Its own directory holds etc/ (the files for /etc/mainstay), packages/, and peers (a line "ID API-ADDRESS" for each other node).
+# host.sh plan|apply NODE DATA-DIRECTORY API-ADDRESS [running|none]: installs or updates a Mainstay node on this Debian or Ubuntu host.
+# Run it as root. With "running", a stopped node stays stopped. With "none", the node is not restarted either.
+# Its own directory holds etc/ (the files for /etc/mainstay), packages/, and peers (a line "ID API-ADDRESS" for each other node). It may
+# hold unit.conf (settings for the systemd unit), and the paths of the backup directory and of services.directory in share and services.
 # The script prints each step that is needed. In plan mode, it changes nothing. It never modifies records.
 #
 # The order is: install packages, check the new files, wait until the cluster can spare the node, write the files, restart the node, and
-# wait until it is ready. The replaced files are kept until then, so this run or the next one can put them back.
+# wait until it is ready and has started changed actors. The replaced files are kept until then, so this run or the next can put them back.
 #
 # Exit codes: 3 if the host or its configuration is rejected, 5 if the cluster cannot spare the node, and 1 if a step failed.
 # The last line on standard error is the reason.
 set -eu
-mode=$1 node=$2 data=$3 api=$4
+mode=$1 node=$2 data=$3 api=$4 starts=${5:-all}
 settings=/etc/mainstay
 configuration=$settings/mainstayd.toml
 drop_in=/etc/systemd/system/mainstayd.service.d/data-directory.conf
 manifest=$settings/.deploy/definitions # the definition files that this script has installed
 undo=$settings/.deploy/undo            # exists during a change: "list" names the changed paths, and "files" has their old contents
 cd "$(dirname "$0")"
+share=$(cat share 2>/dev/null || true)
+actors=$(realpath -sm "$(cat services 2>/dev/null || echo $settings/services)/actors")
 
-work=$(mktemp -d) stage=
-trap 'rm -rf "$work" ${stage:+"$stage"}' EXIT
+work=$(mktemp -d) stage='' is_half_written=false
+trap 'rm -rf ${stage:+"$stage"}; if $is_half_written; then undo_changes || true; fi; rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM
 # If the SSH connection breaks, finish the change anyway.
 trap : HUP PIPE
@@ -103,15 +107,24 @@ list_changes() {
   [ ! -e $manifest ] || while IFS= read -r name; do
     if [ -d "etc/${name%%/*}" ] && [ ! -e "etc/$name" ] && [ -e "$settings/$name" ]; then printf 'remove %s\n' "$settings/$name"; fi
   done <$manifest
+  unit_settings | sed '1i # Written by mainstay deploy.' >"$work/drop-in"
+  if [ -s "$work/drop-in" ]; then
+    cmp -s "$work/drop-in" $drop_in || echo "write $drop_in"
+  elif [ -e $drop_in ]; then
+    echo "remove $drop_in"
+  fi
+}
+
+for_unit() { printf '%s\n' "$1" | sed 's/["\\]/\\&/g; s/%/%%/g'; }
+
+unit_settings() {
   case $data/ in
-    /var/lib/mainstay/*) [ ! -e $drop_in ] || echo "remove $drop_in" ;;
-    *)
-      escaped=$(printf '%s\n' "$data" | sed 's/["\\]/\\&/g; s/%/%%/g')
-      printf '# Written by mainstay deploy.\n[Unit]\nRequiresMountsFor="%s"\n[Service]\nReadWritePaths="%s"\n' "$escaped" "$escaped" \
-        >"$work/drop-in"
-      cmp -s "$work/drop-in" $drop_in || echo "write $drop_in"
-      ;;
+    /var/lib/mainstay/*) ;;
+    *) printf '[Unit]\nRequiresMountsFor="%s"\n[Service]\nReadWritePaths="%s"\n' "$(for_unit "$data")" "$(for_unit "$data")" ;;
   esac
+  # The node must start even if the share is missing.
+  [ -z "$share" ] || printf '[Unit]\nAfter=remote-fs.target\n[Service]\nReadWritePaths="-%s"\n' "$(for_unit "$share")"
+  [ ! -e unit.conf ] || cat unit.conf
 }
 
 # Any file next to the definition of an actor may be its program.
@@ -152,18 +165,42 @@ change_with_undo() {
   change "$1" "$2" "$2"
 }
 
+changed_paths() { cut -d ' ' -f 2- "$work/changes" && cat $undo/list 2>/dev/null; }
+changes_actors() { [ "$mode" = apply ] && changed_paths | grep -qF "$actors/"; }
+
+# While the marker exists, the node keeps running the previous programs, so no worker loads a mixture of old and new files.
+hold_actors() {
+  changes_actors || return 0
+  [ -d "$actors" ] || install -d -m 0750 -g mainstay "$actors"
+  touch "$actors/.deploying"
+}
+
+# A new time on its definition makes the node check a program, even if none of its own files has changed.
+release_actors() {
+  [ "$mode" = apply ] && [ -e "$actors/.deploying" ] || return 0
+  touch -c "$actors"/*.toml
+  touch "$work/released"
+  rm "$actors/.deploying"
+}
+
 make_changes() {
+  hold_actors
+  [ "$mode" = plan ] || is_half_written=true
   while read -r action path; do
     difference=$([ "$path" != $configuration ] || diff $configuration etc/mainstayd.toml 2>/dev/null | sed -n 's/^[<>]/  &/p')
     step "$action $path" change_with_undo "$action" "$path" </dev/null
     [ -z "$difference" ] || say "$difference"
   done <"$work/changes"
+  is_half_written=false
+  release_actors
 }
 
 undo_changes() {
-  while IFS= read -r path; do
+  hold_actors
+  [ ! -e $undo/list ] || while IFS= read -r path; do
     if [ -e "$undo/files$path" ]; then cp -a "$undo/files$path" "$path.new" && mv "$path.new" "$path"; else rm -f "$path"; fi
   done <$undo/list
+  release_actors
 }
 
 # Removing the list ends the change in one step.
@@ -184,6 +221,16 @@ prepare_data_directory() {
   if [ ! -d "$data" ] || { [ -z "$(find "$data/" -mindepth 1 -maxdepth 1 ! -name lost+found)" ] && ! node_may -w "$data"; }; then
     step "create $data" install -d -m 0750 -o mainstay -g mainstay "$data"
   fi
+}
+
+# An empty share is given to the node's user. A share that fails later must not block other changes.
+prepare_share() {
+  if [ -z "$share" ] || grep -qsF "\"-$(for_unit "$share")\"" $drop_in; then return; fi
+  [ -d "$share" ] || refuse "the backup directory $share does not exist. Mount the share on every host"
+  if node_may -w "$share"; then return; fi
+  [ -z "$(find "$share/" -mindepth 1 -maxdepth 1 ! -name lost+found)" ] ||
+    refuse "the user mainstay (ID $(id -u mainstay)) cannot write to $share. Give it access, and the same user ID on all hosts"
+  step "give $share to the user mainstay" chown mainstay "$share"
 }
 
 # --- The nodes ---
@@ -239,6 +286,7 @@ can_be_spared() {
 
 # A node that stays without a leader is not part of any quorum, so it may be repaired like a stopped one.
 wait_until_spared() {
+  [ -s peers ] || return 0 # An arbiter is a single node.
   leaderless=0
   for _ in $(seq 60); do
     if can_be_spared || ! is_running; then return; fi
@@ -276,32 +324,54 @@ restart() {
   timeout 300 systemctl restart mainstayd >&2 9>&- || [ $? = 124 ]
 }
 
-# Called when the node did not become ready. A first installation has no earlier files to go back to.
+# The node checks changed programs again, with the restrictions of its unit. Releases before 0.8.0 do not.
+wait_for_actors() {
+  [ -e "$work/released" ] && [ "$starts" != none ] && is_running || return 0
+  case $(as_node "/proc/$(tr -cd 0-9 <"$data/lock")/exe" --version) in *0.[5-7].[0-9]*) return ;; esac
+  for definition in "$actors"/*.toml; do
+    [ -e "$definition" ] || continue
+    kind=$(basename "$definition" .toml) patience=600
+    result=$data/programs/$kind/checked
+    until [ -n "$(find "$result" -newer "$work/released" 2>/dev/null)" ]; do
+      [ $((patience -= 1)) -gt 0 ] || roll_back "node $node did not check the actor $kind"
+      sleep 0.2
+    done
+    [ ! -s "$result" ] || roll_back "the actor $kind cannot start on node $node" "$(as_node cat "$result")"
+  done
+}
+
+# roll_back PROBLEM [DETAIL]. A first installation has no earlier files to go back to.
 roll_back() {
   journalctl --unit mainstayd --lines 12 --output cat --no-pager --quiet >&2 2>/dev/null || true
   printf '%s\n' "${response:-}" | grep -o '"ok":false,"detail":"[^"]*' | sed 's/.*"/not ready: /' >&2 || true
-  problem="node $node did not become ready" advice="Check its log with: journalctl -u mainstayd"
+  [ $# = 1 ] || say "$2" >&2
+  problem=$1 advice="Check its log with: journalctl -u mainstayd"
   if [ ! -s $undo/list ] || { grep -qxF $configuration $undo/list && [ ! -e $undo/files$configuration ]; }; then
     refuse "$problem. $advice"
   fi
   undo_changes
   outcome="but the node is still not ready"
-  if restart && wait_until_ready; then outcome="and the node is running again"; fi
+  if [ -z "$start" ]; then
+    outcome="and the previous programs keep running"
+  elif restart && wait_until_ready; then
+    outcome="and the node is running again"
+  fi
   forget_undo
   refuse "$problem with the new files. The previous files were restored, $outcome. $advice"
 }
 
 # The node reads its configuration and its libraries only when it starts, which is also when it writes its lock file.
 needs_restart() {
-  { cut -d ' ' -f 2- "$work/changes" && cat $undo/list 2>/dev/null; } | grep -qx -e $configuration -e $drop_in -e '.*\.so' ||
+  changed_paths | grep -qx -e $configuration -e $drop_in -e '.*\.so' ||
     [ -n "$(find $configuration $drop_in -newer "$data/lock" 2>/dev/null)" ]
 }
 
 # Sets $start to the step that the node needs, if any. Callers look for "start the node" and "not ready" to repair such nodes first.
 choose_start() {
   start='' running=true must_be_ready=false
+  [ "$starts" != none ] || return 0
   if ! is_running; then
-    start="start the node" running=false
+    [ "$starts" = running ] || start="start the node" running=false
   elif needs_restart; then
     start="restart the node, which is not ready"
     if is_ready "$node" "$api"; then start="restart the node" must_be_ready=true; fi
@@ -309,12 +379,13 @@ choose_start() {
 }
 
 check_host
-check_data_move
+[ "$starts" = none ] || check_data_move
 if [ "$mode" = apply ] && [ -d $settings ]; then
   exec 9<$settings
   flock --wait 1500 9 || refuse "another deployment is still running on this host. Wait until it has finished"
 fi
 install_packages
+prepare_share
 list_changes >"$work/changes"
 choose_start
 if [ -s "$work/changes" ] || [ -n "$start" ]; then
@@ -330,6 +401,7 @@ elif [ -e $undo/list ] && [ ! -s "$work/changes" ]; then
   say "finish an interrupted deployment"
 fi
 [ "$mode" = apply ] || exit 0
-if [ -n "$start" ]; then { restart && wait_until_ready; } || roll_back; fi
+if [ -n "$start" ]; then { restart && wait_until_ready; } || roll_back "node $node did not become ready"; fi
+wait_for_actors
 record_definitions
 forget_undo

@@ -7,7 +7,7 @@ add_custom_command(OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp
                    COMMAND Python3::Interpreter -B ${embed} ${monitoring} ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp
                    DEPENDS ${monitoring} ${embed} VERBATIM)
 
-foreach(name host.sh playbook.yaml)
+foreach(name host.sh data.sh playbook.yaml ../examples/haproxy-regions.cfg)
   get_filename_component(variable ${name} NAME_WE)
   file(READ ${CMAKE_SOURCE_DIR}/config/deploy/${name} ${variable}_text)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/config/deploy/${name})
@@ -39,6 +39,9 @@ mainstay_library(tool
               region/region_pair.cpp region/region_status.cpp restore/restore.cpp restore/restore_open.cpp restore/restore_plan.cpp
               restore/restore_scratch.cpp restore/restore_source.cpp restore/restore_take_over.cpp restore/restore_time.cpp scratch.cpp
               tool.cpp debug/archive.cpp flow/adapter_check.cpp flow/export_preview.cpp flow/flow_notices.cpp flow/flow_status.cpp
+              deploy/deploy_arbiter.cpp deploy/deploy_backup.cpp deploy/deploy_clients.cpp deploy/deploy_data.cpp
+              deploy/deploy_definitions.cpp deploy/deploy_join.cpp deploy/deploy_rebuild.cpp deploy/deploy_restore.cpp
+              deploy/deploy_unsent.cpp deploy/deployed_site.cpp deploy/deployment.cpp deploy/site_client.cpp deploy/toml_edit.cpp
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
           mainstay_doctor mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture

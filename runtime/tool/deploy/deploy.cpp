@@ -3,269 +3,106 @@
 #include "runtime/tool/deploy/deploy.hpp"
 
 #include <algorithm>
-#include <ostream>
 
-#include "runtime/sys/file.hpp"
-#include "runtime/tool/cluster/look.hpp"
-#include "runtime/tool/cluster/sparing.hpp"
-#include "runtime/tool/deploy/deploy_files.hpp"
-#include "runtime/tool/deploy/deploy_host.hpp"
-#include "runtime/tool/deploy/deploy_sites.hpp"
-#include "runtime/tool/scratch.hpp"
+#include "runtime/tool/deploy/deploy_clients.hpp"
+#include "runtime/tool/deploy/deploy_rebuild.hpp"
 
 namespace mainstay::tool {
 
 namespace {
 
-namespace fs = std::filesystem;
-
-constexpr int ready_seconds = 60;
-
 struct DeployOptions {
   std::vector<std::string> logins;
-  std::string cluster = "mainstay", directory, packages, output;
+  std::string directory, output;
   bool cluster_given = false;
-  SiteOptions sites;
+  DeploySettings settings;
+  RebuildOptions rebuild;
 };
 
-// Of one host: what it lacks.
-struct HostSteps {
-  DeployHost host;
-  config::Config configuration;
-  std::vector<std::string> steps;
-};
-
-// Ansible unquotes the value, expands it as a template, and then splits it as a shell does. A brace
-// occurs only inside single quotes, where '' keeps it from starting a template tag such as {%.
-std::string inventory_value_of(const std::string& shell_words) {
-  std::string value = "\"";
-  for (const char c : shell_words) {
-    if (c == '"' || c == '\\') value += '\\';
-    value += c;
-    if (c == '{') value += "''";
-  }
-  return value + "\"";
+// Nodes that all start without data form a new, empty cluster, whose adapters import everything
+// again.
+Result<void> check_hosts_may_start(const Deployment& own, const DeployedSite& site,
+                                   bool has_backup) {
+  const bool is_new = site.cluster.empty() && site.unfinished.empty() && site.peer.empty();
+  if (is_new && !has_backup) return {};
+  const std::vector<std::string> no_others;
+  TRY_ASSIGN(const HostSurveys hosts, own.survey(is_new ? &no_others : nullptr));
+  if (!site.unfinished.empty() && !holds_cluster(hosts, site.restored) &&
+      !std::ranges::all_of(hosts, &HostSurvey::has_data))
+    return fail(Errc::conflict, "a deployment with " + site.unfinished +
+                                    " was interrupted. Run that command again");
+  if (std::ranges::any_of(hosts, &HostSurvey::has_data)) return {};
+  if (is_new) return check_clocks_and_ports(hosts);
+  return fail(
+      Errc::conflict,
+      "no host has the data of " + own.name() + " any more. To rebuild it, add " +
+          (site.peer.empty() ? "--restore" : "--join " + site.peer.string() + " --replace") +
+          ". To create an empty cluster, use another --directory");
 }
 
-// The tool and the daemon; not what is for developers.
-Result<std::vector<fs::path>> packages_in(const std::string& folder) {
-  std::vector<fs::path> found;
-  std::error_code error;
-  if (folder.empty()) return found;
-  for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
-    const std::string name = at->path().filename();
-    const bool wanted = name.starts_with("mainstay_") ||
-                        (name.starts_with("mainstay-") && name.find_first_of("0123456789") == 9);
-    if (wanted && name.ends_with(".deb")) found.push_back(at->path());
-  }
-  if (error) return Failure{sys::system_error("list", folder, error.value())};
-  if (found.empty())
-    return fail(Errc::not_found, folder +
-                                     " contains no mainstay_*.deb package. Run `release/make` in "
-                                     "the source tree to build the packages");
-  std::sort(found.begin(), found.end());
-  return found;
+// The other region gets the same definitions. Its stopped nodes may have to stay stopped.
+Result<std::optional<Deployment>> look_at_other_region(const Run& run, const DeployedSite& site) {
+  if (site.peer.empty()) return std::optional<Deployment>{};
+  TRY_ASSIGN(const DeployedSite other, DeployedSite::read(site.peer));
+  if (other.hosts.empty())
+    return fail(Errc::not_found, "the other region's directory " + site.peer.string() +
+                                     " is missing. Restore it. If the pairing has ended, delete " +
+                                     (site.directory / "services/region.toml").string());
+  TRY_ASSIGN(Deployment peer, Deployment::prepare(run, other, {}, run.plan));
+  peer.leave_out_lost_hosts();
+  TRY(peer.look_at_hosts(NodeStart::running));
+  return std::optional{std::move(peer)};
 }
 
-// A plan works on a copy.
-Result<void> copy_files(const fs::path& from, const fs::path& to) {
-  std::error_code error;
-  if (!fs::exists(from)) return {};
-  fs::copy(from, to, error);  // its files, not its folders
-  if (error) return Failure{sys::system_error("copy", from, error.value())};
-  for (const char* name : {"services", "adapters"})
-    if (fs::is_directory(from / name, error)) TRY(copy_definitions(from / name, to / name));
+Result<void> confirm_protection(const Run& run, DeployedSite& site) {
+  save_context(run, site.directory);
+  const bool is_first = site.cluster.empty();
+  tell_notice(run, "waiting for a backup");
+  TRY(confirm_backup(run, site));
+  tell_notice(run, "the cluster is backed up");
+  if (is_first)
+    tell_notice(run,
+                "keep a copy of the directory " + site.directory.string() +
+                    " at another site. Without a recovery key, nobody can decrypt the backups");
   return {};
 }
 
-class Deployment {
- public:
-  Deployment(Run& run, const DeployOptions& options, fs::path scratch)
-      : run_{run}, options_{options}, scratch_{std::move(scratch)}, folder_{options.directory} {}
-
-  Result<void> prepare() {
-    TRY_ASSIGN(const std::vector<DeployHost> hosts, hosts_of(options_.logins));
-    TRY(check_site_options(options_.sites, hosts.size()));
-    TRY_ASSIGN(packages_, packages_in(options_.packages));
-    if (run_.plan) {
-      TRY(sys::make_directory(scratch_ / "folder"));
-      TRY(copy_files(folder_, scratch_ / "folder"));
-      folder_ = scratch_ / "folder";
-    }
-    TRY_ASSIGN(made_, complete_folder(run_, folder_, options_.cluster, hosts));
-    TRY_ASSIGN(const auto changed, apply_site_options(options_.sites, folder_, hosts));
-    for (const std::string& file : changed)
-      if (std::ranges::count(made_, file) == 0) made_.push_back(file);
-    std::vector<config::Config> configurations;
-    for (const DeployHost& host : hosts) {
-      TRY_ASSIGN(const config::Config configuration, configuration_in(folder_, host.node));
-      for (const std::string& notice : definitions_left_out(options_.directory, configuration))
-        tell_notice(run_, notice);
-      hosts_.push_back({host, configuration, {}});
-      configurations.push_back(configuration);
-    }
-    for (const std::string& warning : layout_warnings(configurations)) tell_notice(run_, warning);
-    const std::string& name = hosts_.front().configuration.cluster_name;
-    if (options_.cluster_given && name != options_.cluster)
-      tell_notice(run_, "--cluster " + options_.cluster + " is ignored, because " +
-                            options_.directory + " already holds the files of the cluster '" +
-                            name + "'");
-    return {};
+Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site, bool has_backup) {
+  TRY(own.look_at_hosts(NodeStart::all));
+  TRY(check_hosts_may_start(own, site, has_backup));
+  TRY_ASSIGN(std::optional<Deployment> peer, look_at_other_region(run, site));
+  if (!run.plan) {
+    // Only a later --join needs the logins, so a directory may be read-only.
+    if (const auto saved = site.save(); !saved) tell_notice(run, saved.error().message);
+    TRY(own.carry_out());
+    if (peer) TRY(peer->carry_out());
   }
+  json::Value document = own.document();
+  if (peer) document.set("peer", peer->document());
+  print(run, document, own.report() + (peer ? "\n" + peer->report() : ""));
+  if (!run.plan) TRY(own.wait_until_ready());
+  if (!run.plan && has_backup) TRY(confirm_protection(run, site));
+  if (peer) TRY(peer->check_none_left_out());
+  return 0;
+}
 
-  // Asks every host before any is changed. Errors: a line for each host that refuses.
-  Result<void> look_at_hosts() {
-    std::string problems;
-    Errc code{};
-    for (HostSteps& each : hosts_) {
-      auto steps = run_on(each, DeployMode::plan);
-      if (steps) {
-        each.steps = *std::move(steps);
-        continue;
-      }
-      problems += (problems.empty() ? "" : "\n") + steps.error().message;
-      code = steps.error().code;
-    }
-    if (!problems.empty()) return fail(code, problems + "\nno host was changed");
-    return {};
+Result<int> deploy_site(const Run& run, const DeployOptions& options) {
+  const DeploySettings& settings = options.settings;
+  TRY_ASSIGN(DeployedSite site, DeployedSite::read(options.directory));
+  TRY_ASSIGN(site.hosts, hosts_of(options.logins));
+  if (!std::filesystem::exists(site.directory / "services/region.toml")) site.peer.clear();
+  const bool has_backup = !settings.backup.url.empty();
+  if (has_backup) TRY(check_repository(settings.backup));
+  if (settings.is_rebuilt) {
+    SiteRebuild rebuild{run, settings, options.rebuild, std::move(site)};
+    return options.rebuild.restore ? restore_site(rebuild) : join_site(rebuild);
   }
-
-  // Repairs the nodes that are down first, because the cluster cannot spare another until then.
-  Result<void> carry_out() {
-    std::vector<HostSteps*> order;
-    for (HostSteps& each : hosts_)
-      if (!each.steps.empty()) order.push_back(&each);
-    std::stable_partition(order.begin(), order.end(),
-                          [](const HostSteps* each) { return repairs_node(each->steps); });
-    for (HostSteps* each : order) {
-      tell_notice(run_, "setting up " + each->host.login);
-      if (restarts_ready_node(each->steps)) TRY(wait_until_spared_by_old_leader(each->host.node));
-      TRY_ASSIGN(each->steps, run_on(*each, DeployMode::apply));
-    }
-    return {};
-  }
-
-  // For whoever uses other means than ssh.
-  Result<int> write_playbook() {
-    std::string inventory = "[mainstay]\n";
-    for (const HostSteps& each : hosts_) {
-      const std::string node = to_string(each.host.node);
-      TRY(make_parcel(each, false, folder_ / ("node-" + node)));
-      inventory += each.host.address + " node=" + node +
-                   " arguments=" + inventory_value_of(arguments_of(each.host, each.configuration));
-      if (each.host.login != each.host.address)
-        inventory += " ansible_user=" + each.host.login.substr(0, each.host.login.find('@'));
-      inventory += "\n";
-    }
-    TRY(sys::write_file_durably(folder_ / "hosts", inventory));
-    TRY(sys::write_file_durably(folder_ / "playbook.yaml", playbook()));
-    return print(run_, document(),
-                 "wrote " + folder_.string() +
-                     ". In that directory, run: ansible-playbook -i hosts playbook.yaml");
-  }
-
-  int tell() const {
-    std::string text;
-    for (const std::string& file : made_)
-      text += (run_.plan ? "would write " : "wrote ") +
-              (options_.directory / fs::path{file}).string() + "\n";
-    for (const HostSteps& each : hosts_) {
-      text += run_.plan ? "would do on " : "done on ";
-      text += each.host.login + ", node " + to_string(each.host.node);
-      text += each.steps.empty() ? ": nothing\n" : ":\n";
-      for (const std::string& step : each.steps) text += "  " + step + "\n";
-    }
-    text.pop_back();
-    return print(run_, document(), text);
-  }
-
-  // Whoever may not look from here is told how to.
-  Result<void> wait_until_ready() {
-    const std::string command = use_cluster();
-    TRY_ASSIGN(client::Session * session, run_.session());
-    for (int second = 0; second < ready_seconds; ++second) {
-      const Look seen = look(*session, look_wait_max);
-      if (seen.whole() || seen.refused()) {
-        tell_notice(run_, (seen.whole() ? "all nodes are ready: "
-                                        : "cannot check the nodes from here, because the token or "
-                                          "a certificate was rejected. Check them with: ") +
-                              command);
-        return {};
-      }
-      run_.world.pause(Millis{1000});
-    }
-    return fail(Errc::not_ready, "not all nodes are ready yet. Check them with: " + command);
-  }
-
- private:
-  Result<void> make_parcel(const HostSteps& each, bool named_only, const fs::path& parcel) {
-    TRY(pack(folder_, each.host, packages_, named_only, parcel));
-    return pack_definitions(folder_, each.configuration, parcel);
-  }
-
-  // The host asks its own node. A leader of release 0.5 cannot give that answer, and the host then
-  // sees only /readyz, which ignores lag in that release. With the token, the tool can see the lag.
-  Result<void> wait_until_spared_by_old_leader(NodeId node) {
-    use_cluster();
-    const auto seen = look_at_cluster(run_);
-    const cluster::ClusterView* view = seen ? seen->newest() : nullptr;
-    if (view == nullptr || !view->leader || view->voters != 0) return {};
-    return wait_until_spare(run_, node, std::chrono::seconds{ready_seconds}, false);
-  }
-
-  // Points the tool's session at this cluster. Returns the command that shows its status.
-  std::string use_cluster() {
-    ContextFlags flags;
-    std::string command = "mainstay status";
-    for (const HostSteps& each : hosts_) {
-      const std::string address = each.configuration.api_address();
-      const bool tls = !each.configuration.api_tls_certificate.empty();
-      flags.endpoints.push_back((tls ? "https://" : "http://") + address);
-      command += " --endpoint " + (tls ? address : flags.endpoints.back());
-    }
-    flags.ca = folder_ / "ca.pem";
-    flags.token_file = folder_ / "token";
-    run_.flags = flags;
-    return command + " --ca " + flags.ca + " --token-file " + flags.token_file;
-  }
-
-  Result<std::vector<std::string>> run_on(const HostSteps& each, DeployMode mode) {
-    const std::string what = mode == DeployMode::plan ? "plan-" : "apply-";
-    const fs::path place = scratch_ / (what + to_string(each.host.node));
-    TRY(make_parcel(each, mode == DeployMode::plan, place / "parcel"));
-    return set_up(each.host, mode, arguments_of(each.host, each.configuration), place / "parcel",
-                  place);
-  }
-
-  json::Value document() const {
-    json::Array files, hosts;
-    for (const std::string& file : made_) files.push_back(text(file));
-    for (const HostSteps& each : hosts_) {
-      json::Array steps;
-      for (const std::string& step : each.steps) steps.push_back(text(step));
-      hosts.push_back(json::Value::object({{"host", text(each.host.login)},
-                                           {"node", number(each.host.node.value)},
-                                           {"steps", json::Value::array(std::move(steps))}}));
-    }
-    return json::Value::object({{"plan", json::Value::boolean(run_.plan)},
-                                {"files", json::Value::array(std::move(files))},
-                                {"hosts", json::Value::array(std::move(hosts))}});
-  }
-
-  Run& run_;
-  const DeployOptions& options_;
-  const fs::path scratch_;
-  fs::path folder_;
-  std::vector<fs::path> packages_;
-  std::vector<std::string> made_;
-  std::vector<HostSteps> hosts_;
-};
-
-bool is_same_directory(const fs::path& one, const fs::path& other) {
-  std::error_code error;
-  return fs::equivalent(one, other, error) ||
-         fs::absolute(one / "", error).lexically_normal() ==
-             fs::absolute(other / "", error).lexically_normal();
+  TRY_ASSIGN(Deployment own, Deployment::prepare(run, site, settings, run.plan));
+  own.tell_warnings();
+  if (options.cluster_given && own.name() != settings.cluster)
+    tell_notice(run, "--cluster " + settings.cluster + " is ignored, because " + options.directory +
+                         " already holds the files of the cluster '" + own.name() + "'");
+  return options.output.empty() ? update_site(run, own, site, has_backup) : own.write_playbook();
 }
 
 Result<int> deploy(Run& run, DeployOptions options) {
@@ -277,18 +114,77 @@ Result<int> deploy(Run& run, DeployOptions options) {
         "next to the cluster's certificates and token. To write a playbook for the cluster in " +
             options.directory + ", use only --output " + options.directory);
   if (!options.output.empty()) options.directory = options.output;
-  if (options.directory.empty()) options.directory = options.cluster;
-  TRY_ASSIGN(const fs::path scratch, make_own_directory(""));
-  const Scratch kept{scratch};
-  Deployment deployment{run, options, scratch};
-  TRY(deployment.prepare());
-  if (!options.output.empty()) return deployment.write_playbook();
-  TRY(deployment.look_at_hosts());
-  if (run.plan) return deployment.tell();
-  TRY(deployment.carry_out());
-  deployment.tell();
-  TRY(deployment.wait_until_ready());
-  return 0;
+  if (options.directory.empty()) options.directory = options.settings.cluster;
+  const RebuildOptions& rebuild = options.rebuild;
+  options.settings.backup = rebuild.source.place.repository;
+  options.settings.is_rebuilt = rebuild.restore || !rebuild.join.empty();
+  if (!options.settings.is_rebuilt &&
+      (rebuild.replace || rebuild.source.accept_loss || !rebuild.source.place.identity.empty()))
+    return fail(Errc::invalid_argument,
+                "--replace, --accept-loss and --identity require --join or --restore");
+  auto done = deploy_site(run, options);
+  if (done || done.error().code != Errc::unauthorized) return done;
+  return fail(Errc::unauthorized, done.error().message +
+                                      "\nIf you have disabled the bootstrap token, save an admin "
+                                      "token as the file `token` in each deployment directory");
+}
+
+// An unset variable in a script must not select another kind of deployment.
+std::string require_deploy_value(const std::string& value) {
+  return value.empty() ? "the value must not be empty" : "";
+}
+
+void add_backup_options(CLI::App* command, BackupPlace& place) {
+  add_repository(command, "--backup", place);
+  for (const char* reading : {"--s3-as-of", "--s3-original-versions"})
+    command->remove_option(command->get_option(reading));
+  CLI::Option* repository = command->get_option("--backup");
+  repository->required(false)
+      ->check(require_deploy_value)
+      ->description(
+          "Back up the cluster to this repository: a share that all hosts and this machine have "
+          "mounted, `sftp://USER@HOST/DIR` or `s3://BUCKET/PREFIX`. The command creates the "
+          "recovery "
+          "keys and a context for the tool, and waits for the first backup.");
+  for (CLI::Option* option : command->get_options())
+    if (option->get_name().starts_with("--s3-") || option->get_name().starts_with("--sftp-"))
+      option->needs(repository);
+}
+
+void add_rebuild_options(CLI::App* command, RebuildOptions& options) {
+  CLI::Option* join =
+      command->add_option("--join", options.join,
+                          "Deployment directory of a running cluster. The hosts become its second "
+                          "region, with its data and its definitions.");
+  join->check(require_deploy_value)->excludes("--output", "--region-endpoints");
+  command
+      ->add_option("--arbiter", options.arbiter,
+                   "Host at a third site on which to install an arbiter, which makes take-overs "
+                   "automatic. Requires --join.")
+      ->check(require_deploy_value)
+      ->needs(join);
+  CLI::Option* restore = command->add_flag("--restore", options.restore,
+                                           "Rebuild the cluster from its deployment directory and "
+                                           "its backups. The hosts may have new addresses.");
+  restore->excludes("--output", "--join");
+  command->add_flag("--replace", options.replace,
+                    "Let --join or --restore stop the nodes and move their data aside, and let "
+                    "--join end the pairing with a lost region.");
+  command->add_flag("--resume", options.resume,
+                    "After --restore, resume the adapters and services. Make sure first that the "
+                    "old site is shut down.");
+  command->add_option("--identity", options.source.place.identity,
+                      "File with the recovery key for --join or --restore. No host gets it. "
+                      "Default: the key in the deployment directories.");
+  command
+      ->add_option("--from-cluster", options.source.place.cluster,
+                   "ID of the cluster whose backups --restore uses. Default: the cluster that was "
+                   "last deployed from the directory.")
+      ->check(require_deploy_value);
+  add_moment(command, options.source);
+  add_accept_loss(command, options.source);
+  for (const char* name : {"--resume", "--from-cluster", "--at", "--entry", "--before"})
+    command->get_option(name)->needs(restore);
 }
 
 }  // namespace
@@ -298,7 +194,8 @@ void add_deploy_command(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand(
       "deploy",
       "Install a cluster on Debian hosts over SSH. You can safely run the command again: it "
-      "updates only outdated parts of the installation and never changes stored records. The "
+      "updates only outdated parts of the installation, and replaces stored records only with "
+      "--replace. The "
       "command checks each node's new configuration on the node's host. It restarts a node only "
       "when that does not interrupt the cluster. If the node does not become ready, the command "
       "restores the previous files.");
@@ -309,7 +206,7 @@ void add_deploy_command(CLI::App& app, Run& run) {
                    "SSH user. That user must be able to run sudo.")
       ->delimiter(',')
       ->required();
-  command->add_option("--cluster", options->cluster, "Set the name of the cluster.")
+  command->add_option("--cluster", options->settings.cluster, "Set the name of the cluster.")
       ->capture_default_str();
   command->add_option(
       "--directory", options->directory,
@@ -317,14 +214,16 @@ void add_deploy_command(CLI::App& app, Run& run) {
       "configuration files. The command copies the subdirectories `services` and `adapters` to the "
       "hosts. Default: a directory named after the cluster.");
   command->add_option(
-      "--packages", options->packages,
+      "--packages", options->settings.packages,
       "Directory that contains the Debian packages to install. You can build them with "
       "`release/make`. By default, each host installs `mainstay` from its own APT repositories.");
   CLI::Option* output =
       command->add_option("--output", options->output,
                           "Directory to write an Ansible playbook and the cluster's files to. With "
                           "this option, the command does not change any host.");
-  add_site_options(command, options->sites);
+  add_site_options(command, options->settings.sites);
+  add_backup_options(command, options->rebuild.source.place);
+  add_rebuild_options(command, options->rebuild);
   add_plan(run, command);
   output->excludes("--dry-run");
   on(run, command, [&run, options, command] {

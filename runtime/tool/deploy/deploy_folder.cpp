@@ -14,6 +14,7 @@
 #include "runtime/tls/digest.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/deploy/deploy_files.hpp"
+#include "runtime/tool/deploy/toml_edit.hpp"
 
 namespace mainstay::tool {
 
@@ -111,6 +112,20 @@ Result<std::string> peers_text(const fs::path& folder, NodeId own) {
   return text;
 }
 
+// Replaces the host in each quoted "host:port" in one pass, because hosts may have changed places.
+std::string with_new_hosts(std::string toml, const config::Config& old,
+                           const std::vector<DeployHost>& hosts) {
+  const auto host_part = [](const std::string& at) { return at.substr(0, at.rfind(':') + 1); };
+  for (std::size_t at = 0; (at = toml.find_first_of("\"'", at)) != std::string::npos; ++at)
+    for (std::size_t node = 0; node < hosts.size(); ++node) {
+      const std::string before = host_part(old.cluster_peers[node].peer_address);
+      if (toml.compare(at + 1, before.size(), before) != 0) continue;
+      toml.replace(at + 1, before.size(), host_part(at_port(hosts[node], peer_port)));
+      break;
+    }
+  return toml;
+}
+
 struct DefinitionDirectory {
   std::string name;  // in the administrator's folder, and of the configuration's section
   fs::path target;   // relative to /etc/mainstay; empty if the setting names no directory there
@@ -140,7 +155,7 @@ Result<void> copy_definitions(const fs::path& from, const fs::path& to) {
   std::error_code error;
   for (fs::directory_iterator at{from, error}, end; !error && at != end; at.increment(error)) {
     const std::string name = at->path().filename();
-    if (name.starts_with('.') || name.ends_with('~')) continue;
+    if (name.starts_with('.') || name.ends_with('~') || name == "__pycache__") continue;
     if (name.find('\n') != std::string::npos || name.ends_with(' '))
       return fail(Errc::invalid_argument, "cannot deploy '" + at->path().string() +
                                               "', because its name contains a line break or ends "
@@ -153,19 +168,24 @@ Result<void> copy_definitions(const fs::path& from, const fs::path& to) {
   return {};
 }
 
+Result<DeployHost> host_of(const std::string& login, NodeId node) {
+  const std::string address = login.substr(login.find('@') + 1);
+  if (!is_login(login) || address.empty())
+    return fail(
+        Errc::invalid_argument,
+        "'" + login + "' is not a valid host. Give a host name, an IP address or user@host");
+  return DeployHost{node, login, address};
+}
+
 Result<std::vector<DeployHost>> hosts_of(const std::vector<std::string>& logins) {
   std::vector<DeployHost> hosts;
   std::set<std::string> addresses;
   for (const std::string& login : logins) {
-    const std::string address = login.substr(login.find('@') + 1);
-    if (!is_login(login) || address.empty())
-      return fail(
-          Errc::invalid_argument,
-          "'" + login + "' is not a valid host. Give a host name, an IP address or user@host");
-    if (!addresses.insert(address).second)
+    TRY_ASSIGN(DeployHost host, host_of(login, NodeId{hosts.size() + 1}));
+    if (!addresses.insert(host.address).second)
       return fail(Errc::invalid_argument,
-                  address + " is listed twice. Each node needs its own host");
-    hosts.push_back({NodeId{hosts.size() + 1}, login, address});
+                  host.address + " is listed twice. Each node needs its own host");
+    hosts.push_back(std::move(host));
   }
   if (hosts.size() < hosts_min)
     return fail(Errc::invalid_argument,
@@ -210,10 +230,30 @@ Result<std::vector<std::string>> complete_folder(const Run& run, const fs::path&
       return fail(Errc::conflict,
                   (folder / name).string() +
                       " belongs to an existing cluster whose hosts do not match --hosts. To add or "
-                      "remove nodes of that cluster, use `mainstay member`. To create a new "
+                      "remove nodes of that cluster, use `mainstay member`. To rebuild it on as "
+                      "many new hosts, use --restore or --join. To create a new "
                       "cluster, choose another directory with --directory or --output");
   }
   return made;
+}
+
+Result<std::vector<std::string>> move_folder_to(const fs::path& folder,
+                                                const std::vector<DeployHost>& hosts) {
+  std::vector<std::string> changed;
+  for (const DeployHost& host : hosts) {
+    const std::string name = configuration_name(host.node);
+    if (!fs::exists(folder / name)) continue;
+    TRY_ASSIGN(const config::Config old, configuration_in(folder, host.node));
+    if (is_for(old, hosts) || old.cluster_peers.size() != hosts.size()) continue;
+    for (const fs::path& file :
+         {folder / "api.key", folder / "api.pem", tls::node_key_file(folder, host.node),
+          tls::node_certificate_file(folder, host.node)})
+      if (fs::exists(file)) TRY(sys::rename_durably(file, file.string() + ".replaced"));
+    TRY_ASSIGN(const std::string toml, read_optional_text(folder / name));
+    TRY(sys::write_file_durably(folder / name, with_new_hosts(toml, old, hosts)));
+    changed.push_back(name);
+  }
+  return changed;
 }
 
 Result<config::Config> configuration_in(const fs::path& folder, NodeId node) {

@@ -6,6 +6,9 @@
 //   node-N.toml             a node's configuration, which people may change here
 //   token                   the first token
 //   services/, adapters/    optional definitions, with the files that they refer to
+//   unit.conf               optional settings for the systemd unit
+//   recovery.key, spare.key the private keys of the backups, which no host gets
+//   deployment.json         see deployed_site.hpp
 #pragma once
 
 #include <filesystem>
@@ -23,6 +26,7 @@ struct DeployHost {
 };
 // Node 1, 2, … in this order. Errors: invalid_argument.
 Result<std::vector<DeployHost>> hosts_of(const std::vector<std::string>& logins);
+Result<DeployHost> host_of(const std::string& login, NodeId node);
 
 // Makes what is missing, and keeps what is there. Returns the files that were made. Errors:
 // invalid_argument; conflict when a configuration is for other hosts; those of certificates.
@@ -30,6 +34,11 @@ Result<std::vector<std::string>> complete_folder(const Run& run,
                                                  const std::filesystem::path& folder,
                                                  const std::string& cluster,
                                                  const std::vector<DeployHost>& hosts);
+
+// Gives an existing cluster's configurations the addresses of `hosts`, and renames the certificates
+// for the old addresses, so that complete_folder() issues new ones. Returns the changed files.
+Result<std::vector<std::string>> move_folder_to(const std::filesystem::path& folder,
+                                                const std::vector<DeployHost>& hosts);
 
 Result<config::Config> configuration_in(const std::filesystem::path& folder, NodeId node);
 
@@ -44,7 +53,8 @@ Result<void> pack(const std::filesystem::path& folder, const DeployHost& host,
 Result<void> copy_definitions(const std::filesystem::path& from, const std::filesystem::path& to);
 
 // Adds services/ and adapters/ of `folder` to a parcel, at the directories that `configuration`
-// names. Hidden files and editors' backup files are left out. Errors: invalid_argument, io_error.
+// names. Hidden files, editors' backup files and Python's caches are left out. Errors:
+// invalid_argument, io_error.
 Result<void> pack_definitions(const std::filesystem::path& folder,
                               const config::Config& configuration,
                               const std::filesystem::path& parcel);

@@ -5,7 +5,10 @@
 
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
+#include "runtime/tool/deploy/deploy_files.hpp"
+#include "runtime/tool/held_signals.hpp"
 #include "runtime/tool/print.hpp"
+#include "runtime/tool/scratch.hpp"
 #include "runtime/torture/process.hpp"
 
 namespace mainstay::tool {
@@ -14,14 +17,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr Millis plan_max{120'000}, apply_max{3'600'000};
+constexpr Millis plan_max{120'000}, apply_max{3'600'000}, data_transfer_max{86'400'000};
+constexpr Millis signal_check_interval{200};
 constexpr std::size_t output_bytes_max = 64 << 20;
 constexpr int exit_unreachable = 255, exit_refused = 3, exit_not_spared = 5;
 constexpr std::size_t detail_lines_max = 30;
 
 // $1 the parcel, $2 the login, $3 the command there, $4 and $5 files for what it prints.
 constexpr const char* command_here =
-    R"sh(tar -C "$1" --owner=0 --group=0 -c . | )sh"
+    R"sh(tar -C "$1" --owner=0 --group=0 --sparse -c . | )sh"
     R"sh(ssh -o BatchMode=yes -o ConnectTimeout=10 "$2" "$3" >"$4" 2>"$5")sh";
 
 // The parcel holds keys: it is gone at the end, also when the connection breaks.
@@ -49,6 +53,29 @@ std::string failure_text(const std::vector<std::string>& told) {
   return text;
 }
 
+Result<std::vector<std::string>> run_over_ssh(const DeployHost& host, const std::string& command,
+                                              const fs::path& parcel, const fs::path& scratch,
+                                              Millis longest) {
+  const fs::path steps = scratch / "steps", problems = scratch / "problems";
+  TRY_ASSIGN(torture::Process process,
+             torture::Process::start({{"/bin/sh", "-c", command_here, "sh", parcel, host.login,
+                                       command, steps, problems},
+                                      {},
+                                      scratch / "log"}));
+  std::optional<int> code;
+  for (Millis waited{}; !code && waited < longest && !is_ended(); waited += signal_check_interval)
+    code = process.wait(signal_check_interval);
+  if (code == 0) return told_lines(steps);
+  const std::vector<std::string> told = told_lines(problems);
+  const std::string why = !code          ? "the operation timed out"
+                          : told.empty() ? "exit code " + std::to_string(*code)
+                                         : failure_text(told);
+  if (code == exit_unreachable)
+    return fail(Errc::unavailable, host.login + " cannot be reached: " + why);
+  if (code == exit_not_spared) return fail(Errc::not_ready, host.login + ": " + why);
+  return fail(code == exit_refused ? Errc::conflict : Errc::internal, host.login + ": " + why);
+}
+
 }  // namespace
 
 std::string arguments_of(const DeployHost& host, const config::Config& configuration) {
@@ -70,23 +97,21 @@ Result<std::vector<std::string>> set_up(const DeployHost& host, DeployMode mode,
                                         const std::string& arguments, const fs::path& parcel,
                                         const fs::path& scratch) {
   const bool plan = mode == DeployMode::plan;
-  const fs::path steps = scratch / "steps", problems = scratch / "problems";
-  TRY_ASSIGN(torture::Process process,
-             torture::Process::start(
-                 {{"/bin/sh", "-c", command_here, "sh", parcel, host.login,
-                   command_there((plan ? "plan " : "apply ") + arguments), steps, problems},
-                  {},
-                  scratch / "log"}));
-  const std::optional<int> code = process.wait(plan ? plan_max : apply_max);
-  if (code == 0) return told_lines(steps);
-  const std::vector<std::string> told = told_lines(problems);
-  const std::string why = !code          ? "the operation timed out"
-                          : told.empty() ? "exit code " + std::to_string(*code)
-                                         : failure_text(told);
-  if (code == exit_unreachable)
-    return fail(Errc::unavailable, host.login + " cannot be reached: " + why);
-  if (code == exit_not_spared) return fail(Errc::not_ready, host.login + ": " + why);
-  return fail(code == exit_refused ? Errc::conflict : Errc::internal, host.login + ": " + why);
+  return run_over_ssh(host, command_there((plan ? "plan " : "apply ") + arguments), parcel, scratch,
+                      plan ? plan_max : apply_max);
+}
+
+Result<std::vector<std::string>> run_data_script(const DeployHost& host,
+                                                 const std::vector<std::string>& arguments,
+                                                 const fs::path& input) {
+  std::string command = R"sh($([ "$(id -u)" = 0 ] || echo sudo -n) sh -c )sh" +
+                        shell_word(std::string{data_script()}) + " data.sh";
+  for (const std::string& argument : arguments) command += " " + shell_word(argument);
+  TRY_ASSIGN(const fs::path path, make_own_directory(""));
+  const Scratch scratch{path};
+  if (!input.empty()) return run_over_ssh(host, command, input, path, data_transfer_max);
+  TRY(sys::make_directory(path / "nothing"));
+  return run_over_ssh(host, command, path / "nothing", path, plan_max);
 }
 
 }  // namespace mainstay::tool

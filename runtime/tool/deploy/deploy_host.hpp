@@ -27,4 +27,10 @@ Result<std::vector<std::string>> set_up(const DeployHost& host, DeployMode mode,
                                         const std::filesystem::path& parcel,
                                         const std::filesystem::path& scratch);
 
+// Runs config/deploy/data.sh with these arguments, and returns the lines that it prints. If `input`
+// names a directory, the script reads it as an archive. Errors: as above.
+Result<std::vector<std::string>> run_data_script(const DeployHost& host,
+                                                 const std::vector<std::string>& arguments,
+                                                 const std::filesystem::path& input = {});
+
 }  // namespace mainstay::tool

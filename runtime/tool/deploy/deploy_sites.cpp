@@ -1,7 +1,6 @@
 #include "runtime/tool/deploy/deploy_sites.hpp"
 
 #include <algorithm>
-#include <sstream>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,6 +9,7 @@
 #include "runtime/doctor/zones.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/new_file.hpp"
+#include "runtime/tool/deploy/toml_edit.hpp"
 
 namespace mainstay::tool {
 
@@ -17,34 +17,6 @@ namespace {
 
 constexpr std::size_t site_file_bytes_max = 1 << 20;
 constexpr const char* default_services_directory = "/etc/mainstay/services";
-
-// Removes blanks and a comment, so that lines can be compared.
-std::string bare_toml_line(std::string line) {
-  line.erase(std::min(line.find('#'), line.size()));
-  std::erase_if(line, [](char c) { return c == ' ' || c == '\t' || c == '\r'; });
-  return line;
-}
-
-// `value` is in TOML syntax. The other lines and the comments stay as they are.
-std::string with_toml_option(const std::string& toml, const std::string& section,
-                             const std::string& key, const std::string& value) {
-  const std::string header = "[" + section + "]", setting = key + " = " + value + "\n";
-  std::string result;
-  bool is_inside = false, is_set = false;
-  std::ptrdiff_t open_brackets = 0;  // The old value may be a list of several lines.
-  std::istringstream lines{toml};
-  for (std::string line; std::getline(lines, line);) {
-    const std::string bare = bare_toml_line(line);
-    if (open_brackets > 0 || (is_inside && bare.starts_with(key + "="))) {
-      open_brackets += std::ranges::count(bare, '[') - std::ranges::count(bare, ']');
-      continue;
-    }
-    result += line + "\n";
-    if (bare.starts_with('[') || bare.ends_with(header)) is_inside = bare.ends_with(header);
-    if (is_inside && !std::exchange(is_set, true)) result += setting;
-  }
-  return is_set ? result : result + "\n" + header + "\n" + setting;
-}
 
 // Returns whether the file was changed.
 Result<bool> update_configuration(const SiteOptions& options, const std::filesystem::path& folder,

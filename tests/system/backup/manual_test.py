@@ -123,7 +123,9 @@ class ManualTest(unittest.TestCase):
 
     def open_backup(self, command, expected):
         """It answers until the test ends."""
-        shown = Process(["env", "-C", self.place, self.cluster.tool, *shlex.split(command)[1:]], self.place / "open.log")
+        token = "MAINSTAY_TOKEN=mst_operator"
+        self.stands_for["mainstay --endpoint http"] = f"{token} mainstay --endpoint http"
+        shown = Process(["env", "-C", self.place, token, self.cluster.tool, *shlex.split(command)[1:]], self.place / "open.log")
         self.addCleanup(shown.end)
         wait_until(lambda: not shown.running() or "Ctrl-C" in shown.log_tail(), 30 * SLOWNESS, shown.log_tail)
         told = shown.log_tail(1)

@@ -2,7 +2,8 @@
 
     python3 -m tests.system.region_link.manual_test --build DIR [-k name]
 
-The page's paths are those of the region that joins. The block on zones is run by tests/system/zones/zones_test.py.
+The page's paths are those of the region that joins. The block on zones is run by tests/system/zones/zones_test.py, and those with
+`mainstay deploy` by tests/system/deploy/pair_test.py.
 """
 import argparse
 import json
@@ -44,7 +45,7 @@ class SitesManualTest(unittest.TestCase):
         self.stands_for = {"--this north": " ".join(["--this north", *times]), "-o mainstay -g mainstay ": ""}
         self.prepare_join(self.south, self.pair.backups)
         (self.south.node_directory(1) / "data").mkdir(exist_ok=True)
-        self.follow(PAGE["Set up regions"], {"north region status": self.start_joined})
+        self.follow(PAGE["Set up regions manually"], {"north region status": self.start_joined})
         self.assertEqual(1, len(self.south.read("/v1/collections/orders")["declaration"]["indexes"]))
 
     def write_contexts(self):
@@ -98,7 +99,7 @@ class SitesManualTest(unittest.TestCase):
                    lambda: f"{region.region} writes to {collection}: {region.status()}")
 
     def test_every_procedure_is_followed(self):
-        source = pathlib.Path(__file__).read_text(encoding="utf-8")
+        source = "".join(pathlib.Path(file).read_text(encoding="utf-8") for file in (__file__, "tests/system/deploy/pair_test.py"))
         self.assertEqual(set(PAGE) - {"Set up zones"}, set(re.findall(r'PAGE\["([^"]+)"\]', source)))
 
     def test_hand_over_drill_own_home_and_arbiter(self):
@@ -157,11 +158,11 @@ class SitesManualTest(unittest.TestCase):
             """Steps 4 to 9 of the set-up, with the names exchanged."""
             self.pair.heal()
             self.prepare_join(self.north, backups)
-            steps = PAGE["Set up regions"]
+            steps = PAGE["Set up regions manually"]
             exchanged = [re.sub("north|south", lambda name: "south" if name[0] == "north" else "north", command)
                          for command in steps[steps.index("systemctl stop mainstayd"):]]
             self.follow(exchanged, {"south region status": self.start_joined})
-        self.follow(PAGE["Join a region again"],
+        self.follow(PAGE["Join a region again manually"],
                     {"region remove": self.north.kill_all, "backup run": backups.wait_running, "home _default": join_north})
         unsent = [json.loads(line) for line in (self.place / "unsent.ndjson").read_text(encoding="utf-8").splitlines()]
         self.assertLessEqual({("parts", "unsent"), ("_tokens", token)}, {(row["collection"], row["key"]) for row in unsent})
@@ -182,11 +183,11 @@ class SitesManualTest(unittest.TestCase):
         def stop_south():
             self.south.kill_all()
             self.prepare_join(self.north, self.pair.backups)
-        self.follow(PAGE["Take a pair back to an earlier time"],
+        self.follow(PAGE["Take a pair back manually"],
                     {"systemctl stop": stop_south, "restore resume": self.north.launch, "region add": self.pair.backups.wait_running})
         self.prepare_join(self.south, self.pair.backups)
         self.stands_for[".before-join"] = ".before-second-join"
-        steps = PAGE["Set up regions"]
+        steps = PAGE["Set up regions manually"]
         self.follow(steps[steps.index("systemctl stop mainstayd"):], {"north region status": self.start_joined})
         for region in (self.north, self.south):
             self.assertEqual(({"kept": "north"}, {"kept": "south"}), (region.records("orders"), region.records("parts")))

@@ -6,7 +6,8 @@ mainstay_test(tool_test
           records/watch_test.cpp cli/help_test.cpp records/import_wording_test.cpp cluster/events_test.cpp cluster/retention_test.cpp
           flow/adapter_check_test.cpp
   DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_tls Boost::json)
-mainstay_test(deploy_test SOURCES lab/demo_test.cpp deploy/deploy_test.cpp local_node_test.cpp DEPENDS mainstay_tool mainstay_api)
+mainstay_test(deploy_test SOURCES lab/demo_test.cpp deploy/deploy_test.cpp
+          deploy/deploy_pair_test.cpp local_node_test.cpp DEPENDS mainstay_tool mainstay_api)
 mainstay_test(doctor_test SOURCES doctor/document_test.cpp doctor/findings_test.cpp cluster/member_plan_test.cpp print_test.cpp
                                   doctor/cluster_cases.cpp doctor/conditions_services_test.cpp doctor/conditions_regions_test.cpp
              DEPENDS mainstay_tool)

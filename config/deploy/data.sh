@@ -1,0 +1,90 @@
+#!/bin/sh
+# data.sh ACTION DATA-DIRECTORY [ARGUMENT...]: inspects or replaces the data of the node on this host. Run it as root.
+#
+#   survey ADDRESS...   Prints lines NAME=VALUE about the host, and about a connection to each address. It changes nothing.
+#   stop                Stops and disables the node.
+#   set-aside           Also moves the node's data to a new subdirectory replaced-TIME. This works on a mount point, too.
+#   receive BYTES       Unpacks a data directory from standard input. Its files must have this total size.
+#
+# Each action can be repeated after an interruption. The exit codes are those of host.sh.
+set -eu
+action=$1 data=$2
+shift 2
+incoming=$data/incoming aside=$data/replaced-partly
+
+refuse() { printf '%s\n' "$1" >&2 && exit "${2:-3}"; }
+fact() { name=$1 && shift && if "$@"; then echo "$name=yes"; else echo "$name=no"; fi; }
+
+# The identity is the last file to arrive. Until then, the other files are those of an interrupted transfer.
+has_data() {
+  if [ -e "$data/identity.json" ] || [ -e "$aside" ]; then return; fi
+  [ ! -e "$incoming" ] && { [ -e "$data/records" ] || [ -e "$data/log" ] || [ -e "$data/evidence" ]; }
+}
+
+# shellcheck disable=SC2016
+probe() {
+  if said=$(LC_ALL=C timeout 5 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$(echo "${1%:*}" | tr -d '[]')" "${1##*:}" 2>&1); then
+    echo "$1=open"
+  else
+    case $said in *refused*) echo "$1=closed" ;; *) echo "$1=blocked" ;; esac
+  fi
+}
+
+survey() {
+  echo "clock=$(date +%s%3N)"
+  echo "release=$(mainstay --version 2>/dev/null)"
+  echo "cluster=$(sed -n 's/^ *"cluster": *"\([0-9a-f]*\)".*/\1/p' "$data/identity.json" 2>/dev/null)"
+  fact data has_data
+  fact running systemctl --quiet is-active mainstayd
+  for address; do probe "$address" & done
+  wait
+}
+
+stop_node() {
+  { systemctl --quiet disable mainstayd && systemctl stop mainstayd; } || refuse "cannot stop the service mainstayd" 1
+  [ ! -e "$data/lock" ] || flock --nonblock "$data/lock" true || refuse "a process outside systemd uses $data. Stop that process"
+}
+
+set_aside() {
+  has_data || return 0
+  install -d -m 0700 -o mainstay -g mainstay "$aside"
+  find "$data/" -mindepth 1 -maxdepth 1 ! -name 'replaced-*' ! -name lost+found -exec mv -t "$aside" {} +
+  kept=$data/replaced-$(date -u +%Y%m%dT%H%M%SZ)
+  mv -T "$aside" "$kept"
+  sync "$data"
+  echo "moved the old data to $kept. Delete it when you no longer need it"
+}
+
+receive() {
+  ! has_data || refuse "$data already contains data"
+  install -d -m 0750 -o mainstay -g mainstay "$data" "$incoming"
+  find "$incoming" -mindepth 1 -delete
+  tar -C "$incoming" -x || refuse "cannot unpack the restored data in $data" 1
+  [ $(($(find "$incoming" -type f -printf '%s+')0)) = "$1" ] || refuse "the restored data did not arrive completely" 1
+  chown -R mainstay:mainstay "$incoming"
+  for path in "$incoming"/*; do
+    [ "$path" != "$incoming/identity.json" ] || continue
+    rm -rf "${data:?}/${path##*/}"
+    mv "$path" "$data"
+  done
+  sync --file-system "$data"
+  mv "$incoming/identity.json" "$data"
+  rm -r "$incoming"
+  sync "$data"
+}
+
+[ "${data#/}" != "$data" ] || refuse "data.directory is '$data', but it must be an absolute path"
+if [ "$action" != survey ]; then
+  exec 9</etc/mainstay
+  flock --wait 100 9 || refuse "another deployment is still running on this host. Wait until it has finished"
+fi
+case $action in
+  survey) survey "$@" ;;
+  stop) stop_node ;;
+  set-aside)
+    stop_node
+    set_aside
+    ;;
+  receive) receive "$1" ;;
+  *) refuse "unknown action: $action" 1 ;;
+esac

@@ -1,0 +1,16 @@
+// `mainstay deploy --arbiter`: a cluster of one node, with a deployment directory of its own.
+#pragma once
+
+#include "runtime/tool/deploy/deployment.hpp"
+
+namespace mainstay::tool {
+
+// Installs the node, and creates the collection and the token that the regions use.
+Result<void> install_arbiter(const Run& run, const DeployedSite& arbiter,
+                             const DeploySettings& settings);
+
+// Adds the installed arbiter to services/region.toml in a region's directory.
+Result<void> name_arbiter(const std::filesystem::path& arbiter,
+                          const std::filesystem::path& folder);
+
+}  // namespace mainstay::tool

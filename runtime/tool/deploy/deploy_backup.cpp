@@ -1,0 +1,174 @@
+#include "runtime/tool/deploy/deploy_backup.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "runtime/backup/format/keys.hpp"
+#include "runtime/tool/deploy/site_client.hpp"
+#include "runtime/tool/deploy/toml_edit.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr Millis backup_start_max{60'000};
+constexpr const char* recovery_key_names[] = {"recovery.key", "spare.key"};
+
+struct RepositorySetting {
+  const char* name;
+  std::string backup::PlaceOptions::*member;
+  bool is_file = false;
+};
+constexpr RepositorySetting repository_settings[] = {
+    {"sftp_key", &backup::PlaceOptions::key_file, true},
+    {"sftp_known_hosts", &backup::PlaceOptions::known_hosts, true},
+    {"s3_ca", &backup::PlaceOptions::ca_file, true},
+    {"s3_credentials", &backup::PlaceOptions::credentials_file, true},
+    {"s3_endpoint", &backup::PlaceOptions::endpoint},
+    {"s3_region", &backup::PlaceOptions::region},
+    {"s3_profile", &backup::PlaceOptions::profile},
+    {"s3_addressing", &backup::PlaceOptions::addressing},
+    {"s3_proxy", &backup::PlaceOptions::proxy},
+    {"repository", &backup::PlaceOptions::url}};
+
+// Among several, the service named "backup" is preferred.
+fs::path backup_definition_in(const fs::path& folder) {
+  std::set<fs::path> found;
+  std::error_code error;
+  for (fs::directory_iterator at{folder / "services", error}, end; !error && at != end;
+       at.increment(error))
+    if (at->path().extension() == ".toml" &&
+        text_of(read_toml_file(at->path()).value_or(json::Value::object()), "kind") == "backup")
+      found.insert(at->path());
+  const fs::path standard = folder / "services/backup.toml";
+  return found.empty() || found.contains(standard) ? standard : *found.begin();
+}
+
+Result<json::Array> choose_recipients(const fs::path& folder, const fs::path& peer,
+                                      std::vector<std::string>& written) {
+  for (const fs::path& directory : {folder, peer}) {
+    if (directory.empty()) continue;
+    if (const auto known = backup_in(directory); known && !known->recipients.empty())
+      return known->recipients;
+  }
+  json::Array recipients;
+  for (const char* name : recovery_key_names) {
+    if (!fs::exists(folder / name)) {
+      TRY(backup::write_key_file(folder / name, backup::SecretKey::generate()));
+      written.emplace_back(name);
+    }
+    TRY_ASSIGN(const auto keys, backup::read_key_file(folder / name));
+    for (const backup::SecretKey& key : keys) recipients.push_back(text(key.recipient().text()));
+  }
+  return recipients;
+}
+
+Result<void> check_backup_service_runs(Run& run, const std::string& service) {
+  TRY_ASSIGN(const json::Value all, run.get("/v1/backups"));
+  std::string problem = "no node has its definition";
+  for (const json::Value& one : items_at(all, "backups")) {
+    if (text_of(one, "service") != service) continue;
+    const std::string state = text_of(one, "state");
+    problem = text_of(one, "problem");
+    if (problem.empty() && state == "running") return {};
+    if (problem.empty()) problem = "it is " + state;
+  }
+  return fail(Errc::not_ready, "service " + service + " takes no backups: " + problem);
+}
+
+}  // namespace
+
+Result<SiteBackup> backup_in(const fs::path& folder) {
+  const fs::path file = backup_definition_in(folder);
+  TRY_ASSIGN(const json::Value definition, read_toml_file(file));
+  const json::Value* settings = definition.find("settings");
+  if (settings == nullptr)
+    return fail(Errc::not_found, (folder / "services").string() +
+                                     " defines no backup service. Add --backup to the `mainstay "
+                                     "deploy` command of that cluster");
+  TRY_ASSIGN(const config::Config node, configuration_in(folder, NodeId{1}));
+  SiteBackup found{file.stem(), {}, items_at(*settings, "recipients")};
+  for (const RepositorySetting& setting : repository_settings) {
+    std::string value = text_of(*settings, setting.name);
+    const fs::path below = fs::path{value}.lexically_relative(node.services_directory);
+    if (setting.is_file && !below.empty() && !below.string().starts_with('.'))
+      value = folder / "services" / below;
+    found.place.*setting.member = std::move(value);
+  }
+  return found;
+}
+
+Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place,
+                                               const fs::path& folder, const fs::path& peer) {
+  std::vector<std::string> written;
+  TRY_ASSIGN(const config::Config node, configuration_in(folder, NodeId{1}));
+  TRY_ASSIGN(json::Array recipients, choose_recipients(folder, peer, written));
+  json::Object settings{{"recipients", json::Value::array(std::move(recipients))}};
+  for (const RepositorySetting& setting : repository_settings) {
+    std::string value = place.*setting.member;
+    if (value.empty()) continue;
+    if (setting.is_file) {
+      const std::string name = std::string{"backup."} + setting.name;
+      TRY_ASSIGN(const bool is_new, copy_private_file(value, folder / "services" / name));
+      if (is_new) written.push_back("services/" + name);
+      value = fs::path{node.services_directory} / name;
+    }
+    settings.emplace_back(setting.name, text(value));
+  }
+  const fs::path file = backup_definition_in(folder);
+  if (!fs::exists(file)) TRY(sys::write_file_durably(file, "kind = \"backup\"\n"));
+  TRY_ASSIGN(const bool is_changed, set_toml_options(file, "settings", settings));
+  if (is_changed) written.push_back("services/" + file.filename().string());
+  return written;
+}
+
+Result<void> check_repository(const backup::PlaceOptions& place) {
+  if (!place.url.starts_with('/') && place.url.find("://") == std::string::npos)
+    return fail(Errc::invalid_argument,
+                "--backup: '" + place.url + "' must be a URL, or the absolute path of a share");
+  TRY_ASSIGN(const auto repository, backup::open_place(place));
+  const auto listed = repository->list("");
+  if (listed) return {};
+  return fail(
+      listed.error().code,
+      "restores run on this machine, but it cannot read the repository: " + listed.error().message);
+}
+
+Result<std::string> find_recovery_key(const std::string& given, const DeployedSite& site,
+                                      const SiteBackup& backup) {
+  if (!given.empty()) return given;
+  const auto fits = [&backup](const backup::SecretKey& key) {
+    return std::ranges::count(backup.recipients, text(key.recipient().text())) != 0;
+  };
+  for (const fs::path& directory : {site.directory, site.peer, site.definitions})
+    for (const char* name : recovery_key_names)
+      if (const auto keys = backup::read_key_file(directory / name);
+          keys && std::ranges::any_of(*keys, fits))
+        return (directory / name).string();
+  return fail(Errc::invalid_argument,
+              "no recovery key in the deployment directories can decrypt the backups in " +
+                  backup.place.url + ". Give the file with the private key as --identity");
+}
+
+Result<void> confirm_backup(const Run& run, DeployedSite& site) {
+  TRY_ASSIGN(const SiteBackup own, backup_in(site.directory));
+  TRY_ASSIGN(const SiteClient client, SiteClient::open(run, site.directory));
+  TRY(retry_for(run, backup_start_max,
+                [&] { return check_backup_service_runs(client.run(), own.service); }));
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(client.run()));
+  TRY_ASSIGN(const auto repository, backup::open_place(own.place));
+  const BackupPlace wanted{own.place, "", "", to_string(view.cluster)};
+  if (!find_sets(*repository, wanted))
+    TRY(client.command({"backup", "run", own.service, "--wait"}));
+  if (const auto found = find_sets(*repository, wanted); !found)
+    return fail(found.error().code,
+                "the cluster has taken a backup, but this machine cannot read it: " +
+                    found.error().message +
+                    ". Check that this machine and all hosts use the same storage");
+  site.cluster = wanted.cluster;
+  return site.save();
+}
+
+}  // namespace mainstay::tool

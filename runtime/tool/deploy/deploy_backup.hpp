@@ -1,0 +1,36 @@
+// `mainstay deploy --backup`: the backup service of a deployment directory, and its keys.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "runtime/tool/backup/backup_sets.hpp"
+#include "runtime/tool/deploy/deployed_site.hpp"
+
+namespace mainstay::tool {
+
+struct SiteBackup {
+  std::string service;
+  backup::PlaceOptions place;  // with the paths of this machine
+  json::Array recipients;
+};
+// Errors: not_found if the directory defines no backup service.
+Result<SiteBackup> backup_in(const std::filesystem::path& folder);
+
+// Defines the service in `folder`, and keeps its other settings. A new service gets the public keys
+// of the directory `peer`, or else two new keys. Returns the files that were written.
+Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place,
+                                               const std::filesystem::path& folder,
+                                               const std::filesystem::path& peer);
+
+// Checks that this machine can read the repository, which every restore needs.
+Result<void> check_repository(const backup::PlaceOptions& place);
+
+// Returns `given`, or a key file in the pair's directories that can decrypt these backups.
+Result<std::string> find_recovery_key(const std::string& given, const DeployedSite& site,
+                                      const SiteBackup& backup);
+
+// Waits until this machine sees a backup of the running cluster, and saves the cluster's ID.
+Result<void> confirm_backup(const Run& run, DeployedSite& site);
+
+}  // namespace mainstay::tool

@@ -1,0 +1,77 @@
+#include "runtime/tool/deploy/deploy_definitions.hpp"
+
+#include <map>
+
+#include "runtime/tool/deploy/deploy_folder.hpp"
+#include "runtime/tool/deploy/toml_edit.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+Result<std::vector<fs::path>> gathered_files(const fs::path& directory) {
+  std::vector<fs::path> files;
+  std::error_code error;
+  for (fs::recursive_directory_iterator at{directory, error}, end; !error && at != end;
+       at.increment(error))
+    if (at->is_regular_file(error)) files.push_back(at->path().lexically_relative(directory));
+  if (error) return Failure{sys::system_error("list", directory, error.value())};
+  return files;
+}
+
+Result<void> copy_both_directories(const fs::path& from, const fs::path& to) {
+  std::error_code error;
+  for (const char* name : {"services", "adapters"})
+    if (fs::is_directory(from / name, error)) TRY(copy_definitions(from / name, to / name));
+  return {};
+}
+
+Result<void> remove_regional_services(const fs::path& directory) {
+  TRY_ASSIGN(const auto files, gathered_files(directory));
+  std::string regional, others;
+  for (const fs::path& file : files) {
+    if (file.extension() != ".toml" && file.extension() != ".conf") continue;
+    const json::Value definition = read_toml_file(directory / file).value_or(json::Value::object());
+    const std::string kind = text_of(definition, "kind");
+    const bool is_regional = file.parent_path() == "services" &&
+                             (kind == "backup" || kind == "drill" || kind == "region");
+    (is_regional ? regional : others) += json::to_text(definition);
+    if (is_regional) TRY(sys::remove_durably(directory / file));
+  }
+  for (const fs::path& file : files) {
+    const std::string name = file.filename().string() + "\"";
+    if (regional.find("/" + name) != std::string::npos && others.find(name) == std::string::npos)
+      TRY(sys::remove_durably(directory / file));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> gather_definitions(const fs::path& own, const fs::path& shared, const fs::path& to) {
+  TRY(sys::make_directory(to));
+  if (shared.empty()) return copy_both_directories(own, to);
+  if (!fs::exists(shared / "services"))
+    return fail(Errc::not_found, "this region gets its definitions from " + shared.string() +
+                                     ", but they are missing. Restore that directory");
+  TRY(copy_both_directories(shared, to));
+  TRY(remove_regional_services(to));
+  TRY_ASSIGN(const auto files, gathered_files(to));
+  std::map<fs::path, json::Value> merged;
+  for (const fs::path& file : files) {
+    if (!fs::exists(own / file)) continue;
+    TRY(sys::remove_durably(to / file));  // It may be read-only.
+    if (file.extension() != ".toml") continue;
+    TRY_ASSIGN(merged[file], read_toml_file(shared / file));
+    TRY_ASSIGN(const json::Value differences, read_toml_file(own / file));
+    json::merge(merged[file], differences);
+  }
+  TRY(copy_both_directories(own, to));
+  for (const auto& [file, definition] : merged)
+    TRY(sys::write_file_durably(to / file, toml_text_of(definition)));
+  return {};
+}
+
+}  // namespace mainstay::tool

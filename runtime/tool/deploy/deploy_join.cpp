@@ -1,0 +1,353 @@
+// `mainstay deploy --join`: makes a site the second region of a running cluster, which is its peer.
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "runtime/placement/pause.hpp"
+#include "runtime/record/regions/region_commands.hpp"
+#include "runtime/tool/deploy/deploy_arbiter.hpp"
+#include "runtime/tool/deploy/deploy_clients.hpp"
+#include "runtime/tool/deploy/deploy_unsent.hpp"
+#include "runtime/tool/deploy/toml_edit.hpp"
+#include "runtime/tool/region/region_compare.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr Millis pair_ready_max{120'000};
+constexpr const char* link_token_file = "services/region.token";
+
+Result<void> tell_default_conflict_rules(const SiteClient& peer) {
+  std::vector<std::string> names;
+  TRY(each_item(peer.run(), "/v1/collections?limit=1000", "collections", "",
+                [&names](const json::Value& collection) {
+                  const std::string name = text_of(collection, "name");
+                  const json::Value* declared = collection.find("declaration");
+                  if (declared != nullptr && !name.starts_with('_') && !name.starts_with("hub-") &&
+                      declared->find("conflict") == nullptr && declared->find("ledger") == nullptr)
+                    names.push_back(name);
+                  return true;
+                }));
+  if (!names.empty())
+    tell_notice(peer.run(),
+                fmt::format("these collections have the default conflict rule, so a later write in "
+                            "one region overwrites even a conditional write in the other: {}. To "
+                            "let only the primary write, run: mainstay collection patch NAME "
+                            "'{{\"conflict\": \"home_region\"}}'",
+                            fmt::join(names, ", ")));
+  return {};
+}
+
+Result<void> check_region_ready(const SiteClient& region, bool needs_arbiter) {
+  TRY_ASSIGN(const json::Value document, get_region(region.run()));
+  const RegionStatus status = region_status_of(document);
+  const json::Value* arbiter = json::find(document, "arbiter", json::Type::object);
+  const bool is_arbitrated = arbiter != nullptr && text_of(*arbiter, "state") == "ready";
+  const bool lacks_definitions =
+      std::ranges::any_of(items_at(document, "problems"), [](const json::Value& problem) {
+        return text_of(problem, "code") == "region-definitions-missing";
+      });
+  if (status.link == "up" && status.has_lease && !lacks_definitions &&
+      (is_arbitrated || !needs_arbiter))
+    return {};
+  return fail(Errc::not_ready, "the pair is not ready:\n" + region_screen(document));
+}
+
+class SiteJoin {
+ public:
+  SiteJoin(SiteRebuild& rebuild, DeployedSite peer, SiteClient client)
+      : rebuild_{rebuild},
+        run_{rebuild.run},
+        site_{rebuild.site},
+        peer_{std::move(peer)},
+        client_{std::move(client)} {}
+
+  Result<int> run() {
+    TRY(relate_sites());
+    TRY(look());
+    const bool is_new = !has_joined();
+    if (is_new) TRY(check_join());
+    if (arbiter_)
+      add("install the arbiter on " + rebuild_.options.arbiter, &SiteJoin::set_up_arbiter);
+    if (is_new)
+      add_join();
+    else
+      add("update the link and the definitions in " + peer_name_, &SiteJoin::define_link);
+    rebuild_.add_start();
+    add("wait for the link and for a backup of " + name_, &SiteJoin::wait_for_pair);
+    if (is_new || !site_.unfinished.empty()) add("compare the regions", &SiteJoin::compare);
+    return rebuild_.carry_out(
+        fmt::format("{} and {} are paired. To send applications to the primary, use {}", peer_name_,
+                    name_, (site_.directory / "haproxy-regions.cfg").string()));
+  }
+
+ private:
+  void add(std::string name, Result<void> (SiteJoin::*step)()) {
+    rebuild_.steps.emplace_back(std::move(name), [this, step] { return (this->*step)(); });
+  }
+
+  DeploySettings arbiter_settings() const { return {"arbiter", rebuild_.settings.packages}; }
+
+  Result<void> relate_sites() {
+    site_.peer = peer_.directory;
+    peer_.peer = site_.directory;
+    site_.definitions = peer_.definitions.empty() ? peer_.directory : peer_.definitions;
+    if (is_same_directory(site_.definitions, site_.directory)) site_.definitions.clear();
+    site_.arbiter = peer_.arbiter;
+    std::vector<DeployHost> all = site_.hosts;
+    all.insert(all.end(), peer_.hosts.begin(), peer_.hosts.end());
+    if (!rebuild_.options.arbiter.empty()) {
+      TRY_ASSIGN(const DeployHost host, host_of(rebuild_.options.arbiter, NodeId{1}));
+      const sys::Path& home = site_.definitions.empty() ? site_.directory : site_.definitions;
+      arbiter_ = DeployedSite{home / ("arbiter-" + host.address), {host}};
+      site_.arbiter = peer_.arbiter = arbiter_->directory;
+      all.push_back(host);
+    }
+    for (const DeployHost& host : all)
+      if (std::ranges::count(all, host.address, &DeployHost::address) > 1)
+        return fail(
+            Errc::invalid_argument,
+            host.address + " is used twice. Each region and the arbiter need their own hosts");
+    return {};
+  }
+
+  Result<void> look() {
+    TRY_ASSIGN(backup_, backup_in(peer_.directory));
+    if (rebuild_.settings.backup.url.empty()) TRY(backup_in(site_.directory));
+    TRY_ASSIGN(status_, get_region(client_.run()));
+    pair_ = region_status_of(status_);
+    std::vector<std::string> addresses;
+    if (arbiter_) {
+      TRY_ASSIGN(Deployment arbiter,
+                 Deployment::prepare(run_, *arbiter_, arbiter_settings(), true));
+      TRY(arbiter.look_at_hosts(NodeStart::all));
+      TRY_ASSIGN(others_, arbiter.survey(&addresses));
+      addresses.push_back(others_.front().node.api_address());
+    }
+    TRY_ASSIGN(const Deployment own, Deployment::prepare(run_, site_, rebuild_.settings, true));
+    TRY_ASSIGN(auto targets, api_addresses_in(own.folder()));
+    targets.insert(targets.end(), addresses.begin(), addresses.end());
+    TRY_ASSIGN(Deployment peer, Deployment::prepare(run_, peer_, {}, true));
+    name_ = own.name();
+    peer_name_ = pair_.paired ? pair_.name : peer.name();
+    tell_notice(run_, "checking " + peer_name_);
+    for (HostSurvey& each : peer.leave_out_lost_hosts(targets)) {
+      addresses.push_back(each.node.api_address());
+      others_.push_back(std::move(each));
+    }
+    TRY(peer.look_at_hosts(NodeStart::running));
+    return rebuild_.look(addresses);
+  }
+
+  // Even with --replace, a region that replicates keeps its data, so the command can be repeated.
+  bool has_joined() const {
+    if (!pair_.paired) return false;
+    const bool replaces = rebuild_.options.replace;
+    if (site_.unfinished.starts_with("--join") && holds_cluster(rebuild_.hosts, site_.restored) &&
+        (pair_.peer_cluster.empty() || pair_.peer_cluster == site_.restored))
+      return !replaces || pair_.link != "stopped";
+    return holds_cluster(rebuild_.hosts, pair_.peer_cluster) && (!replaces || pair_.link == "up");
+  }
+
+  // Ending a pairing gives all homes to the peer, which must not amount to a take-over.
+  Result<void> check_old_pairing() const {
+    if (pair_.peer_cluster.empty() && pair_.peer == name_) return {};
+    if (!rebuild_.options.replace)
+      return fail(Errc::conflict,
+                  fmt::format("{} is already paired with region {}, whose data is not on these "
+                              "hosts. If that region is lost, add --replace",
+                              peer_name_, pair_.peer));
+    if (pair_.link == "up" || pair_.link == "paused")
+      return fail(Errc::conflict,
+                  fmt::format("region {} may be running, because its link to {} is {}. If that "
+                              "region is lost, wait until the link is down",
+                              pair_.peer, peer_name_, pair_.link));
+    if (pair_.is_primary && !pair_.has_lease)
+      return fail(Errc::conflict,
+                  fmt::format("the lease of {0} has expired, so region {1} may have taken over. "
+                              "First run: mainstay --context {0} region status",
+                              peer_name_, pair_.peer));
+    if (std::ranges::count(pair_.homes, pair_.peer, &RegionStatus::Home::holder) == 0) return {};
+    return fail(
+        Errc::conflict,
+        fmt::format("region {0} still holds a home. Make sure that its nodes are stopped, "
+                    "and first run: mainstay --context {1} region take-over --peer-is-stopped",
+                    pair_.peer, peer_name_));
+  }
+
+  Result<void> check_peer_is_resumed() const {
+    TRY_ASSIGN(const json::Value services, client_.run().get("/v1/services"));
+    for (const json::Value& service : items_at(services, "services"))
+      if (text_of(service, "paused_by") == placement::by_restore)
+        return fail(Errc::conflict, fmt::format("{0} is still paused after a restore. First run: "
+                                                "mainstay --context {0} restore resume",
+                                                peer_name_));
+    return {};
+  }
+
+  Result<void> check_join() {
+    TRY(record::check_region_name(name_));
+    if (name_ == peer_name_)
+      return fail(Errc::invalid_argument,
+                  "both regions are named " + name_ + ". Choose another name with --cluster");
+    if (pair_.paired)
+      TRY(check_old_pairing());
+    else
+      TRY(client_.command({"region", "add", name_, "--this", peer_name_, "--dry-run"}));
+    TRY(check_peer_is_resumed());
+    TRY(rebuild_.check_hosts(others_));
+    TRY_ASSIGN(const cluster::ClusterView view, cluster_view(client_.run()));
+    TRY_ASSIGN(source_, rebuild_.source_of(backup_, to_string(view.cluster)));
+    source_.as_region = name_;
+    TRY(open_source(run_, source_));
+    return tell_default_conflict_rules(client_);
+  }
+
+  void add_join() {
+    if (pair_.paired && !pair_.peer_cluster.empty())
+      add(fmt::format("save the writes of {} that did not reach {}", pair_.peer, peer_name_),
+          &SiteJoin::save_unsent);
+    rebuild_.add_installation("--join " + rebuild_.options.join);
+    rebuild_.steps.emplace_back(rebuild_.stop_text(), [this] { return rebuild_.stop_nodes(); });
+    if (pair_.paired) add("end the old pairing in " + peer_name_, &SiteJoin::unpair);
+    add(fmt::format("pair {} with {}", peer_name_, name_), &SiteJoin::pair);
+    add("back up " + peer_name_ +
+            ", restore the backup on this machine, and send the data to node 1",
+        &SiteJoin::copy_data);
+  }
+
+  Result<void> set_up_arbiter() { return install_arbiter(run_, *arbiter_, arbiter_settings()); }
+  Result<void> save_unsent() { return save_unsent_writes(rebuild_, client_, pair_); }
+
+  Result<void> unpair() {
+    if (!pair_.peer_cluster.empty()) {
+      site_.times.clear();
+      for (const auto& [option, field] : {std::pair{"--hold", "/hold/duration_ms"},
+                                          {"--lease", "/lease/duration_ms"},
+                                          {"--silence", "/lease/silence_ms"}})
+        site_.times.push_back(fmt::format("{}={}ms", option, cell_of(json::find(status_, field))));
+      TRY(site_.save());
+    }
+    for (const RegionStatus::Home& home : pair_.homes)
+      if (home.home == pair_.peer)
+        tell_notice(
+            run_,
+            fmt::format("to give a home back afterwards, run: mainstay --context {} "
+                        "region home {} {}",
+                        peer_name_, home.collection.empty() ? "_default" : home.collection, name_));
+    TRY(client_.command({"region", "remove"}));
+    return {};
+  }
+
+  // Each pairing gets a new token, because the hosts of a lost site have the old one.
+  Result<void> pair() {
+    const sys::Path file = peer_.directory / link_token_file;
+    TRY_ASSIGN(const std::string old, read_optional_text(file));
+    constexpr std::string_view prefix = "mst_";
+    if (old.starts_with(prefix))
+      TRY(client_.revoke_token(old.substr(0, old.find('_', prefix.size())).substr(prefix.size())));
+    TRY(sys::remove_durably(site_.directory / link_token_file));
+    TRY(client_.create_token({"link", "--role", "region"}, file));
+    TRY(define_link());
+    std::vector<std::string> words = site_.times;
+    words.insert(words.begin(), {"region", "add", name_, "--this", peer_name_});
+    TRY(client_.command(std::move(words)));
+    return {};
+  }
+
+  Result<void> write_link(const DeployedSite& site) const {
+    SiteOptions link;
+    TRY_ASSIGN(link.region_endpoints, api_addresses_in(site.peer));
+    link.region_ca = site.peer / "ca.pem";
+    const bool has_token = std::filesystem::exists(site.directory / link_token_file);
+    link.region_token_file = (has_token ? site.directory : site.peer) / link_token_file;
+    TRY(apply_site_options(link, site.directory, site.hosts));
+    if (!site.arbiter.empty()) TRY(name_arbiter(site.arbiter, site.directory));
+    return site.save();
+  }
+
+  Result<void> define_link() {
+    // A pair that was set up manually has its token only on the hosts.
+    if (const sys::Path file = peer_.directory / link_token_file; !std::filesystem::exists(file))
+      TRY(client_.create_token({"link", "--role", "region"}, file));
+    TRY(write_link(site_));
+    TRY(write_link(peer_));
+    TRY(write_balancer_files(site_));
+    save_context(run_, peer_.directory);
+    TRY_ASSIGN(Deployment peer, Deployment::prepare(run_, peer_, {}, false));
+    peer.leave_out_lost_hosts();
+    peer_is_complete_ = peer.check_none_left_out();
+    return peer.roll_out(NodeStart::running);
+  }
+
+  Result<void> copy_data() {
+    TRY(client_.command({"backup", "run", backup_.service, "--wait"}));
+    return restore_to_host(
+        run_, source_, rebuild_.hosts.front(), rebuild_.draft->definitions(),
+        [this](const std::string& cluster) { return rebuild_.note_restored(cluster); });
+  }
+
+  Result<void> wait_for_pair() {
+    TRY_ASSIGN(const SiteClient own, SiteClient::open(run_, site_.directory));
+    TRY(confirm_backup(run_, site_));
+    TRY(peer_is_complete_);
+    return retry_for(run_, pair_ready_max, [&]() -> Result<void> {
+      TRY(check_region_ready(own, !site_.arbiter.empty()));
+      return check_region_ready(client_, !site_.arbiter.empty());
+    });
+  }
+
+  Result<void> compare() {
+    TRY_ASSIGN(const SiteClient own, SiteClient::open(run_, site_.directory));
+    const ContextFlags& peer = client_.run().flags;
+    TRY_ASSIGN(const RegionPair both,
+               RegionPair::open(own.run(), {peer.endpoints, "", peer.ca, peer.token_file}));
+    TRY_ASSIGN(const RegionComparison found, compare_regions(both, {}));
+    if (!found.differences.empty())
+      return fail(Errc::conflict,
+                  fmt::format("the regions hold different data. For details, run: "
+                              "mainstay --context {} region compare --peer-context {}",
+                              name_, peer_name_));
+    tell_notice(run_, "found no difference in " + count_text(found.items, "item"));
+    if (!found.changing.empty())
+      tell_notice(run_, count_text(found.changing.size() + found.unchecked, "item") +
+                            " changed too often to be compared");
+    return {};
+  }
+
+  SiteRebuild& rebuild_;
+  const Run& run_;
+  DeployedSite& site_;
+  DeployedSite peer_;
+  std::optional<DeployedSite> arbiter_;  // only if the command installs one
+  std::string name_, peer_name_;
+  HostSurveys others_;  // the hosts of the peer and of the arbiter
+  // The other members describe the peer.
+  const SiteClient client_;
+  json::Value status_;  // before the first step
+  RegionStatus pair_;   // the same, parsed
+  SiteBackup backup_;
+  RestoreSource source_;
+  Result<void> peer_is_complete_;  // whether all its hosts got the link's files
+};
+
+}  // namespace
+
+Result<int> join_site(SiteRebuild& rebuild) {
+  const std::string& directory = rebuild.options.join;
+  TRY_ASSIGN(DeployedSite peer, DeployedSite::read(directory));
+  if (peer.hosts.empty())
+    return fail(
+        Errc::not_found,
+        "--join: " + directory +
+            " has no deployment.json. Give the deployment directory of the other region. If "
+            "an earlier release wrote it, first deploy that region again, with --backup");
+  if (is_same_directory(directory, rebuild.site.directory))
+    return fail(Errc::invalid_argument, "--join must name the directory of the other region");
+  TRY_ASSIGN(SiteClient client, SiteClient::open(rebuild.run, directory));
+  return SiteJoin{rebuild, std::move(peer), std::move(client)}.run();
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,156 @@
+#include "runtime/tool/deploy/deploy_rebuild.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/tool/cluster/look.hpp"
+#include "runtime/tool/deploy/deploy_clients.hpp"
+#include "runtime/tool/deploy/site_client.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr Millis become_voters_max{120'000};
+
+Look look_at_site(const Run& run, const sys::Path& folder) {
+  const auto client = SiteClient::open(run, folder);
+  if (!client) return {};
+  const auto session = client->run().session();
+  return session ? look(**session, look_wait_max) : Look{};
+}
+
+std::string logins_with_data(const HostSurveys& hosts) {
+  std::string logins;
+  for (const HostSurvey& each : hosts)
+    if (each.has_data) logins += (logins.empty() ? "" : ", ") + each.host.login;
+  return logins;
+}
+
+// This tool writes the data directory that the node opens.
+Result<void> check_host_releases(const Run& run, const HostSurveys& hosts) {
+  for (const HostSurvey& each : hosts)
+    if (!each.release.empty() && each.release != run.version)
+      return fail(Errc::conflict,
+                  fmt::format("{} has release {}, but this tool has release {}. Install the tool's "
+                              "release with --packages",
+                              each.host.login, each.release, run.version));
+  return {};
+}
+
+Result<void> check_all_vote(const Run& run, const DeployedSite& site) {
+  const Look seen = look_at_site(run, site.directory);
+  if (seen.refused()) return fail(Errc::unauthorized, "the nodes have rejected the token");
+  const auto voters = std::ranges::count(seen.nodes, "voter", &NodeStatus::role);
+  if (seen.whole() && voters == std::ssize(site.hosts)) return {};
+  return fail(Errc::not_ready, fmt::format("of {} nodes, {} are ready and {} are voters",
+                                           site.hosts.size(), seen.ready(), voters));
+}
+
+}  // namespace
+
+bool is_site_running(const Run& run, const sys::Path& folder) {
+  return std::ranges::any_of(look_at_site(run, folder).nodes,
+                             [](const NodeStatus& node) { return node.answer != Answer::none; });
+}
+
+Result<void> SiteRebuild::look(const std::vector<std::string>& others) {
+  tell_notice(run, "checking the hosts");
+  TRY_ASSIGN(draft, Deployment::prepare(run, site, settings, true));
+  draft->tell_warnings();
+  TRY_ASSIGN(hosts, draft->survey(&others));
+  // The command can stop only the nodes on its own hosts.
+  for (const NodeStatus& old : look_at_site(run, site.directory).nodes)
+    if (old.answer != Answer::none && std::ranges::none_of(hosts, [&old](const HostSurvey& each) {
+          return each.node.api_address() == old.address;
+        }))
+      return fail(Errc::conflict, "a node of this cluster still responds at " + old.address +
+                                      ", which is not in --hosts. Stop that node first");
+  return draft->look_at_hosts(NodeStart::none);
+}
+
+Result<void> SiteRebuild::check_hosts(const HostSurveys& others) const {
+  if (const std::string logins = logins_with_data(hosts); !logins.empty() && !options.replace)
+    return fail(Errc::conflict,
+                "there is data on " + logins +
+                    ", which may have writes that no backup has. No host was changed. To stop the "
+                    "nodes and move their data aside, add --replace");
+  if (settings.packages.empty()) TRY(check_host_releases(run, hosts));
+  HostSurveys all = hosts;
+  all.insert(all.end(), others.begin(), others.end());
+  return check_clocks_and_ports(all);
+}
+
+Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
+                                             const std::string& cluster) const {
+  RestoreSource source = options.source;
+  source.place.repository = backup.place;
+  if (source.place.cluster.empty()) source.place.cluster = cluster;
+  TRY_ASSIGN(source.place.identity, find_recovery_key(source.place.identity, site, backup));
+  return source;
+}
+
+void SiteRebuild::add_installation(const std::string& request) {
+  steps.emplace_back("install the packages and files of " + draft->name(),
+                     [this, request]() -> Result<void> {
+                       site.unfinished = request;
+                       site.restored.clear();
+                       TRY(site.save());
+                       TRY_ASSIGN(Deployment own, Deployment::prepare(run, site, settings, false));
+                       TRY(own.roll_out(NodeStart::none));
+                       TRY_ASSIGN(const HostSurveys installed, own.survey());
+                       return check_host_releases(run, installed);
+                     });
+}
+
+std::string SiteRebuild::stop_text() const {
+  const std::string logins = logins_with_data(hosts);
+  return logins.empty() ? "check that the nodes of " + draft->name() + " are stopped"
+                        : "stop the nodes and move their data aside on " + logins;
+}
+
+Result<void> SiteRebuild::stop_nodes() const {
+  for (const HostSurvey& each : hosts) TRY(set_data_aside(run, each));
+  return {};
+}
+
+Result<void> SiteRebuild::note_restored(const std::string& cluster) {
+  site.restored = cluster;
+  return site.save();
+}
+
+void SiteRebuild::add_start() {
+  steps.emplace_back("start or update the nodes of " + draft->name(), [this]() -> Result<void> {
+    TRY_ASSIGN(Deployment own, Deployment::prepare(run, site, settings, false));
+    TRY(own.roll_out(NodeStart::all));
+    save_context(run, site.directory);
+    return retry_for(run, become_voters_max, [this] { return check_all_vote(run, site); });
+  });
+}
+
+Result<int> SiteRebuild::carry_out(const std::string& result) {
+  json::Array names;
+  std::string plan = draft->report() + "\nwould take these steps:";
+  for (const auto& [name, step] : steps) {
+    names.push_back(text(name));
+    plan += fmt::format("\n  {}. {}", names.size(), name);
+    if (run.plan) continue;
+    tell_notice(run, fmt::format("[{}/{}] {}", names.size(), steps.size(), name));
+    if (const auto done = step(); !done)
+      return fail(done.error().code,
+                  fmt::format("{}\nstep {} failed. To continue, remove the cause and run the same "
+                              "command again",
+                              done.error().message, names.size()));
+  }
+  json::Value document = draft->document();
+  document.set("steps", json::Value::array(std::move(names)));
+  if (run.plan) return print(run, document, plan);
+  site.unfinished.clear();
+  site.restored.clear();
+  site.times.clear();
+  TRY(site.save());
+  return print(run, document, result);
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,114 @@
+// `mainstay deploy --restore`: rebuilds a site from its own backups.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "runtime/tool/backup/kit_page.hpp"
+#include "runtime/tool/deploy/deploy_rebuild.hpp"
+#include "runtime/tool/deploy/site_client.hpp"
+#include "runtime/tool/restore/restore_cluster.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+constexpr std::string_view latest_restore_request = "--restore";
+
+std::string restore_request_of(const RestoreSource& source) {
+  std::string request{latest_restore_request};
+  if (!source.at.empty()) request += " --at " + shell_word(source.at);
+  if (!source.before.empty()) request += " --before " + shell_word(source.before);
+  if (source.entry != 0) request += " --entry " + std::to_string(source.entry);
+  if (!source.place.cluster.empty()) request += " --from-cluster " + source.place.cluster;
+  return request;
+}
+
+// The latest backup of a cluster that still has its quorum could only lose writes.
+bool still_serves(const SiteRebuild& rebuild) {
+  const auto serving = std::ranges::count_if(rebuild.hosts, [&rebuild](const HostSurvey& each) {
+    return each.is_running && !each.cluster.empty() && each.cluster == rebuild.site.cluster;
+  });
+  return 2 * serving > std::ssize(rebuild.hosts);
+}
+
+// Returns what the restore reads.
+Result<std::string> check_site_backups(const Run& run, const RestoreSource& source) {
+  TRY_ASSIGN(const OpenedSource opened, open_source(run, source));
+  TRY(check_loss(source, cluster_loss(opened, opened.rebuild.plan().hole)));
+  return work_text(opened);
+}
+
+Result<void> add_site_restore(SiteRebuild& rebuild, const SiteBackup& backup,
+                              const std::string& request) {
+  const DeployedSite& site = rebuild.site;
+  if (!site.peer.empty() && is_site_running(rebuild.run, site.peer))
+    return fail(Errc::conflict,
+                fmt::format("the other region is running, so a restore would create a second "
+                            "primary. To rebuild this region from it, use --join {} --replace. To "
+                            "take both regions back in time, stop its nodes first",
+                            site.peer.string()));
+  TRY(rebuild.check_hosts({}));
+  TRY_ASSIGN(const RestoreSource source, rebuild.source_of(backup, site.cluster));
+  const auto work = check_site_backups(rebuild.run, source);
+  if (!work)
+    return fail(work.error().code, work.error().message +
+                                       "\nno host was changed. In this command, the option that "
+                                       "selects another cluster's backups is --from-cluster");
+  rebuild.add_installation(request);
+  // The old nodes keep running until the backup has proved to be intact.
+  rebuild.steps.emplace_back(
+      fmt::format("restore {} on this machine, {}, and send the data to node 1", *work,
+                  rebuild.stop_text()),
+      [&rebuild, source] {
+        return restore_to_host(rebuild.run, source, rebuild.hosts.front(),
+                               rebuild.draft->definitions(),
+                               [&rebuild](const std::string& cluster) -> Result<void> {
+                                 TRY(rebuild.stop_nodes());
+                                 return rebuild.note_restored(cluster);
+                               });
+      });
+  return {};
+}
+
+Result<void> resume_restored_site(SiteRebuild& rebuild, const std::string& backup_service) {
+  TRY_ASSIGN(const SiteClient client, SiteClient::open(rebuild.run, rebuild.site.directory));
+  TRY(client.command({"service", "resume", backup_service}));
+  if (rebuild.options.resume) TRY(client.command({"restore", "resume"}));
+  return confirm_backup(rebuild.run, rebuild.site);
+}
+
+}  // namespace
+
+Result<int> restore_site(SiteRebuild& rebuild) {
+  const DeployedSite& site = rebuild.site;
+  if (!std::filesystem::exists(site.directory / "node-1.toml"))
+    return fail(Errc::not_found, "--restore needs the cluster's deployment directory, but " +
+                                     site.directory.string() +
+                                     " has no node-1.toml. Check --cluster and --directory");
+  if (rebuild.settings.backup.url.empty()) TRY(backup_in(site.directory));
+  TRY(rebuild.look({}));
+  TRY_ASSIGN(const SiteBackup backup, backup_in(rebuild.draft->folder()));
+  const std::string request = restore_request_of(rebuild.options.source);
+  const std::string& name = rebuild.draft->name();
+  std::string result = "restored the cluster " + name;
+  if (site.unfinished == request && holds_cluster(rebuild.hosts, site.restored))
+    tell_notice(rebuild.run, "continuing an interrupted restore");
+  else if (request == latest_restore_request && still_serves(rebuild))
+    result = "nothing was restored, because the cluster " + name + " is running";
+  else
+    TRY(add_site_restore(rebuild, backup, request));
+  rebuild.add_start();
+  const bool resumes = rebuild.options.resume;
+  rebuild.steps.emplace_back(
+      fmt::format("resume {}, and wait for a backup",
+                  resumes ? "the adapters and services" : "the backup service"),
+      [&] { return resume_restored_site(rebuild, backup.service); });
+  if (!resumes)
+    result +=
+        "\nA restore pauses the adapters and services. When the old site is shut down, run: "
+        "mainstay --context " +
+        name + " restore resume";
+  return rebuild.carry_out(result);
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,319 @@
+#include "runtime/tool/deploy/deployment.hpp"
+
+#include <algorithm>
+
+#include "runtime/tool/cluster/sparing.hpp"
+#include "runtime/tool/deploy/deploy_backup.hpp"
+#include "runtime/tool/deploy/deploy_definitions.hpp"
+#include "runtime/tool/deploy/deploy_files.hpp"
+#include "runtime/tool/deploy/site_client.hpp"
+#include "runtime/tool/deploy/toml_edit.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr int ready_seconds = 60;
+
+// Ansible unquotes the value, expands it as a template, and then splits it as a shell does. A brace
+// occurs only inside single quotes, where '' keeps it from starting a template tag such as {%.
+std::string inventory_value_of(const std::string& shell_words) {
+  std::string value = "\"";
+  for (const char c : shell_words) {
+    if (c == '"' || c == '\\') value += '\\';
+    value += c;
+    if (c == '{') value += "''";
+  }
+  return value + "\"";
+}
+
+// The tool and the daemon; not what is for developers.
+Result<std::vector<fs::path>> packages_in(const std::string& folder) {
+  std::vector<fs::path> found;
+  std::error_code error;
+  if (folder.empty()) return found;
+  for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path().filename();
+    const bool wanted = name.starts_with("mainstay_") ||
+                        (name.starts_with("mainstay-") && name.find_first_of("0123456789") == 9);
+    if (wanted && name.ends_with(".deb")) found.push_back(at->path());
+  }
+  if (error) return Failure{sys::system_error("list", folder, error.value())};
+  if (found.empty())
+    return fail(Errc::not_found, folder +
+                                     " contains no mainstay_*.deb package. Run `release/make` in "
+                                     "the source tree to build the packages");
+  std::sort(found.begin(), found.end());
+  return found;
+}
+
+// A plan works on a copy.
+Result<void> copy_files(const fs::path& from, const fs::path& to) {
+  std::error_code error;
+  if (!fs::exists(from)) return {};
+  fs::copy(from, to, error);  // its files, not its folders
+  if (error) return Failure{sys::system_error("copy", from, error.value())};
+  return gather_definitions(from, {}, to);
+}
+
+// Shared definitions contain paths, so the nodes use the same directories as those of `shared`.
+Result<std::vector<std::string>> enable_definitions(const fs::path& folder,
+                                                    const fs::path& shared) {
+  TRY_ASSIGN(const config::Config model,
+             configuration_in(shared.empty() ? folder : shared, NodeId{1}));
+  TRY_ASSIGN(const auto nodes, configurations_in(folder));
+  std::vector<std::string> changed;
+  for (const auto& [name, setting] : {std::pair{"services", &config::Config::services_directory},
+                                      std::pair{"adapters", &config::Config::adapters_directory}}) {
+    TRY(sys::make_directory(folder / name));
+    const std::string directory =
+        (model.*setting).empty() ? std::string{"/etc/mainstay/"} + name : model.*setting;
+    for (const config::Config& node : nodes) {
+      if (!(node.*setting).empty()) continue;
+      changed.push_back("node-" + std::to_string(node.node_id) + ".toml");
+      TRY(set_toml_options(folder / changed.back(), name, {{"directory", text(directory)}}));
+    }
+  }
+  return changed;
+}
+
+}  // namespace
+
+Deployment::Deployment(const Run& run, DeployedSite site, const fs::path& scratch)
+    : run_{&run},
+      site_{std::move(site)},
+      scratch_{std::make_unique<Scratch>(scratch)},
+      folder_{site_.directory} {}
+
+Result<Deployment> Deployment::prepare(const Run& run, const DeployedSite& site,
+                                       const DeploySettings& settings, bool is_draft) {
+  TRY(check_site_options(settings.sites, site.hosts.size()));
+  TRY_ASSIGN(const fs::path scratch, make_own_directory(""));
+  Deployment made{run, site, scratch};
+  TRY_ASSIGN(made.packages_, packages_in(settings.packages));
+  if (is_draft) {
+    made.folder_ = scratch / "folder";
+    TRY(sys::make_directory(made.folder_));
+    TRY(copy_files(site.directory, made.folder_));
+  }
+  TRY(made.write_files(settings));
+  TRY(gather_definitions(made.folder_, site.definitions, made.definitions()));
+  for (const DeployHost& host : site.hosts) {
+    TRY_ASSIGN(const config::Config configuration, configuration_in(made.folder_, host.node));
+    made.name_ = configuration.cluster_name;
+    made.hosts_.push_back({host, configuration, {}});
+  }
+  return made;
+}
+
+Result<void> Deployment::write_files(const DeploySettings& settings) {
+  const bool defines_backup = !settings.backup.url.empty();
+  if (settings.is_rebuilt) TRY(note_written(move_folder_to(folder_, site_.hosts)));
+  TRY(note_written(complete_folder(*run_, folder_, settings.cluster, site_.hosts)));
+  TRY(note_written(apply_site_options(settings.sites, folder_, site_.hosts)));
+  // Other clusters have their own arrangements for directories, and need no restart.
+  if (!defines_backup && !settings.is_rebuilt && site_.cluster.empty()) return {};
+  TRY(note_written(enable_definitions(folder_, site_.definitions)));
+  if (defines_backup) TRY(note_written(define_backup(settings.backup, folder_, site_.peer)));
+  if (const auto own = backup_in(folder_); own && own->place.url.starts_with('/'))
+    share_ = own->place.url;
+  return {};
+}
+
+Result<void> Deployment::note_written(const Result<std::vector<std::string>>& files) {
+  if (!files) return Failure{files.error()};
+  for (const std::string& file : *files)
+    if (std::ranges::count(made_, file) == 0) made_.push_back(file);
+  return {};
+}
+
+void Deployment::tell_warnings() const {
+  std::vector<config::Config> configurations;
+  for (const HostSteps& each : hosts_) {
+    for (const std::string& notice : definitions_left_out(site_.directory, each.configuration))
+      tell_notice(*run_, notice);
+    configurations.push_back(each.configuration);
+  }
+  for (const std::string& warning : layout_warnings(configurations)) tell_notice(*run_, warning);
+}
+
+Result<HostSurveys> Deployment::survey(const std::vector<std::string>* others) const {
+  std::vector<std::string> addresses;
+  if (others != nullptr) {
+    addresses = *others;
+    for (const HostSteps& each : hosts_) addresses.push_back(each.configuration.peer_address());
+  }
+  HostSurveys all;
+  for (const HostSteps& each : hosts_) {
+    std::vector<std::string> tried = addresses;
+    if (others != nullptr) tried.push_back(each.configuration.api_address());
+    TRY_ASSIGN(HostSurvey one, survey_host(*run_, each.host, each.configuration, tried));
+    all.push_back(std::move(one));
+  }
+  return all;
+}
+
+HostSurveys Deployment::leave_out_lost_hosts(const std::vector<std::string>& addresses) {
+  HostSurveys kept;
+  std::erase_if(hosts_, [&](const HostSteps& each) {
+    const auto found = survey_host(*run_, each.host, each.configuration, addresses);
+    const bool is_lost = !found || !found->has_data;
+    if (is_lost)
+      left_out_ += (found ? each.host.login + " has no data" : found.error().message) + "\n";
+    else
+      kept.push_back(*found);
+    return is_lost;
+  });
+  return kept;
+}
+
+Result<void> Deployment::check_none_left_out() const {
+  if (left_out_.empty()) return {};
+  return fail(Errc::unavailable, left_out_ + "these hosts of " + name_ +
+                                     " did not get the current files, but all other hosts did. "
+                                     "Deploy again when they are back");
+}
+
+Result<void> Deployment::look_at_hosts(NodeStart start) {
+  start_ = start;
+  std::string problems;
+  Errc code{};
+  for (HostSteps& each : hosts_) {
+    auto steps = run_on(each, DeployMode::plan);
+    if (steps) {
+      each.steps = *std::move(steps);
+      continue;
+    }
+    problems += (problems.empty() ? "" : "\n") + steps.error().message;
+    code = steps.error().code;
+  }
+  if (!problems.empty()) return fail(code, problems + "\nno host was changed");
+  return {};
+}
+
+// Repairs the nodes that are down first, because the cluster cannot spare another until then.
+Result<void> Deployment::carry_out() {
+  std::vector<HostSteps*> order;
+  for (HostSteps& each : hosts_)
+    if (!each.steps.empty()) order.push_back(&each);
+  std::stable_partition(order.begin(), order.end(),
+                        [](const HostSteps* each) { return repairs_node(each->steps); });
+  for (HostSteps* each : order) {
+    tell_notice(*run_, "setting up " + each->host.login);
+    if (restarts_ready_node(each->steps)) TRY(wait_until_spared_by_old_leader(each->host.node));
+    TRY_ASSIGN(each->steps, run_on(*each, DeployMode::apply));
+  }
+  return {};
+}
+
+Result<void> Deployment::roll_out(NodeStart start) {
+  TRY(look_at_hosts(start));
+  return carry_out();
+}
+
+// For whoever uses other means than ssh.
+Result<int> Deployment::write_playbook() {
+  std::string inventory = "[mainstay]\n";
+  for (const HostSteps& each : hosts_) {
+    const std::string node = to_string(each.host.node);
+    TRY(make_parcel(each, false, folder_ / ("node-" + node)));
+    inventory += each.host.address + " node=" + node +
+                 " arguments=" + inventory_value_of(arguments_of(each.host, each.configuration));
+    if (each.host.login != each.host.address)
+      inventory += " ansible_user=" + each.host.login.substr(0, each.host.login.find('@'));
+    inventory += "\n";
+  }
+  TRY(sys::write_file_durably(folder_ / "hosts", inventory));
+  TRY(sys::write_file_durably(folder_ / "playbook.yaml", playbook()));
+  return print(*run_, document(),
+               "wrote " + folder_.string() +
+                   ". In that directory, run: ansible-playbook -i hosts playbook.yaml");
+}
+
+std::string Deployment::report() const {
+  std::string text;
+  for (const std::string& file : made_)
+    text += (run_->plan ? "would write " : "wrote ") + (site_.directory / file).string() + "\n";
+  for (const HostSteps& each : hosts_) {
+    text += run_->plan ? "would do on " : "done on ";
+    text += each.host.login + ", node " + to_string(each.host.node);
+    text += each.steps.empty() ? ": nothing\n" : ":\n";
+    for (const std::string& step : each.steps) text += "  " + step + "\n";
+  }
+  if (!text.empty()) text.pop_back();
+  return text;
+}
+
+// Whoever may not look from here is told how to.
+Result<void> Deployment::wait_until_ready() const {
+  TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
+  const ContextFlags& flags = site.run().flags;
+  std::string command = "mainstay status";
+  for (const std::string& at : flags.endpoints)
+    command += " --endpoint " + (at.starts_with("https:") ? at.substr(at.find("//") + 2) : at);
+  command += " --ca " + flags.ca + " --token-file " + flags.token_file;
+  TRY_ASSIGN(client::Session * session, site.run().session());
+  for (int second = 0; second < ready_seconds; ++second) {
+    const Look seen = look(*session, look_wait_max);
+    if (seen.whole() || seen.refused()) {
+      tell_notice(*run_, (seen.whole() ? "all nodes are ready: "
+                                       : "cannot check the nodes from here, because the token or "
+                                         "a certificate was rejected. Check them with: ") +
+                             command);
+      return {};
+    }
+    run_->world.pause(Millis{1000});
+  }
+  return fail(Errc::not_ready, "not all nodes are ready yet. Check them with: " + command);
+}
+
+Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
+                                     const fs::path& parcel) {
+  TRY(pack(folder_, each.host, packages_, named_only, parcel));
+  const bool shares_unit = !site_.definitions.empty() && !fs::exists(folder_ / "unit.conf");
+  TRY_ASSIGN(const std::string unit,
+             read_optional_text((shares_unit ? site_.definitions : folder_) / "unit.conf"));
+  for (const auto& [name, content] : {std::pair{"unit.conf", unit}, std::pair{"share", share_},
+                                      std::pair{"services", each.configuration.services_directory}})
+    TRY(content.empty() ? sys::remove_durably(parcel / name)
+                        : sys::write_file_durably(parcel / name, content));
+  return pack_definitions(definitions(), each.configuration, parcel);
+}
+
+// The host asks its own node. A leader of release 0.5 cannot give that answer, and the host then
+// sees only /readyz, which ignores lag in that release. With the token, the tool can see the lag.
+Result<void> Deployment::wait_until_spared_by_old_leader(NodeId node) const {
+  TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
+  const auto seen = look_at_cluster(site.run());
+  const cluster::ClusterView* view = seen ? seen->newest() : nullptr;
+  if (view == nullptr || !view->leader || view->voters != 0) return {};
+  return wait_until_spare(site.run(), node, std::chrono::seconds{ready_seconds}, false);
+}
+
+Result<std::vector<std::string>> Deployment::run_on(const HostSteps& each, DeployMode mode) {
+  const std::string what = mode == DeployMode::plan ? "plan-" : "apply-";
+  const fs::path place = scratch_->path() / (what + to_string(each.host.node));
+  TRY(make_parcel(each, mode == DeployMode::plan, place / "parcel"));
+  std::string arguments = arguments_of(each.host, each.configuration);
+  if (start_ != NodeStart::all) arguments += start_ == NodeStart::running ? " running" : " none";
+  return set_up(each.host, mode, arguments, place / "parcel", place);
+}
+
+json::Value Deployment::document() const {
+  json::Array files, hosts;
+  for (const std::string& file : made_) files.push_back(text(file));
+  for (const HostSteps& each : hosts_) {
+    json::Array steps;
+    for (const std::string& step : each.steps) steps.push_back(text(step));
+    hosts.push_back(json::Value::object({{"host", text(each.host.login)},
+                                         {"node", number(each.host.node.value)},
+                                         {"steps", json::Value::array(std::move(steps))}}));
+  }
+  return json::Value::object({{"plan", json::Value::boolean(run_->plan)},
+                              {"files", json::Value::array(std::move(files))},
+                              {"hosts", json::Value::array(std::move(hosts))}});
+}
+
+}  // namespace mainstay::tool

@@ -1,0 +1,37 @@
+// Talks to a cluster with the addresses, the CA and the token in its deployment directory.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "runtime/tool/commands.hpp"
+
+namespace mainstay::tool {
+
+class SiteClient {
+ public:
+  // `run` must outlive the client.
+  SiteClient(const Run& run, ContextFlags flags);
+  static Result<SiteClient> open(const Run& run, const std::filesystem::path& folder);
+
+  Run& run() const { return *run_; }
+  // Runs another command of the tool with --json, and returns its output.
+  Result<std::string> command(std::vector<std::string> words,
+                              std::vector<std::string>* notices = nullptr) const;
+  // Runs `token create` with these arguments, and saves the token.
+  Result<void> create_token(std::vector<std::string> words,
+                            const std::filesystem::path& file) const;
+  // A token that does not exist is no error.
+  Result<void> revoke_token(const std::string& id) const;
+
+ private:
+  std::unique_ptr<Run> run_;
+};
+
+// Repeats `check` until it succeeds. After `longest`, returns its last error.
+Result<void> retry_for(const Run& run, Millis longest, const std::function<Result<void>()>& check);
+
+}  // namespace mainstay::tool

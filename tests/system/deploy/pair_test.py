@@ -1,0 +1,181 @@
+"""Runs the manuals' deploy commands against hosts with SSH and systemd: sets up a pair, destroys a site and rebuilds it.
+
+    python3 -m tests.system.deploy.pair_test --build DIR [-k name]
+"""
+import argparse
+import json
+import os
+import pathlib
+import shlex
+import shutil
+import signal
+import subprocess
+import time
+import unittest
+
+from tests.system.deploy.machines import SHARE, Machines, become_admin_machine
+from tests.system.docs_commands.procedures import shell_procedures
+from tests.system.lab import scratch
+from tests.system.lab.backups import time_of
+from tests.system.lab.cases import run_tests
+from tests.system.lab.process import SLOWNESS, wait_until
+
+OPTIONS = argparse.Namespace(build="build/check")
+PAGE = shell_procedures("docs/sites.md")
+NORTH, SOUTH, SPARE = ([f"10.{site}.0.{node}" for node in (1, 2, 3)] for site in (0, 1, 3))
+ARBITER = "10.2.0.1"
+ACTORS = "north/services/actors"
+
+
+def commands_of(lines):
+    return "\n".join(lines).replace("\\\n", "").replace("/mnt/backups", SHARE).splitlines()
+
+
+class PairTest(unittest.TestCase):
+    def setUp(self):
+        place = pathlib.Path(scratch.make("pair"))
+        self.addCleanup(scratch.remove, place)
+        self.machines = Machines(place, pathlib.Path(OPTIONS.build).resolve())
+        self.addCleanup(self.machines.close)
+        self.home = self.machines.home
+        self.first, self.second, *self.checks = commands_of(PAGE["Set up regions"])
+
+    def do(self, command, *texts, code=0):
+        began = time.monotonic()
+        output = self.machines.must(command, code)
+        print(f"$ {command}  # {time.monotonic() - began:.0f} s\n{output}", flush=True)
+        for text in texts:
+            self.assertIn(text, output)
+        return output
+
+    def until(self, command, text=""):
+        wait_until(lambda: (done := self.machines.run(command)).returncode == 0 and text in done.stdout, 90 * SLOWNESS,
+                   lambda: f"{command}: {self.machines.run(command).stdout}")
+
+    def interrupt(self, command, *texts):
+        """Kills the command when it has printed these texts, in this order."""
+        texts, output = list(texts), ""
+        with subprocess.Popen(shlex.split(command), env=self.machines.environment, cwd=self.home, stderr=subprocess.PIPE, text=True,
+                              start_new_session=True) as deploy:
+            for line in deploy.stderr:
+                output += line
+                if texts and texts[0] in line and texts.pop(0) and not texts:
+                    os.killpg(deploy.pid, signal.SIGKILL)
+        print(f"$ {command}  # killed\n{output}", flush=True)
+        self.assertEqual(-signal.SIGKILL, deploy.returncode)
+
+    def changes_nothing(self, command, text, code=0):
+        def state():
+            listing = "find /etc/mainstay /var/lib/mainstay/identity.json -type f | sort | xargs -r cksum; cat /var/lib/mainstay/lock"
+            return ({file: file.read_bytes() for file in self.home.rglob("*") if file.is_file()},
+                    [self.machines.run(f"ssh {host} '{listing}' 2>/dev/null").stdout for host in self.machines.hosts])
+        before = state()
+        self.do(command, text, code=code)
+        self.assertEqual(before, state())
+
+    def wait_for_backup(self, site):
+        now = time.time()
+        wait_until(lambda: time_of(json.loads(self.machines.must(f"mainstay --context {site} backup status --json"))["restorable_until"])
+                   >= now, 60 * SLOWNESS, "the archived log")
+
+    def add_actor(self, directory):
+        (self.home / directory).mkdir(parents=True)
+        for name in ("mainstay_actor.py", "my_kind_actor.py", "my-kind.toml"):
+            shutil.copy(f"clients/actor/python/{name}", self.home / directory)
+
+    def add_one(self, site, total):
+        self.do(f"""mainstay --context {site} --deadline 60s actor call my-kind A add '{{"amount": 1}}'""", f'{{"total":{total}}}')
+
+    def test_a_pair_is_set_up_and_a_destroyed_region_is_rebuilt(self):
+        self.machines.boot(*NORTH, *SOUTH, ARBITER)
+        self.add_actor(ACTORS)
+        self.changes_nothing(f"{self.first} --dry-run", "would write north/recovery.key")
+        self.do(self.first, "the cluster is backed up")
+        self.do("mainstay --context north collection declare parts && mainstay --context north put parts before 1")
+        self.add_one("north", 1)
+
+        self.changes_nothing(f"{self.second} --dry-run", "parts. To let only the primary write")
+        self.interrupt(self.second, "sending the restored data")
+        self.do(self.second.partition(" --join")[0], "was interrupted", code=4)
+        self.interrupt(self.second, "start or update", f"setting up {SOUTH[1]}")
+        self.assertNotIn("sending", self.do(self.second, "north and south are paired", "found no difference"))
+        for command in self.checks:
+            self.until(command)
+        self.changes_nothing(f"{self.second} --replace", "are paired")
+        self.do(f"""sed -i 's/turn.field("amount", int)/10 * &/' {ACTORS}/my_kind_actor.py && {self.first}""", f"done on {SOUTH[2]}")
+
+        token = json.loads(self.machines.must("mainstay --context north token create leaked --json"))["id"]
+        self.until("mainstay --context south token list", token)
+        for host in NORTH:
+            self.do(f"ssh {host} ip route add blackhole 10.1.0.0/16")
+        self.do(f"mainstay --context north put parts unsent 2 && mainstay --context north token revoke {token}")
+        self.wait_for_backup("north")
+        self.machines.destroy(*NORTH)
+        self.until("mainstay --context south region status --json || true", '"is_primary":true')
+        self.add_one("south", 11)
+
+        self.machines.boot(*SPARE)
+        rebuild, give_back, compare = commands_of(PAGE["Join a region again"])
+        self.changes_nothing(rebuild.replace(" --replace", ""), "If that region is lost, add --replace", 4)
+        self.do(rebuild, "south and north are paired")
+        self.assertIn('"key":"unsent"', (self.home / "north/unsent-1.ndjson").read_text())
+        self.assertNotIn(token, self.do("mainstay --context north token list"))
+        self.until(give_back)
+        self.do(compare)
+        self.do("mainstay --context north get parts before", "1")
+        self.add_one("north", 21)
+        self.assertIn(f"server north-3 {SPARE[2]}:7400", (self.home / "south/haproxy-regions.cfg").read_text())
+        for host in self.machines.hosts:
+            self.do(f"ssh {host} 'systemctl is-enabled mainstayd && ! grep -rlI AGE-SECRET-KEY /etc /tmp /var'")
+
+    def test_a_destroyed_site_is_rebuilt_from_its_backups(self):
+        (install,) = commands_of(shell_procedures("docs/install.md")["Install with mainstay deploy"])
+        self.assertEqual([install], commands_of(shell_procedures("docs/backup.md")["Set up backups with mainstay deploy"]))
+        rebuild, resume = commands_of(shell_procedures("docs/disaster-recovery.md")["Recover from the loss of the site"])
+        self.machines.boot(*NORTH)
+        self.add_actor("plant/services/actors")
+        self.do(install)
+        self.add_one("plant", 1)
+
+        program = self.home / "plant/services/actors/my_kind_actor.py"
+        good = program.read_text()
+        program.write_text(good + "def broken(:\n")
+        self.changes_nothing(install, "SyntaxError", 4)
+        # Only the unit forbids memory that is both writable and executable.
+        program.write_text("import mmap\nmmap.mmap(-1, 1, prot=7)\n" + good)
+        self.changes_nothing(install, "the previous programs keep running", 4)
+        program.write_text(good)
+        self.add_one("plant", 2)
+
+        self.changes_nothing(rebuild + " --replace", "nothing was restored")
+        self.wait_for_backup("plant")
+        self.machines.destroy(*NORTH)
+        self.machines.boot(*NORTH)
+        self.changes_nothing(install, "To rebuild it, add --restore", 4)
+        self.interrupt(rebuild, "start or update")
+        self.do(rebuild, "continuing an interrupted restore", "restored the cluster plant")
+        self.do(resume, "my-kind")
+        self.add_one("plant", 3)
+
+    def test_a_pair_goes_back_in_time(self):
+        self.machines.boot(*NORTH, *SOUTH)
+        self.do(self.first)
+        self.do(self.second.replace(f" --arbiter {ARBITER}", ""))
+        self.do("mainstay --context north collection declare parts && mainstay --context north put parts P '\"good\"'")
+        moment = json.loads(self.machines.must("mainstay --context north history parts P --json"))["time"]
+        self.do("mainstay --context north put parts P '\"bad\"'")
+        save, stop, restore, join = (line.replace("TIME", moment) for line in commands_of(PAGE["Take a pair back to an earlier time"]))
+        self.do(save)
+        self.changes_nothing(restore, "would create a second primary", 4)
+        self.do(stop.replace("sudo ", ""))
+        for command in (restore, join):
+            self.changes_nothing(command.replace(" --replace", ""), "add --replace", 4)
+            self.do(command, "moved the old data to /var/lib/mainstay/replaced-")
+        self.do("mainstay --context south get parts P", "good")
+        for host in self.machines.hosts:
+            self.do(f"ssh {host} 'test -s /var/lib/mainstay/replaced-*/identity.json'")
+
+
+if __name__ == "__main__":
+    become_admin_machine(__spec__.name)
+    run_tests(OPTIONS)
