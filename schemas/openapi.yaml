@@ -1399,6 +1399,36 @@ paths:
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/region/times:
+    post:
+      operationId: setRegionTimes
+      summary: Change the lease and the silence of both regions
+      description: >-
+        Send the request to the primary, whose adapters and services then restart. Both regions need cluster version 5.
+      tags: [regions]
+      x-role: admin
+      parameters:
+        - $ref: "#/components/parameters/node_dry_run"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [lease_ms]
+              properties:
+                lease_ms: {type: integer, minimum: 1500, maximum: 600000}
+                silence_ms: {type: integer, format: int64, minimum: 3000, description: The default and the minimum are twice the lease.}
+            examples: {example: {value: {lease_ms: 7000, silence_ms: 14000}}}
+      responses:
+        "200": {$ref: "#/components/responses/RegionResultOrPlan"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/region/link/pause:
     post:
       operationId: pauseLink
@@ -4286,6 +4316,7 @@ components:
           properties:
             since: {$ref: "#/components/schemas/Time"}
             waits_for: {type: string, description: The conditions that must be met before the verification ends.}
+            needs_operator: {type: boolean, description: "Messages may be missing, because the source cannot read them again."}
         prefer: {type: integer, description: "The preferred node, if one was set."}
         since: {$ref: "#/components/schemas/Time"}
         candidates:
@@ -5161,7 +5192,7 @@ components:
         id: {type: string}
         collection: {type: string}
         key: {type: string}
-        kind: {enum: [concurrent_write, bound_broken, reversed_twice, fenced_write]}
+        kind: {enum: [concurrent_write, bound_broken, reversed_twice, fenced_write, late_turn]}
         rule: {enum: [last_writer_wins, keep_both, home_region]}
         undecided: {type: boolean, description: "True if the conflict stays until a person settles it."}
         detected: {type: string}

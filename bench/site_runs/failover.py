@@ -2,6 +2,7 @@
 import itertools
 import json
 import pathlib
+import shutil
 import time
 from typing import Any, Callable
 
@@ -9,7 +10,7 @@ from bench.measure.load import Load, Running
 from bench.peers.ours import BUILD, Mainstay
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import wait_until
-from tests.system.lab.regions import MARKERS, Regions
+from tests.system.lab.regions import MARKERS, Region, Regions
 from tests.system.lab.relay import Relay
 
 LOOK_EVERY = 0.02  # seconds
@@ -32,6 +33,14 @@ mapping = "parcel.json"
 """
 MAPPING = {"mapping": "parcel", "version": 1, "description": "One file for each parcel",
            "effects": [{"type": "parcel", "key": "/id", "subject": "/id", "document": {"id": "/id"}}]}
+ACTOR_LIBRARY = pathlib.Path(__file__).resolve().parents[2] / "clients/actor/python/mainstay_actor.py"
+ACTOR = """from mainstay_actor import Kind, serve
+tally = Kind("tally")
+@tally.on
+def add(turn):
+    turn.state = {"count": turn.state.get("count", 0) + 1 if turn.state else 1}
+serve(tally)
+"""
 
 
 def seconds_until(began: float, done: Callable[[], object], what: str) -> float:
@@ -118,6 +127,18 @@ class Zones:
             self.cluster.start_node(1)
 
 
+def install_actor(region: Region) -> None:
+    folder = region.services / "actors"
+    folder.mkdir()
+    shutil.copy(ACTOR_LIBRARY, folder)
+    (folder / "tally_actor.py").write_text(ACTOR, encoding="utf-8")
+    (folder / "tally.toml").write_text('[settings]\nprogram = ["python3", "tally_actor.py"]\n', encoding="utf-8")
+
+
+def call_actor(region: Region, began: float) -> float:
+    return seconds_until(began, lambda: region.call("POST", "/v1/actors/tally/T/add", {}).status == 200, "the actor replies")
+
+
 def lose_region(place: pathlib.Path, delay: float, nodes: int, short_times: bool) -> dict[str, float]:
     """Kills the primary of a new pair with an arbiter. Returns the seconds until the survivor does each kind of work."""
     warehouse = Warehouse(place)
@@ -125,6 +146,8 @@ def lose_region(place: pathlib.Path, delay: float, nodes: int, short_times: bool
                    short_times=short_times, short_lease=short_times)
     try:
         pair.delay(delay)
+        for region in (pair.north, pair.south):
+            install_actor(region)
         pair.start_north()
         pair.north.declare("parcels")
         pair.north.declare("counters", conflict="home_region")
@@ -135,11 +158,13 @@ def lose_region(place: pathlib.Path, delay: float, nodes: int, short_times: bool
         def write(key: str, value: dict[str, str]) -> Any:
             return pair.south.put("parcels", key, value)
         warehouse.ship(write, time.monotonic())
+        call_actor(pair.north, time.monotonic())
         began = time.monotonic()
         pair.lose(pair.north)
         found = {"writes_s": seconds_until(began, lambda: pair.south.put(MARKERS, "loss", 1).status < 300, "south writes")}
-        wait_until(lambda: pair.south.status()["is_primary"], RECOVERS_WITHIN, "south takes over")
+        seconds_until(began, lambda: pair.south.status()["is_primary"], "south takes over")
         found["homes_s"] = seconds_until(began, lambda: pair.south.put("counters", "C", 1).status < 300, "south writes to a home")
+        found["actor_s"] = call_actor(pair.south, began)
         found["adapter_s"] = warehouse.ship(write, began)
         return {name: round(seconds, 2) for name, seconds in found.items()}
     finally:

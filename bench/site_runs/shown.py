@@ -6,7 +6,7 @@ from bench.measure.evidence import Report, facts_table, generated_by
 from bench.measure.statistics import median
 
 ZONE_WRITES_MS, ZONE_ADAPTER_MS = 1000, 3000
-CATCH_UP_PER_S, REGION_ADAPTER_S = 10_000, 60
+CATCH_UP_PER_S, TAKE_OVER_S = 10_000, 20
 RATE_REACHED = 0.98  # The share of the requested load without which a lag does not count.
 
 Table = tuple[str, str, list[str], list[list[Any]]]  # heading, explanation, header, rows
@@ -51,11 +51,12 @@ def tables(data: dict[str, Any]) -> Iterator[Table]:
                 for name, of in found["catch_up"].items()])
     if runs := found["region"]:
         yield ("Loss of a region", "All nodes of the primary region are killed. An arbiter lets the other region take over automatically. "
-               "The table shows how soon that region accepts writes and runs the adapter. An ordinary write goes to a collection that "
+               "The table shows how soon that region accepts writes and does the work. An ordinary write goes to a collection that "
                "both regions may write to. A home write goes to a collection that only the lost region could write to before.",
                ["seconds until", *pauses], [_pauses("an ordinary write succeeds", [run["writes_s"] for run in runs], None),
-                                            _pauses("a home write succeeds", [run["homes_s"] for run in runs], None),
-                                            _pauses("the adapter sends", [run["adapter_s"] for run in runs], REGION_ADAPTER_S)])
+                                            _pauses("a home write succeeds", [run["homes_s"] for run in runs], TAKE_OVER_S),
+                                            _pauses("an actor replies", [run["actor_s"] for run in runs], TAKE_OVER_S),
+                                            _pauses("the adapter sends", [run["adapter_s"] for run in runs], TAKE_OVER_S)])
 
 
 def text(data: dict[str, Any]) -> str:

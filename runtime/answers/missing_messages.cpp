@@ -82,9 +82,10 @@ std::vector<std::string> stopped_sources(const record::StateReader& view, WallTi
   if (!view.find_collection(integration::hub::adapters)) return names;
   for (const auto& [name, health] : integration::adapter_health(view, now, {})) {
     const bool is_removed = health.kind.empty() && health.hosting.mistakes.empty();
-    if (is_removed && !record::find_value(view, integration::hub::paths,
-                                          integration::path_key(name, integration::source_path)))
-      continue;  // It never had a source.
+    const auto source = record::find_value(view, integration::hub::paths,
+                                           integration::path_key(name, integration::source_path));
+    // It never had a source, or was removed before release 0.8.0, which began to store the target.
+    if (is_removed && (!source || source->find("target") == nullptr)) continue;
     if (receives_nothing(health, integration::is_recovering(view, name))) names.push_back(name);
   }
   return names;

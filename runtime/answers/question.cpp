@@ -110,7 +110,7 @@ void Question::then_check_sources(std::vector<std::string> collections,
           add_gap(stopped_gap, adapter);
         else
           add_gap(stopped_gap, adapter,
-                  "if it is retired, run `mainstay flow pause " + adapter + "`");
+                  "if it is retired, run `mainstay flow forget " + adapter + "`");
       }
     return true;
   });

@@ -20,6 +20,16 @@ constexpr std::array region_descriptions{
               "the region rejects writes to `home_region` collections and to ledgers with "
               "`never_below`. Its adapters and services do not run",
               nullptr},
+    Condition{"region-arbiter-unmarked", Severity::critical,
+              "an operator has taken over, but the arbiter has not recorded the take-over yet",
+              "if the other region starts and reaches the arbiter, both regions are the primary "
+              "and can ship the same stock",
+              nullptr},
+    Condition{"region-taken-over", Severity::critical,
+              "this region has taken over automatically, and the other region has not returned",
+              "the last writes of the other region may be missing, and no region can take over "
+              "from this one",
+              nullptr},
     Condition{"region-link-down", Severity::critical,
               "no changes arrive from the other region, which may be stopped or unreachable",
               "the data in the two regions diverges. This region cannot write to `home_region` "
@@ -74,6 +84,11 @@ constexpr std::array region_descriptions{
               "the other region has returned after a take-over, but this region still holds that "
               "region's homes (write rights)",
               "the other region still rejects writes to its `home_region` collections", nullptr},
+    Condition{"region-code-differs", Severity::warning,
+              "an adapter, service or actor has other code or settings in the other region, or "
+              "cannot start there",
+              "after a hand-over or take-over, it gives different results or does not run",
+              nullptr},
     Condition{"region-definitions-missing", Severity::warning,
               "the standby region cannot run an adapter or a service that the primary runs",
               "a hand-over is rejected, and the standby does not take over automatically", nullptr},

@@ -148,7 +148,7 @@ class Planner {
     if (has_default_home) tell_of_adapters(peer_);
     const bool is_linked = status_.link == LinkState::up && peer_is_receiving(status_);
     const auto fault =
-        check_receiver(view_, pairing(), {pairing().peer, has_default_home, is_linked});
+        check_receiver(view_, pairing(), {pairing().peer, has_default_home, is_linked, true});
     if (fault && fault->cause == Cause::outdated)
       refuse("link_down", Errc::conflict,
              fmt::format("cannot give a home to region {} while the link is down in either "
@@ -228,7 +228,7 @@ Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const N
                                "{}. Upgrade all nodes to release 0.6.0 or later, and run `mainstay "
                                "upgrade finalize`",
                                record::regions_version, version));
-  planner.propose(record::pair_regions(pair.self, pair.peer, pair.times),
+  planner.propose(record::pair_regions(pair.self, pair.peer, pair.times, pair.are_default_times),
                   planner.pairing().is_paired() ? "already_paired" : "invalid");
   planner.effect("pair", fmt::format("pair this cluster, as the primary region {}, with region {}",
                                      pair.self, pair.peer));
@@ -247,6 +247,29 @@ Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const N
       fmt::format("this cluster is now region {0}. Make a backup, and restore it at the other site "
                   "with `mainstay restore cluster --as-region {1}`",
                   pair.self, pair.peer));
+}
+
+Plan plan_times(const record::StateReader& view, std::uint64_t now_millis,
+                const record::WantedTimes& times, record::ClusterVersion version) {
+  Planner planner{view, now_millis};
+  const Status& status = planner.status();
+  if (!planner.propose_for_pair(record::set_times(times),
+                                status.is_primary() ? "lease_expired" : "not_holder"))
+    return planner.finish();
+  if (status.pairing.has_heard_peer()) version = std::min(version, status.pairing.peer_version);
+  if (version < record::region_times_version)
+    planner.refuse("cluster_version", Errc::conflict,
+                   "changing the times requires cluster version 5 in both regions. Upgrade them to "
+                   "release 0.8.0 or later, and run `mainstay upgrade finalize` in each");
+  const std::string both = fmt::format("a lease of {:g} s and a silence of {:g} s",
+                                       static_cast<double>(times.lease_ms) / 1000,
+                                       static_cast<double>(times.silence_ms) / 1000);
+  planner.effect("set_times",
+                 "use " + both + " in both regions, and restart the adapters and services");
+  return planner.finish(
+      fmt::format("the pair uses {} as soon as region {} has acknowledged the change. "
+                  "Check with `mainstay region status --json`",
+                  both, planner.peer()));
 }
 
 Plan plan_remove(const record::StateReader& view, std::uint64_t now_millis) {

@@ -31,9 +31,12 @@ struct NewPair {
   std::string self;
   std::string peer;
   record::PairingTimes times = {};
+  bool are_default_times = false;  // The operator gave neither a lease nor a silence.
 };
 Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const NewPair& pair,
               record::ClusterVersion version);
+Plan plan_times(const record::StateReader& view, std::uint64_t now_millis,
+                const record::WantedTimes& times, record::ClusterVersion version);
 Plan plan_remove(const record::StateReader& view, std::uint64_t now_millis);
 Plan plan_home(const record::StateReader& view, std::uint64_t now_millis,
                const std::string& collection, const std::string& region);

@@ -213,7 +213,8 @@ cluster::CodedText describe(const Fault& fault, const std::string& peer) {
 std::string remedy_of(Cause cause, const std::string& peer, bool peer_holds_a_home) {
   std::string remedy = fmt::format(fmt::runtime(words_of(cause).remedy), peer);
   if (peer_holds_a_home && (cause == Cause::unreachable || cause == Cause::silent))
-    remedy += ". If region " + peer + " is lost, run `mainstay region take-over --peer-is-stopped`";
+    remedy += ". Only when you have made sure that all nodes of region " + peer +
+              " are stopped and stay stopped, run `mainstay region take-over --peer-is-stopped`";
   return remedy;
 }
 

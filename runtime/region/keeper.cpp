@@ -21,16 +21,29 @@ bool renews_lease(const Verdict& verdict, const record::Pairing& pairing) {
   return verdict.is_granted && (is_shared || had_lease_at_heartbeat(pairing));
 }
 
+// The delivery workers learn from this row how long they must wait for the peer's calls.
+record::Command automatic_take_over(const record::Pairing& pairing) {
+  using json::Value;
+  return record::take_over(
+      {record::put_action(record::system_collection::regions, record::automatic_key,
+                          Value::object({{"silence_ms", Value::number(pairing.times.silence_ms)},
+                                         {"peer_version", Value::number(pairing.peer_version)}}))});
+}
+
 }  // namespace
 
 std::optional<record::Command> Keeper::next_command(const Moment& moment) {
   const record::Pairing& pairing = moment.pairing;
   if (auto verdict = rounds_.take_verdict()) {
     verdict_ = std::move(verdict);
-    if (verdict_->must_take_over) return record::take_over();
+    if (verdict_->must_take_over) return automatic_take_over(pairing);
   }
   if (std::exchange(may_end_override_, false))
     if (auto command = end_override(moment)) return command;
+  if (std::exchange(may_set_times_, false))
+    if (auto command = follow_defaults(moment)) return command;
+  // The lease may have become shorter.
+  heartbeat_at_ = std::min(heartbeat_at_, moment.now + heartbeat_interval(pairing));
   if (moment.now < heartbeat_at_) return std::nullopt;
   heartbeat_at_ = moment.now + heartbeat_interval(pairing);
   is_beating_ = true;
@@ -43,7 +56,7 @@ std::optional<record::Command> Keeper::next_command(const Moment& moment) {
 // Only a region that can commit shows the arbiter that it is alive.
 void Keeper::on_committed(const Result<record::Outcome>& outcome) {
   if (!std::exchange(is_beating_, false) || !outcome || outcome->refused) return;
-  may_end_override_ = true;
+  may_end_override_ = may_set_times_ = true;
   if (has_arbiter_) rounds_.begin();
 }
 
@@ -57,6 +70,22 @@ std::optional<record::Command> Keeper::end_override(const Moment& moment) const 
                               !(verdict_ && verdict_->ends_override);
   if (awaits_arbiter) return std::nullopt;
   return record::guarded_remove(moment.view, record::system_collection::regions, override_key);
+}
+
+// Without an arbiter, an expired lease can need a person, so the lease is longer.
+std::optional<record::Command> Keeper::follow_defaults(const Moment& moment) const {
+  const record::Pairing& pairing = moment.pairing;
+  const record::Home home = record::home_of(record::read_homes(moment.view), record::default_home);
+  if (!home.times.are_defaults || home.holder != pairing.self || !had_lease_at_heartbeat(pairing) ||
+      std::min(moment.here.version, pairing.peer_version) < record::region_times_version)
+    return std::nullopt;
+  record::WantedTimes wanted = home.times;
+  if (!has_arbiter_)
+    wanted = {record::PairingTimes{}.lease_ms, record::PairingTimes{}.silence_ms, true};
+  else if (!pairing.arbiter.empty() && pairing.arbiter == pairing.peer_arbiter)
+    wanted = {record::arbiter_lease_ms, record::arbiter_silence_ms, true};
+  if (wanted == home.times) return std::nullopt;
+  return record::set_times(wanted);
 }
 
 record::Command Keeper::heartbeat(const Moment& moment, const std::optional<Verdict>& verdict) {

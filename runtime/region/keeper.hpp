@@ -31,6 +31,7 @@ class Keeper {
 
  private:
   std::optional<record::Command> end_override(const Moment& moment) const;
+  std::optional<record::Command> follow_defaults(const Moment& moment) const;
   record::Command heartbeat(const Moment& moment, const std::optional<Verdict>& verdict);
   record::Command leave_arbiter(const Moment& moment);
 
@@ -40,6 +41,7 @@ class Keeper {
   MonotonicTime heartbeat_at_{};
   bool is_beating_ = false;  // the outstanding command is a heartbeat
   bool may_end_override_ = false;
+  bool may_set_times_ = false;
   // A revision at which Pairing::arbiter was `changing_arbiter` already, or 0.
   record::Revision changing_at_ = 0;
 };

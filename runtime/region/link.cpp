@@ -12,6 +12,8 @@ namespace mainstay::region {
 namespace {
 
 constexpr Millis unpaired_interval{250};
+// Nothing wakes the link when an operator shortens the lease.
+constexpr Millis link_sleep_max{2'000};
 // Each report is a commit, so small changes are stored rarely or never.
 constexpr Millis detail_interval{60'000};
 constexpr std::int64_t clock_offset_step_ms = 100;
@@ -65,6 +67,7 @@ Work Link::step(const record::StateReader& view, const record::RegionFacts& here
   work.wake_at =
       std::min(parts_->replicator.wake_at(),
                is_in_upkeep_ ? now + heartbeat_interval(pairing) : parts_->keeper.wake_at());
+  work.wake_at = std::min(work.wake_at, now + link_sleep_max);
   return work;
 }
 

@@ -49,7 +49,12 @@ std::uint64_t lag_ms_of(const record::Pairing& pairing, std::uint64_t now_millis
 
 void set_duties(json::Value& object, const Duties& duties) {
   json::Array items;
-  for (const std::string& duty : duties) items.push_back(json::Value::string(duty));
+  json::Object contents;
+  for (const auto& [duty, content] : duties) {
+    items.push_back(json::Value::string(duty));
+    add_content(contents.emplace_back(duty, json::Value::object()).second, content);
+  }
+  object.set("contents", json::Value::object(std::move(contents)));
   object.set("duties", json::Value::array(std::move(items)));
 }
 
@@ -58,7 +63,10 @@ std::optional<Duties> duties_in(const json::Value& object) {
   if (items == nullptr) return std::nullopt;
   Duties duties;
   for (const json::Value& item : items->items())
-    if (item.is(json::Type::string)) duties.insert(item.text());
+    if (item.is(json::Type::string)) duties.try_emplace(item.text());
+  if (const json::Value* contents = json::find(object, "contents", json::Type::object))
+    for (const auto& [duty, content] : contents->members())
+      if (duties.contains(duty)) duties[duty] = placement::content_of(content);
   return duties;
 }
 

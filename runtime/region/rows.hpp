@@ -3,10 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 
+#include "runtime/placement/rows.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/region/fault.hpp"
 
@@ -34,8 +35,8 @@ inline bool is_before_acknowledged(const record::Pairing& pairing, record::Revis
 std::uint64_t lag_ms_of(const record::Pairing& pairing, std::uint64_t now_millis);
 
 // Adapters and services, such as "adapter shop".
-using Duties = std::set<std::string>;
-// These write and read the field `duties` of an object.
+using Duties = std::map<std::string, placement::Content>;
+// These write and read the fields `duties` and `contents`. Release 0.7 has only the former.
 void set_duties(json::Value& object, const Duties& duties);
 std::optional<Duties> duties_in(const json::Value& object);
 

@@ -51,6 +51,11 @@ std::optional<Fault> arbiter_fault_of(const Status& status, const Report& report
   if (!report.has_arbiter || pairing.arbiter.empty() || pairing.arbiter == changing_arbiter)
     return Fault{Cause::not_enrolled};
   if (pairing.peer_arbiter != pairing.arbiter) return Fault{Cause::peer_not_enrolled};
+  const bool awaits_times =
+      record::home_of(status.homes, record::default_home).times.are_defaults &&
+      pairing.peer_version >= record::region_times_version &&
+      pairing.times.silence_ms != record::arbiter_silence_ms;
+  if (awaits_times && !status.is_primary()) return Fault{Cause::not_enrolled};
   return std::nullopt;
 }
 
@@ -74,6 +79,7 @@ class ProblemFinder {
     check_lag();
     check_acknowledgements();
     check_homes();
+    check_take_over(view);
     check_standby(view);
     check_conflicts();
     check_clock();
@@ -171,11 +177,41 @@ class ProblemFinder {
         "Run `mainstay region hand-over --back` in this region");
   }
 
+  // A region that an operator has promoted uses the arbiter again only after it has left its mark.
+  void check_take_over(const record::StateReader& view) {
+    const record::Pairing& pairing = status_.pairing;
+    if (!pairing.awaits_return() || !status_.taken_over_millis) return;
+    if (record::took_over_automatically(view, pairing)) {
+      const std::string time = time_text(WallTime{} + Millis{*status_.taken_over_millis});
+      add("region-taken-over", true, {{"time", json::Value::string(time)}},
+          fmt::format("this region took over automatically from region {} at {}", peer_, time),
+          fmt::format("Send the applications to this region. Then start region {} again, or repair "
+                      "its network",
+                      peer_));
+    } else if (status_.has_arbiter &&
+               (pairing.arbiter.empty() || read_override(view, pairing) == Override::take_over)) {
+      add("region-arbiter-unmarked", true, {},
+          fmt::format("the arbiter has not confirmed the take-over, so region {} can become a "
+                      "second primary",
+                      peer_),
+          fmt::format("Keep region {} stopped, and restore the connection from this region to the "
+                      "arbiter. This region keeps trying to reach it",
+                      peer_));
+    }
+  }
+
   void check_standby(const record::StateReader& view) {
     const record::Pairing& pairing = status_.pairing;
     if (const auto fault =
             check_receiver(view, pairing, {status_.is_primary() ? pairing.peer : pairing.self}))
       add_fault("region-definitions-missing", false, "", *fault);
+    const std::vector<std::string> differences = differences_from_peer(view, pairing);
+    if (differences.empty() || status_.link != LinkState::up) return;
+    const std::string detail = fmt::to_string(fmt::join(differences, "; "));
+    add("region-code-differs", false,
+        {{"count", json::Value::number(differences.size())},
+         {"detail", json::Value::string(detail)}},
+        detail, "Deploy the same definitions, mappings and programs in both regions");
   }
 
   void check_conflicts() {

@@ -62,7 +62,8 @@ Result<void> Nemesis::pair_regions() {
   TRY(define_backup(lab_, repository, recipient));
   TRY(start_region(north));
   TRY(options_.regions->declare_collections());
-  TRY(insist(north, {"region", "add", "south", "--this", "north"}));
+  TRY(insist(north,
+             {"region", "add", "south", "--this", "north", "--lease", "7s", "--silence", "14s"}));
   TRY(insist(north, {"backup", "run", "--wait"}));
   const std::uint32_t first = lab_.sites().nodes_of(south).front();
   TRY(insist(north, {"restore", "cluster", "--from", repository, "--identity", key, "--config",

@@ -16,8 +16,8 @@ constexpr Millis zones_serve_within{20'000};
 constexpr Millis preferred_within{120'000};
 constexpr Millis primary_within{60'000};
 constexpr Millis site_look_every{250};
-constexpr Millis unsent_for{2000};     // The lost region acknowledges writes that it cannot send.
-constexpr Millis stopped_for{16'000};  // The operator must wait until its lease has expired.
+constexpr Millis unsent_for{2000};   // The lost region acknowledges writes that it cannot send.
+constexpr Millis stopped_for{8000};  // The operator must wait until its lease has expired.
 
 constexpr Link cut_link{.cut = true};
 

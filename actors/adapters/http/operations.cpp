@@ -6,6 +6,7 @@
 #include "actors/adapters/http/proof.hpp"
 #include "actors/adapters/http/templates.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 
@@ -25,9 +26,13 @@ Value receipt_of(const http::Reply& reply) {
   for (const char* name : {"ETag", "Location"})
     if (const auto value = reply.headers.find(name))
       receipt.set(name[0] == 'E' ? "etag" : "location", Value::string(std::string{*value}));
-  constexpr std::size_t kept_bytes_max = 4'096;
-  if (reply.body.size() <= kept_bytes_max)
-    if (auto body = json::parse(reply.body)) receipt.set("body", std::move(*body));
+  constexpr std::size_t kept_bytes_max = 56 * limits::kib;
+  if (reply.body.size() > kept_bytes_max)
+    receipt.set("body_bytes", Value::number(reply.body.size()));
+  else if (auto body = json::parse(reply.body))
+    receipt.set("body", std::move(*body));
+  else if (!reply.body.empty())
+    receipt.set("text", Value::string(reply.body));
   return receipt;
 }
 

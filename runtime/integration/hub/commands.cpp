@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/doubt.hpp"
 
 namespace mainstay::integration {
 
@@ -69,7 +70,9 @@ std::vector<Action> old_commands(const record::StateReader& view, const std::str
   scan_rows(view, hub::commands, adapter + "/", [&](std::string_view key, const Value& value) {
     const auto row = command_row(value);
     // Without this row, the adapter would be in doubt about its take-over again (doubt.hpp).
-    const bool is_needed = row && !text_of(row->arguments, "take_over").empty();
+    // An open doubt also needs to know how the recovery has ended.
+    const bool is_needed = row && (!text_of(row->arguments, "take_over").empty() ||
+                                   (is_recovery(*row) && doubt_of(view, adapter)));
     if (row && !is_needed && (row->state == "done" || row->state == "failed"))
       finished.emplace_back(row->at, std::string{key});
     return true;

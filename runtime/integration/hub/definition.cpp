@@ -10,6 +10,8 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
+#include "runtime/record/internal_collections.hpp"
+#include "runtime/record/state_machine.hpp"
 
 namespace mainstay::integration {
 
@@ -22,6 +24,15 @@ constexpr std::size_t name_bytes_max = 48;
 constexpr std::size_t lanes_max = 16;
 
 using Table = DefinitionTable;
+
+std::string results_setting(Table& in, const std::string& exported) {
+  if (in.find("results") == nullptr) return "";
+  std::string name = in.text("results", "");
+  if (!record::check_collection_name(name) || record::is_internal(name) || name == exported)
+    in.problem("results",
+               "expected the name of one of your collections, other than the exported one");
+  return name;
+}
 
 class Parser {
  public:
@@ -176,6 +187,7 @@ class Parser {
     if (!since) in.problem("since", "expected a time such as \"2026-03-01T08:00:00+08:00\"");
     out.since = since.value_or(out.since);
     out.collection = in.text("collection", "", true);
+    out.results = results_setting(in, out.collection);
     const bool is_mapped = in.find("mapping") != nullptr;
     const std::string file = in.text("mapping", "", is_mapped);
     const std::string input = in.text("input", is_mapped ? "record" : "instruction");

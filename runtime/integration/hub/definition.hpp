@@ -63,6 +63,7 @@ struct ExportDefinition {
   WallTime since = {};             // Versions that were written earlier are not exported.
   bool takes_instruction = false;  // See canonical/instruction.hpp.
   std::vector<std::pair<std::string, std::string>> where = {}, except = {};  // As below.
+  std::string results = {};  // The collection for the results of its operations, or "".
 };
 
 struct ReconcileDefinition {
@@ -94,6 +95,8 @@ struct AdapterDefinition {
   std::string hash;        // of the definition and its mappings, for people: do the nodes agree?
   std::string zone = {};   // The zone in which it prefers to run, or "".
   json::Value units = {};  // A code for each symbol of the external system, or null.
+  // Without secrets and site addresses. Whoever reads the files sets it.
+  std::string content_hash = {};
 };
 
 // What a node could run, as the files of its directory say it.

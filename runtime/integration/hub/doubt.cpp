@@ -13,6 +13,7 @@
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/placement/pause.hpp"
 #include "runtime/placement/region_role.hpp"
 
@@ -26,6 +27,10 @@ using record::Action;
 // No command of people has an id with a slash.
 constexpr const char* sweep_id = "restore/sweep";
 constexpr const char* doubt_id = "restore/doubt";
+
+// The kinds of notices. The messages that a lost region has received arrive when it returns.
+constexpr const char* lost_period = "lost_period";
+constexpr const char* unsent_period = "unsent_period";
 
 CommandRow row_of_restore(const std::string& adapter, const char* id, const char* command) {
   CommandRow row;
@@ -73,6 +78,7 @@ bool is_source(const record::StateReader& view, std::string_view adapter) {
 struct DueDoubt {
   CommandRow row;
   bool needs_sweep = false;
+  std::string lost_since = {};
 
   bool is_open() const { return row.state == "running"; }
 };
@@ -97,6 +103,8 @@ std::optional<DueDoubt> due_doubt(const record::StateReader& view, std::string_v
     due.row.state = due.needs_sweep || is_open ? "running" : "done";
   }
   due.row.asked_by = "take-over";
+  if (const std::uint64_t millis = record::read_pairing(view).position_millis; millis != 0)
+    due.lost_since = time_text(WallTime{Millis{millis}});
   due.row.detail = due.is_open() ? "the adapter to check its state after the take-over" : "";
   due.row.arguments = Value::object({{"take_over", Value::string(id)},
                                      {"peer_is_back", Value::boolean(take_over->is_peer_back)}});
@@ -108,6 +116,7 @@ std::vector<Action> actions_of(const DueDoubt& due, bool has_source) {
   if (!due.needs_sweep || !has_source) return actions;
   CommandRow sweep = row_of_restore(due.row.adapter, sweep_id, "sweep");
   sweep.asked_by = due.row.asked_by;
+  sweep.arguments = Value::object({{"lost_since", Value::string(due.lost_since)}});
   actions.push_back(put_command(sweep));
   return actions;
 }
@@ -149,9 +158,22 @@ bool is_own_pass(const record::StateReader& view, const std::string& key, const 
          text_of(row, "verified_through") == text_of(row, "cut");
 }
 
+bool has_peers_messages(const record::StateReader& view, std::string_view adapter) {
+  return has_seen_peer_return(view, adapter) && !waits_for_peer(view);
+}
+
+std::string lost_since(const CommandRow& sweep) {
+  const std::string since = text_of(sweep.arguments, "lost_since");
+  return since.empty() ? "its first start" : since;
+}
+
 // "": for nothing.
 std::string waits_for(const record::StateReader& view, const AdapterDefinition& definition,
                       const std::string& since) {
+  if (const auto sweep = incomplete_recovery(view, definition.name))
+    return "an operator to end the verification, because the adapter cannot read the messages that "
+           "were lost since " +
+           lost_since(*sweep) + " again";
   if (definition.exports.empty()) return "";
   if (definition.reconciles.empty())
     return "an operator to end the verification, because the adapter has no [[reconcile]] table";
@@ -178,8 +200,13 @@ std::vector<Action> begin_doubt(const record::StateReader& view,
     CommandRow doubt = row_of_restore(adapter, doubt_id, "doubt");
     doubt.state = "running";
     actions.push_back(put_command(doubt));
-    if (defined.contains(adapter) && is_source(view, adapter))
-      actions.push_back(put_command(row_of_restore(adapter, sweep_id, "sweep")));
+    if (!defined.contains(adapter) || !is_source(view, adapter)) continue;
+    CommandRow sweep = row_of_restore(adapter, sweep_id, "sweep");
+    // Everything that had arrived before the source's last heartbeat is stored.
+    const auto path = find_value(view, hub::paths, path_key(adapter, source_path));
+    if (path)
+      sweep.arguments = Value::object({{"lost_since", Value::string(text_of(*path, "sent"))}});
+    actions.push_back(put_command(sweep));
   }
   return actions;
 }
@@ -225,8 +252,12 @@ std::vector<Action> tend_doubt(const record::StateReader& view, const AdapterDef
   }
   if (detail != doubt->detail) patch.set("detail", Value::string(detail));
   if (detail.empty()) set_over(patch);
-  if (patch.members().empty()) return {};
-  return {patch_action(hub::commands, command_key(*doubt), patch)};
+  std::vector<Action> actions;
+  if (has_peers_messages(view, definition.name))
+    actions = notice_changes(view, definition.name, {}, unsent_period);
+  if (!patch.members().empty())
+    actions.push_back(patch_action(hub::commands, command_key(*doubt), patch));
+  return actions;
 }
 
 Result<record::Command> end_doubt(const record::StateReader& view, const std::string& adapter,
@@ -263,6 +294,51 @@ bool is_recovery(const CommandRow& command) {
 bool is_recovering(const record::StateReader& view, std::string_view adapter) {
   const auto due = due_doubt(view, adapter);
   return (due && due->needs_sweep) || open_row(view, adapter, sweep_id);
+}
+
+std::vector<Action> name_lost_period(const record::StateReader& view, const CommandRow& sweep,
+                                     WallTime now) {
+  const bool is_restore = sweep.asked_by == "restore";
+  if (!is_restore && has_peers_messages(view, sweep.adapter)) return {};
+  const std::string since = lost_since(sweep), until = time_text(now);
+  const std::string detail =
+      is_restore ? fmt::format(
+                       "the adapter cannot read the messages again that arrived between {} and the "
+                       "restore before {}. Have the sender repeat them",
+                       since, until)
+                 : fmt::format(
+                       "the adapter cannot read the messages again that arrived between {} and the "
+                       "take-over before {}. If the other region does not return, have the sender "
+                       "repeat them",
+                       since, until);
+  std::vector<Notice> notices;
+  for (const Value& type : json::items_at(sweep.progress, "left_types"))
+    notices.push_back({is_restore ? lost_period : unsent_period, type.text(), detail});
+  return notice_changes(view, sweep.adapter, notices);
+}
+
+std::optional<CommandRow> incomplete_recovery(const record::StateReader& view,
+                                              const std::string& adapter) {
+  auto sweep =
+      command_row(find_value(view, hub::commands, adapter + "/" + sweep_id).value_or(Value{}));
+  if (!sweep || json::items_at(sweep->progress, "left_types").empty() ||
+      (sweep->asked_by != "restore" && has_peers_messages(view, adapter)))
+    return std::nullopt;
+  return *std::move(sweep);
+}
+
+bool is_verifying_loss(const record::StateReader& view, const std::string& adapter) {
+  return has_lost_operations(view, adapter) && doubt_of(view, adapter);
+}
+
+bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow& effect) {
+  const auto doubt = doubt_of(view, effect.adapter);
+  if (!doubt || !has_lost_operations(view, effect.adapter)) return false;
+  const auto take_over = placement::region_role(view).take_over;
+  if (take_over && precedes(effect.source_order(), *take_over)) return true;
+  if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
+    return novelty == Novelty::repeated;
+  return swept(*doubt).empty() || effect.created <= swept(*doubt);
 }
 
 bool is_news(const record::StateReader& view, const EffectRow& effect) {

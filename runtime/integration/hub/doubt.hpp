@@ -7,7 +7,8 @@
 //   hub-commands/<adapter>/restore/doubt   open for as long as the adapter is in doubt
 //
 // Doubt ends when people say so, or by itself: every adapter's sweep is done, and all
-// reconciliations of this one have passed since.
+// reconciliations of this one have passed since. If its source cannot read the lost messages again,
+// only people can end it.
 //
 // A take-over between regions has the same consequences. It writes no rows of the hub: an adapter
 // is in doubt as long as its row does not name the last take-over. That doubt ends by itself only
@@ -52,6 +53,18 @@ bool has_seen_peer_return(const record::StateReader& view, std::string_view adap
 // Whether the command is the sweep that follows a restore or a take-over, and whether one is open.
 bool is_recovery(const CommandRow& command);
 bool is_recovering(const record::StateReader& view, std::string_view adapter);
+
+// The last recovery, if it could not read some messages that are still missing.
+std::optional<CommandRow> incomplete_recovery(const record::StateReader& view,
+                                              const std::string& adapter);
+// The notices for the message types that a recovery could not read.
+std::vector<record::Action> name_lost_period(const record::StateReader& view,
+                                             const CommandRow& sweep, WallTime now);
+
+// Whether the adapter is in doubt, and may have sent operations that the records do not show.
+bool is_verifying_loss(const record::StateReader& view, const std::string& adapter);
+// The same, and the lost cluster or region may have had the change that made this effect.
+bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow& effect);
 
 // Whether an effect with revisions cannot have been made in the lost time: if the counterpart knows
 // its number, then for another state of the thing.

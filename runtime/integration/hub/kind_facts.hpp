@@ -37,6 +37,22 @@ inline bool reads_files(const AdapterDefinition& definition) {
   return definition.kind == "file" || definition.kind == "edi";
 }
 
+// Whether a collected file leaves no trace, and would get another control number if written again.
+inline bool renumbers_collected_files(const AdapterDefinition& definition,
+                                      const std::string& type) {
+  if (definition.kind != "edi") return false;
+  for (const json::Value& out : json::items_at(definition.settings, "out"))
+    if (text_of(out, "type") == type && out.find("done_directory") != nullptr)
+      return text_of(out, "done_directory").empty();
+  return text_of(definition.settings, "done_directory").empty();
+}
+
+// Whether a message of this type is gone from the external system once the hub has stored it.
+inline bool consumes_messages(const AdapterDefinition& definition, const std::string& type) {
+  if (definition.kind == "http") return poll_of(definition, type) == nullptr;
+  return definition.kind == "postgres" && text_of(definition.settings, "consumed") == "delete";
+}
+
 // Whether the adapter notices that the external system has other content under an operation's key.
 inline bool compares_content(const AdapterDefinition& definition) {
   const std::string& kind = definition.kind;

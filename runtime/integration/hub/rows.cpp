@@ -87,6 +87,7 @@ Value to_value(const EffectRow& row) {
   set_if_any(value, "sent", row.sent);
   set_if_any(value, "finished", row.finished);
   set_if_any(value, "receipt", row.receipt);
+  set_if_any(value, "results", row.results);
   set_if_any(value, "detail", row.detail);
   if (is_open(row.state)) value.set("open", text(row.adapter));
   return value;
@@ -122,6 +123,7 @@ Result<EffectRow> effect_row(const Value& value) {
   row.sent = in.text("sent");
   row.finished = in.text("finished");
   row.receipt = in.any("receipt");
+  row.results = in.text("results");
   row.detail = in.text("detail");
   return in.result(std::move(row));
 }

@@ -101,6 +101,8 @@ struct EffectRow {
   std::string detail;
   HlcStamp source_stamp = {};
   std::uint32_t source_region = 0;
+  std::string results =
+      {};  // The collection for its result. Set when it is acknowledged or parked.
 
   SourceOrder source_order() const { return {source_revision, source_stamp, source_region}; }
   void set_source_order(const SourceOrder& order) {

@@ -71,8 +71,8 @@ std::string conflict_sentence(ConflictReason reason, const Value& facts) {
 Conflict conflict_of_row(std::string_view id, const Value& row) {
   Conflict conflict;
   conflict.id = id;
-  for (const auto reason :
-       {ConflictReason::bound_broken, ConflictReason::reversed_twice, ConflictReason::fenced_write})
+  for (const auto reason : {ConflictReason::bound_broken, ConflictReason::reversed_twice,
+                            ConflictReason::fenced_write, ConflictReason::late_turn})
     if (json::text_of(row, "reason") == to_string(reason)) conflict.reason = reason;
   for (const auto rule : {ConflictRule::home_region, ConflictRule::keep_both})
     if (json::text_of(row, "rule") == to_string(rule)) conflict.rule = rule;
@@ -143,6 +143,8 @@ std::string_view to_string(ConflictReason reason) {
       return "reversed_twice";
     case ConflictReason::fenced_write:
       return "fenced_write";
+    case ConflictReason::late_turn:
+      return "late_turn";
   }
   UNREACHABLE();
 }

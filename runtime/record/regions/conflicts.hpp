@@ -20,6 +20,7 @@ enum class ConflictReason : std::uint8_t {
   bound_broken,      // the ledger entry `loser` was applied and took a balance below its bound
   reversed_twice,    // the ledger entry `loser` was applied and reversed an entry a second time
   fenced_write,      // `loser` was applied, although this region had fenced or rejected its key
+  late_turn,         // an actor of a lost region posted the ledger entry `loser`, which was applied
 };
 std::string_view to_string(ConflictReason reason);
 

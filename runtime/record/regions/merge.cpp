@@ -8,6 +8,8 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/aging.hpp"
+#include "runtime/record/author.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/regions/conflict_rows.hpp"
@@ -53,6 +55,7 @@ class CommitMerger {
   Result<void> stage() {
     for (const PageChange& change : commit_.changes) TRY(stage(change));
     note_broken_bounds();
+    note_late_work();
     return {};
   }
 
@@ -61,6 +64,8 @@ class CommitMerger {
     Bytes merging = std::exchange(context_.author, commit_.author);
     const Revision revision = draft_.is_empty() ? 0 : draft_.commit(commit_.operation);
     remember(revision);
+    for (const PageChange& change : commit_.changes)
+      merge_fence_mark(context_, change.collection, change.key);
     for (const auto& [conflict, value] : conflicts_)
       draft_.commit_system_rows(conflict_actions(conflict, value),
                                 "conflict-" + std::to_string(context_.counters.revision + 1));
@@ -72,6 +77,13 @@ class CommitMerger {
 
  private:
   using Before = std::optional<Record>;
+  // A change that has lost against the same value.
+  struct Equal {
+    const PageChange* change;
+    ConflictRule rule;
+    ConflictVersion winner;
+    bool is_update;
+  };
 
   Result<void> stage(const PageChange& change) {
     if (!is_replicated(change.collection, change.key))
@@ -84,6 +96,7 @@ class CommitMerger {
     const Before& before = draft_.found(action.collection, action.key);
     // The peer's version numbers mean nothing here.
     set_version(change, 0);
+    note_fenced_call(change);
     if (change.collection == system_collection::collections)
       TRY(stage_declaration_of(change, before));
     else if (place.declaration()->ledger)
@@ -192,10 +205,61 @@ class CommitMerger {
 
   // Only the receiver of the lesser version records it, so each conflict is recorded once.
   void note_loser(const Place& place, const PageChange& change, const Record& winner) {
-    const auto rule = rule_for_losers(place.name, *place.declaration(), context_.options.version);
-    if (!rule || change.value == winner.value || MUTANT(region_loser_not_recorded)) return;
-    note(ConflictReason::concurrent_write, change, *rule).winner = {
-        winner.stamp, winner.origin_region, winner.tombstone};
+    auto rule = rule_for_losers(place.name, *place.declaration(), context_.options.version);
+    if (!rule || MUTANT(region_loser_not_recorded)) return;
+    const ConflictVersion kept{winner.stamp, winner.origin_region, winner.tombstone};
+    if (change.value == winner.value) {
+      if (!winner.tombstone && !is_internal(place.name))
+        equals_.push_back({&change, *rule, kept, winner.revision != winner.created_revision});
+      return;
+    }
+    // A person must know that a purged record has come back.
+    if (rule == ConflictRule::last_writer_wins && change.value.empty() &&
+        !is_internal(place.name) && is_purge())
+      rule = ConflictRule::keep_both;
+    note(ConflictReason::concurrent_write, change, *rule).winner = kept;
+  }
+
+  bool is_purge() const {
+    return context_.options.version >= region_times_version &&
+           std::ranges::any_of(commit_.changes, [](const PageChange& change) {
+             return change.collection == "hub-purged";
+           });
+  }
+
+  // A turn that this region has run too has written the same receipt or removed the same message.
+  bool is_repeated_turn() const {
+    const auto is_mail = [](const PageChange& one) {
+      return one.collection.starts_with("hub-mail-");
+    };
+    return std::ranges::any_of(commit_.changes, is_mail) &&
+           std::ranges::none_of(winners_, [&](const PageChange* one) { return is_mail(*one); });
+  }
+
+  // This region has worked on without the commit. It may have made an actor's posting again under
+  // another ID, and two different increments may have given the same value.
+  void note_late_work() {
+    if (context_.options.version < region_times_version ||
+        !context_.regions->pairing.awaits_return())
+      return;
+    const auto author = decode_author(commit_.author.view());
+    if (!author) return;
+    const bool is_turn = author->kind == AuthorKind::actor;
+    for (const Equal& equal : equals_) {
+      const bool is_other_update = author->is_caller() && equal.is_update &&
+                                   equal.rule == ConflictRule::home_region &&
+                                   !context_.state.find_operation(commit_.operation);
+      if (is_turn ? !is_repeated_turn() : is_other_update)
+        note(ConflictReason::concurrent_write, *equal.change, equal.rule).winner = equal.winner;
+    }
+    if (!is_turn) return;
+    // The sentence is stored, so that release 0.7.0 can show it. Only a new cluster version may
+    // change it.
+    for (const PageChange* change : winners_)
+      if (context_.collections.find(change->collection).declaration()->ledger)
+        note(ConflictReason::late_turn, *change, ConflictRule::home_region).detail =
+            "an actor of kind '" + std::string{author->name} +
+            "' posted this entry before its region was lost, and may have posted it again since";
   }
 
   void note_broken_bounds() {
@@ -222,17 +286,33 @@ class CommitMerger {
 
   // The client may have sent a replacement. The peer has built on the write, so it must stay.
   void note_fenced_writes() {
-    for (const PageChange* change : winners_)
-      note_applied(ConflictReason::fenced_write, *change,
-                   {{"operation", json::Value::string(commit_.operation)},
-                    {"region", json::Value::string(context_.regions->pairing.self_name)}});
+    for (const PageChange* change : winners_) note_fenced(*change, commit_.operation);
+  }
+
+  void note_fenced_call(const PageChange& change) {
+    if (context_.options.version < fence_marks_version) return;
+    if (const auto operation =
+            fenced_call(context_.state, change.collection, change.key, change.value.view()))
+      note_fenced(change, *operation);
+  }
+
+  void note_fenced(const PageChange& change, const std::string& operation) {
+    note_applied(ConflictReason::fenced_write, change,
+                 {{"operation", json::Value::string(operation)},
+                  {"region", json::Value::string(context_.regions->pairing.self_name)}});
+  }
+
+  bool is_outside_fence(const Operation& known) const {
+    return context_.options.version >= fence_marks_version && is_limited_fence(known) &&
+           !covers_writes(fenced_scope(context_.state, commit_.operation), commit_.changes);
   }
 
   // A client that was sent to the other region may have used the same operation id there.
   void remember(Revision revision) {
     if (results_.empty()) return;
     if (const auto known = context_.state.find_operation(commit_.operation)) {
-      if (answered_form(known->outcome).refused != Errc::wrong_region) {
+      if (answered_form(known->outcome).refused != Errc::wrong_region &&
+          !is_outside_fence(*known)) {
         if (!was_ruled_out(*known)) return;
         note_fenced_writes();
       }
@@ -255,6 +335,7 @@ class CommitMerger {
   std::vector<ActionResult> results_;
   std::deque<Action> actions_;  // the draft points into them
   std::vector<const PageChange*> winners_;
+  std::vector<Equal> equals_;
   std::vector<std::pair<Conflict, Bytes>> conflicts_;
 };
 

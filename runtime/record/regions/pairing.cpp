@@ -75,6 +75,9 @@ void home_members(Row& row, Visit visit) {
   visit("belongs", row.belongs);
   visit("holder", row.holder);
   take_over_members(row.taken, visit);
+  visit("lease_ms", row.times.lease_ms);
+  visit("silence_ms", row.times.silence_ms);
+  visit("default_times", row.times.are_defaults);
 }
 
 // Zero, false and empty members are left out.
@@ -229,6 +232,11 @@ TakeOver last_take_over(const StateReader& view) {
   // A hand-over by a peer that did not know of the take-over may have replaced the default home.
   const TakeOver shared = home_of_row(*row).taken;
   return own.stamp > shared.stamp ? own : shared;
+}
+
+bool took_over_automatically(const StateReader& view, const Pairing& pairing) {
+  const auto row = view.find_record(system_collection::regions, automatic_key);
+  return row && !row->tombstone && row->revision == pairing.taken_at;
 }
 
 bool is_primary(const StateReader& view) {

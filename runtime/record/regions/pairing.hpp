@@ -16,6 +16,8 @@
 namespace mainstay::record {
 
 inline constexpr ClusterVersion regions_version = 3;
+// From this version on, a pair can change its times, and a merge reports what may have run twice.
+inline constexpr ClusterVersion region_times_version = 5;
 
 using RegionNumber = std::uint32_t;  // 0: none. A number is never used again
 
@@ -44,13 +46,28 @@ inline constexpr std::uint64_t lease_step_back_ms_max = 2'500;
 // The values that one transaction of a paired cluster may write, so that it fits into a page.
 inline constexpr std::size_t paired_commit_bytes_max = std::size_t{1} << 20;
 
-// The same in both regions.
+// The same in both regions, except while they change (see WantedTimes).
 struct PairingTimes {
   std::uint64_t hold_ms = 7ULL * 24 * 3'600'000;  // how long unacknowledged commits are kept
   std::uint64_t lease_ms = 15'000;
   std::uint64_t silence_ms = 30'000;  // before a take-over; at least twice the lease
 
   bool operator==(const PairingTimes&) const = default;
+};
+
+// The default times of a pair with an arbiter.
+inline constexpr std::uint64_t arbiter_lease_ms = 7'000;
+inline constexpr std::uint64_t arbiter_silence_ms = 14'000;
+
+// The times that both regions are to use. Each region shortens its lease and lengthens its silence
+// at once, but does the opposite only when the peer is known to have done that.
+struct WantedTimes {
+  std::uint64_t lease_ms = 0;  // 0: the pair keeps its times
+  std::uint64_t silence_ms = 0;
+  bool are_defaults =
+      false;  // No operator chose them, so they depend on whether there is an arbiter.
+
+  bool operator==(const WantedTimes&) const = default;
 };
 
 struct TakeOver {
@@ -135,7 +152,8 @@ TakeOver last_take_over(const StateReader& view);
 struct Home {
   RegionNumber belongs = 0;  // where `hand-over --back` returns it
   RegionNumber holder = 0;
-  TakeOver taken = {};  // only of the default home
+  TakeOver taken = {};     // only of the default home
+  WantedTimes times = {};  // only of the default home
 
   bool operator==(const Home&) const = default;
 };
@@ -143,6 +161,11 @@ struct Home {
 using Homes = std::map<std::string, Home, std::less<>>;
 Homes read_homes(const StateReader& view);
 Home home_of(const Homes& homes, std::string_view collection);
+
+// The record of system_collection::regions that an automatic take-over writes in its own commit.
+inline constexpr const char* automatic_key = "automatic";
+// Whether this region's last take-over was decided at the arbiter.
+bool took_over_automatically(const StateReader& view, const Pairing& pairing);
 
 // Whether the cluster is unpaired or holds the default home, with or without a lease.
 bool is_primary(const StateReader& view);

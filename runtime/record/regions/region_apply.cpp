@@ -19,7 +19,8 @@ constexpr std::size_t callers_rows_max = 16;
 
 RegionMoment region_moment(const ApplyContext& context) {
   return {context.wall_millis, context.is_time_confirmed,
-          next_stamp(context.counters.stamp, context.wall_millis), context.counters.revision + 1};
+          next_stamp(context.counters.stamp, context.wall_millis), context.counters.revision + 1,
+          context.options.version};
 }
 
 // A take-over writes every home, to win against changes that the peer has not sent.
@@ -43,10 +44,14 @@ std::vector<Action> changed_region_rows(const RegionState& before, const RegionS
   return actions;
 }
 
-Revision store_region_state(Draft& draft, const RegionState& before, RegionState after,
+Revision store_region_state(Draft& draft, RegionState before, RegionState after,
                             const std::string& operation, std::span<const Action> with = {}) {
   ApplyContext& context = draft.context();
   if (context.options.version < distinct_histories_version) after.distinct_since = 0;
+  // Replicas with release 0.7.0 neither read nor write these fields.
+  if (context.options.version < region_times_version)
+    for (RegionState* state : {&before, &after})
+      for (auto& [name, home] : state->homes) home.times = {};
   auto actions = changed_region_rows(before, after, context.counters.revision + 1);
   actions.insert(actions.end(), with.begin(), with.end());
   // The rows themselves get their timestamps and origin from the new state.
@@ -84,7 +89,7 @@ Result<Revision> run_merge(Draft& draft, RegionState state, const Command& comma
     after.distinct_since = 0;
   else if (after.distinct_since == 0 && merged.position == page.newest)
     after.distinct_since = context.counters.revision + 1;
-  return store_region_state(draft, state, std::move(after), command.operation);
+  return store_region_state(draft, std::move(state), std::move(after), command.operation);
 }
 
 }  // namespace

@@ -36,12 +36,21 @@ Result<void> check_region_name(std::string_view name) {
 }
 
 Command pair_regions(const std::string& self_name, const std::string& peer_name,
-                     const PairingTimes& times) {
-  return region_command(region_verb::pair, {{"self", Value::string(self_name)},
-                                            {"peer", Value::string(peer_name)},
-                                            {"hold_ms", Value::number(times.hold_ms)},
-                                            {"lease_ms", Value::number(times.lease_ms)},
-                                            {"silence_ms", Value::number(times.silence_ms)}});
+                     const PairingTimes& times, bool are_default_times) {
+  json::Object given{{"self", Value::string(self_name)},
+                     {"peer", Value::string(peer_name)},
+                     {"hold_ms", Value::number(times.hold_ms)},
+                     {"lease_ms", Value::number(times.lease_ms)},
+                     {"silence_ms", Value::number(times.silence_ms)}};
+  if (are_default_times) given.emplace_back("default_times", Value::boolean(true));
+  return region_command(region_verb::pair, std::move(given));
+}
+
+Command set_times(const WantedTimes& times) {
+  return region_command(region_verb::set_times,
+                        {{"lease_ms", Value::number(times.lease_ms)},
+                         {"silence_ms", Value::number(times.silence_ms)},
+                         {"default_times", Value::boolean(times.are_defaults)}});
 }
 
 Command join_region(const std::string& name, Revision copied_until,

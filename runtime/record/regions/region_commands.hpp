@@ -18,7 +18,9 @@ Result<void> check_region_name(std::string_view name);
 
 // `region add`. This region becomes the primary, and the hold begins.
 Command pair_regions(const std::string& self_name, const std::string& peer_name,
-                     const PairingTimes& times = {});
+                     const PairingTimes& times = {}, bool are_default_times = false);
+// `region set`. Only the primary may run it, and only from `region_times_version` on.
+Command set_times(const WantedTimes& times);
 // Turns a copy of the peer's records, which end at `copied_until`, into the region `name`. The
 // copy's revisions must have been raised first. RowImport::join_as() does both.
 Command join_region(const std::string& name, Revision copied_until,

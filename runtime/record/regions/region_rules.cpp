@@ -99,6 +99,32 @@ Result<void> check_times(const PairingTimes& times) {
   return {};
 }
 
+// The part of a change that is safe whatever times the peer uses.
+void tighten_times(RegionState& state, const RegionMoment& now) {
+  const WantedTimes wanted = home_of(state.homes, default_home).times;
+  Pairing& pairing = state.pairing;
+  if (wanted.lease_ms == 0 || now.version < region_times_version) return;
+  pairing.times.silence_ms = std::max(pairing.times.silence_ms, wanted.silence_ms);
+  if (wanted.lease_ms >= pairing.times.lease_ms) return;
+  pairing.times.lease_ms = wanted.lease_ms;
+  pairing.lease_until_millis = std::min(pairing.lease_until_millis, now.millis + wanted.lease_ms);
+}
+
+// The peer has tightened its times if it wrote the default home, or has merged it.
+void adopt_times(const StateReader& view, RegionState& state, const RegionMoment& now) {
+  tighten_times(state, now);
+  const WantedTimes wanted = home_of(state.homes, default_home).times;
+  Pairing& pairing = state.pairing;
+  if (wanted.lease_ms == 0 || std::min(now.version, pairing.peer_version) < region_times_version)
+    return;
+  const Record home = view.find_record(system_collection::homes, default_home).value_or(Record{});
+  if (home.origin_region == pairing.self && home.revision > pairing.acknowledged &&
+      !MUTANT(region_times_not_acknowledged))
+    return;
+  pairing.times.lease_ms = wanted.lease_ms;
+  pairing.times.silence_ms = wanted.silence_ms;
+}
+
 // Carries out one command on `state`, which is thrown away after an error.
 class RegionRules {
  public:
@@ -120,6 +146,7 @@ class RegionRules {
     if (verb == region_verb::hand_over) return hand_over();
     if (verb == region_verb::take_over) return take_over();
     if (verb == region_verb::pause) return pause();
+    if (verb == region_verb::set_times && now_.version >= region_times_version) return set_times();
     return fail(Errc::unsupported, "this release does not know the region command");
   }
 
@@ -162,6 +189,8 @@ class RegionRules {
     next.primary_since = pairing_.primary_since;
     next.primary_since_millis = pairing_.primary_since_millis;
     state_.homes = {{default_home, {next.self, next.self, pairing_.taken_before_removal}}};
+    if (json::flag_at(given_, "default_times"))
+      state_.homes[default_home].times = {next.times.lease_ms, next.times.silence_ms, true};
     pairing_ = std::move(next);
     return {};
   }
@@ -326,6 +355,18 @@ class RegionRules {
     return {};
   }
 
+  Result<void> set_times() {
+    const WantedTimes wanted{number("lease_ms"), number("silence_ms"),
+                             json::flag_at(given_, "default_times")};
+    TRY(check_times({pairing_.times.hold_ms, wanted.lease_ms, wanted.silence_ms}));
+    TRY(check_holder(state_, default_home, now_, "change the times of the pair"));
+    WantedTimes& stored = state_.homes[default_home].times;
+    if (wanted.are_defaults && !stored.are_defaults)
+      return region_conflict("an operator has set the times of this pair");
+    stored = wanted;
+    return {};
+  }
+
   const StateReader& view_;
   RegionState& state_;
   Pairing& pairing_;
@@ -341,6 +382,7 @@ Result<RegionState> after_command(const StateReader& view, RegionState state,
   TRY_ASSIGN(const json::Value given, json::parse(command.actions[0].value.view()));
   advance_clocks(state.pairing, now);
   TRY(RegionRules(view, state, given, now).run(command.actions[0].key, command.operation));
+  tighten_times(state, now);
   return state;
 }
 
@@ -371,6 +413,7 @@ RegionState after_page(const StateReader& view, RegionState state, const Page& p
   if (pairing.taken_at != 0 && pairing.returned_at == 0) pairing.returned_at = now.revision;
   if (merged.has_default_home && home_of(state.homes, default_home).holder == pairing.self)
     become_primary(pairing, now);
+  adopt_times(view, state, now);
   return state;
 }
 

@@ -24,6 +24,7 @@ inline constexpr const char* move_home = "move-home";
 inline constexpr const char* hand_over = "hand-over";
 inline constexpr const char* take_over = "take-over";
 inline constexpr const char* pause = "pause";
+inline constexpr const char* set_times = "set-times";
 }  // namespace region_verb
 
 inline bool carries_page(const Command& command) {
@@ -39,6 +40,7 @@ struct RegionMoment {
   bool is_confirmed = true;  // by a majority of the clocks
   HlcStamp stamp;
   Revision revision = 0;
+  ClusterVersion version = region_times_version;
 };
 
 // The state after any command that carries no page. Errors are rejections of the command.

@@ -53,7 +53,8 @@ Result<void> await_news_of_peer(Run& run) {
     if (link == nullptr) return true;
     const bool lacks_definitions =
         std::ranges::any_of(items_at(now, "problems"), [](const json::Value& problem) {
-          return text_of(problem, "code") == "region-definitions-missing";
+          return text_of(problem, "code") == "region-definitions-missing" ||
+                 text_of(problem, "code") == "region-code-differs";
         });
     if (text_of(*link, "state") != "up") return passed >= longest / 3;
     return number_at(*link, "acknowledged") >= number_at(first, "revision") &&
@@ -96,6 +97,13 @@ Result<int> add_peer_region(Run& run, const RegionOptions& options) {
   TRY(set_region_duration(body, "lease_ms", "--lease", options.lease));
   TRY(set_region_duration(body, "silence_ms", "--silence", options.silence));
   return act_on_region(run, options, http::Method::post, "peer", body);
+}
+
+Result<int> set_region_times(Run& run, const RegionOptions& options) {
+  json::Value body = json::Value::object();
+  TRY(set_region_duration(body, "lease_ms", "--lease", options.lease));
+  TRY(set_region_duration(body, "silence_ms", "--silence", options.silence));
+  return act_on_region(run, options, http::Method::post, "times", body);
 }
 
 Result<int> take_over_region(Run& run, const RegionOptions& options) {
@@ -166,14 +174,30 @@ void add_pairing_commands(Run& run, CLI::App& group, const RegionOptionsPtr& opt
       "--hold", options->hold,
       "How long each region keeps changes that the other has not acknowledged. After a longer "
       "outage, you must rebuild one region from a backup of the other. Default: 7d.");
-  add->add_option("--lease", options->lease,
-                  "How long a region's lease lasts unless it is renewed. A region can use its "
-                  "homes (write rights) only while its lease is valid. Default: 15s.");
-  add->add_option("--silence", options->silence,
-                  "How long there must be no contact with the other region before a take-over is "
-                  "allowed. Give at least twice the value of --lease. Default: 30s.");
+  add->add_option(
+      "--lease", options->lease,
+      "How long a region's lease lasts unless it is renewed. A region can use its "
+      "homes (write rights) only while its lease is valid. Default: 15s, or 7s with an arbiter.");
+  add->add_option(
+      "--silence", options->silence,
+      "How long there must be no contact with the other region before a take-over is "
+      "allowed. Give at least twice the value of --lease. Default: 30s, or 14s with an arbiter.");
   add_operation(run, add, options->operation);
   on(run, add, [&run, options] { return add_peer_region(run, *options); });
+
+  CLI::App* set =
+      group.add_subcommand("set",
+                           "Change the lease and the silence of both regions. Run the command in "
+                           "the primary, whose adapters and services then restart.");
+  set->add_option("--lease", options->lease,
+                  "How long a region's lease lasts unless it is renewed. Give 7s for a fast "
+                  "take-over with an arbiter.")
+      ->required();
+  set->add_option("--silence", options->silence,
+                  "How long there must be no contact with the other region before a take-over is "
+                  "allowed. Default and minimum: twice the value of --lease.");
+  add_operation(run, set, options->operation);
+  on(run, set, [&run, options] { return set_region_times(run, *options); });
 
   CLI::App* remove = group.add_subcommand(
       "remove",

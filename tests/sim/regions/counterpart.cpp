@@ -13,6 +13,7 @@ using integration::EffectResult;
 namespace {
 
 constexpr std::uint64_t call_timeout_ms = 10'000;  // the default of a definition
+constexpr std::uint64_t settle_ms = 2'000;
 
 }  // namespace
 
@@ -30,6 +31,11 @@ bool Counterpart::is_known_otherwise(const Effect& effect) const {
 
 EffectResult Counterpart::apply(const Effect& effect) {
   if (is_known_otherwise(effect)) return integration::known_otherwise(EffectResult::done());
+  if (std::exchange(is_next_delayed_, false)) {
+    late_.emplace(stage_.now + Millis{call_timeout_ms + settle_ms}, effect);
+    stage_.count("calls delayed to their limit");
+    throw KilledInCall{};
+  }
   const std::uint64_t fate = stage_.is_stormy ? stage_.below(100) : 100;
   if (fate < 4) return EffectResult::failed(integration::Verdict::transient, "connection refused");
   if (fate < 7) throw KilledInCall{};

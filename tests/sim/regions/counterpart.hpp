@@ -27,6 +27,8 @@ class Counterpart final : public integration::Adapter {
 
   // Carries out the calls of dead workers whose time has come.
   void finish_late_calls();
+  // The next call takes effect as late as its timeout and `settle` allow, and its worker dies.
+  void delay_next_call(bool is_delayed) { is_next_delayed_ = is_delayed; }
   bool has_late_calls() const { return !late_.empty(); }
   bool uses_revisions() const { return uses_revisions_; }
 
@@ -39,6 +41,7 @@ class Counterpart final : public integration::Adapter {
 
   Stage& stage_;
   const bool uses_revisions_;
+  bool is_next_delayed_ = false;
   std::map<std::string, std::string> keys_;  // with the state that each has sent
   std::set<std::string> states_;
   std::map<std::string, std::string, std::less<>> last_state_;  // by order

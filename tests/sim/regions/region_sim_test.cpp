@@ -29,7 +29,7 @@ TEST(Regions, KeepPromises) {
        {"broken bounds", "clock steps", "contested homes", "doubts ended", "effects found",
         "plain restores", "removals after an unseen take-over", "resumed leases",
         "returns with unsent writes", "runs with an automatic take-over", "settled conflicts",
-        "take-overs", "ties"})
+        "take-overs", "ties", "quick take-overs", "calls delayed to their limit"})
     EXPECT_GE(total[event], 3 * seeds / 1'000) << event;
 }
 

@@ -38,6 +38,10 @@ constexpr Millis send_time_max = seconds{30};
 // Longer than any outage. A stopped region cannot notice a step back that only undoes its outage.
 constexpr Millis clock_step = minutes{20};
 constexpr Millis catch_up_time_max = minutes{4};
+constexpr Millis short_tick{250};
+constexpr Millis take_over_time_max = seconds{20};
+
+enum class Outage : std::uint8_t { stop, freeze, isolation, one_way_cut };
 
 // What a seed has chosen for its whole run.
 struct Setup {
@@ -69,6 +73,8 @@ struct Region {
   Millis starts_at{};  // while it is down
   bool is_clock_stepped = false;
   Millis last_clock_step{};
+  Millis frozen_until{};
+  Millis hub_frozen_until{};
 };
 
 class World {
@@ -98,6 +104,10 @@ class World {
     calm_down();
     judge();
     if (setup_.scenario == Scenario::planned && !setup_.has_clock_steps) lose_primary();
+    if (setup_.scenario == Scenario::arbiter && !setup_.has_clock_steps) {
+      shorten_times();
+      take_over_quickly(static_cast<Outage>(stage_.below(4)));
+    }
   }
 
  private:
@@ -184,7 +194,7 @@ class World {
   }
 
   void tick(bool has_faults) {
-    stage_.now += Millis{stage_.random.between(2'000, 4'500)};
+    stage_.now += has_short_ticks_ ? short_tick : Millis{stage_.random.between(2'000, 4'500)};
     stage_.count("ticks");
     counterpart_.finish_late_calls();
     if (has_faults) {
@@ -203,12 +213,14 @@ class World {
   }
 
   void run_region(Region& region, Region* peer, bool has_faults) {
-    region.link.step(peer != nullptr ? &peer->site : nullptr);
+    if (stage_.now < region.frozen_until) return;
+    region.link.step(peer != nullptr && stage_.now >= peer->frozen_until ? &peer->site : nullptr);
     if (peer != nullptr) clients_.retry_in(region.site);
     if (has_faults) operate(region, *peer);
     check_single_holder();
     if (stage_.is_stormy) clients_.act(region.site);
     if (stage_.is_stormy && stage_.chance(25)) return;
+    if (stage_.now < region.hub_frozen_until) return;
     if (region.hub->step() || !has_faults) return;
     // The worst moment to move the adapters is during a call.
     if (stage_.chance(25))
@@ -381,6 +393,62 @@ class World {
     stage_.count("removals after an unseen take-over");
   }
 
+  // --- a take-over with an arbiter and short times ---
+
+  // The standby hears of the change late. REQUIRES: the regions have caught up.
+  void shorten_times() {
+    if (!record::is_primary(regions_[0]->site.state())) std::swap(regions_[0], regions_[1]);
+    Site& primary = regions_[0]->site;
+    clients_.forget_requests();
+    for (const auto& region : regions_) region->site.set_version(record::newest_version());
+    // Answers from the time of the faults can still be under way.
+    for (const auto& region : regions_) region->link.stop();
+    pass(4);
+    has_short_ticks_ = true;
+    primary.must_run(record::set_times({record::arbiter_lease_ms, record::arbiter_silence_ms}));
+    for (const Millis began = stage_.now; stage_.now < began + seconds{9};) {
+      regions_[1]->link.is_peer_cut = stage_.now < began + seconds{2};
+      tick(false);
+      const auto one = record::read_pairing(primary.state()).times;
+      const auto other = record::read_pairing(regions_[1]->site.state()).times;
+      require(
+          std::min(one.silence_ms, other.silence_ms) >= 2 * std::max(one.lease_ms, other.lease_ms),
+          "each silence is twice the peer's lease", "{} ms and {} ms", one.silence_ms,
+          other.silence_ms);
+    }
+  }
+
+  // Both regions have an order that the primary sends late, if at all, and with a very slow call.
+  // The counterpart checks that it arrives once.
+  void take_over_quickly(Outage outage) {
+    Region &primary = *regions_[0], &standby = *regions_[1];
+    primary.hub_frozen_until = Millis::max();
+    put_last(primary.site, orders, "replicated");
+    pass(2 + stage_.below(4));
+    stage_.note(primary.site.name(), "has outage {}", static_cast<int>(outage));
+    primary.hub_frozen_until =
+        stage_.now +
+        Millis{stage_.chance(50) ? stage_.below(4'000) : stage_.random.between(5'000, 6'750)};
+    if (outage == Outage::stop) stop(primary);
+    if (outage == Outage::freeze) primary.frozen_until = stage_.now + Millis{stage_.below(22'000)};
+    primary.link.is_peer_cut = primary.link.is_arbiter_cut = outage >= Outage::isolation;
+    standby.link.is_peer_cut = outage == Outage::isolation;
+    counterpart_.delay_next_call(true);
+    const Millis first_part{record::arbiter_lease_ms};
+    pass_time(first_part);
+    counterpart_.delay_next_call(false);
+    pass_time(take_over_time_max - first_part);
+    // A primary whose pages still arrive is given up only after another lease.
+    if (outage == Outage::one_way_cut) pass_time(first_part + seconds{2});
+    if (outage != Outage::freeze) {
+      require(record::is_primary(standby.site.state()) && standby.hub->is_idle(),
+              "the standby takes over and sends in time", "in {}", standby.site.name());
+      stage_.count("quick take-overs");
+    }
+    calm_down();
+    judge();
+  }
+
   // --- checks ---
 
   static bool claims(const Site& site, const record::Homes& homes, const char* collection) {
@@ -476,6 +544,7 @@ class World {
   Stage& stage_;
   const Setup setup_;
   Arbiter arbiter_;
+  bool has_short_ticks_ = false;
   Clients clients_;
   Counterpart counterpart_;
   std::array<std::unique_ptr<Region>, 2> regions_;  // the second is null until it has joined

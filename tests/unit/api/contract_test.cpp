@@ -244,6 +244,10 @@ class ContractTest : public testing::Test {
       if (operation.path.starts_with("/v1/services/{service}/letters")) add_service_letter();
       if (operation.path == "/v1/backups/{service}/forget")
         put_row(backend, cluster::backups::states, "offsite", Value::object());
+      if (operation.path.ends_with("/forget"))
+        for (const placement::Tables& tables : {placement::adapters, placement::services})
+          put_row(backend, tables.placed, "offsite",
+                  to_value(tables, placement::Placement{"offsite", 1, "", 1, false, 0, ""}));
     }
 
     void add_item() {
@@ -259,12 +263,19 @@ class ContractTest : public testing::Test {
       if (operation.text() == "post /v1/region/peer") return;
       RegionPair pair{backend, clock};
       conflict = pair.make_conflict("drafts");
+      if (operation.path == "/v1/region/times") {
+        backend.cluster_view.cluster_version = pair.south.options.version = pair.south.newest =
+            record::region_times_version;
+        pair.exchange();
+      }
       if (operation.path == "/v1/region/take-over" || operation.path == "/v1/region/resume")
         pair.pass(Millis{30'000});
     }
 
     // The id of a conflict and the position of a page cannot be chosen.
     std::string with_real_names(std::string target) const {
+      if (const auto end = target.find("/forget"); end != std::string::npos)
+        return target.substr(0, target.rfind('/', end - 1)) + "/offsite" + target.substr(end);
       if (const auto at = target.find("open-"); at != std::string::npos)
         target.replace(at, conflict.size(), conflict);
       if (target.starts_with("/v1/region/changes?after=0"))

@@ -198,5 +198,31 @@ TEST_F(ArbiterTest, AForeignRecordIsReportedAndLeftAlone) {
   EXPECT_EQ(arbiter.value, R"({"lost":"yes"})");
 }
 
+TEST_F(ArbiterTest, AnAutomaticTakeOverIsAProblemUntilThePeerReturns) {
+  at_north.is_down = true;
+  run(40);
+  EXPECT_THAT(problems_of(at_south.status()),
+              testing::ElementsAre("region-link-down", "region-taken-over"));
+}
+
+TEST_F(ArbiterTest, AManualTakeOverIsCriticalUntilItsMarkStopsThePeer) {
+  const auto is_unmarked = testing::Contains("region-arbiter-unmarked");
+  set_link(false);
+  at_south.reaches_arbiter = false;
+  at_north.is_down = true;
+  run(35);
+  carry_out(south, plan_take_over(south.state, south.now, true));
+  EXPECT_THAT(problems_of(at_south.status()), is_unmarked);
+  checks_one_primary = at_north.is_down = false;
+  at_south.restart(true);
+  run(60);
+  EXPECT_THAT(problems_of(at_south.status()), is_unmarked);
+  at_south.reaches_arbiter = true;
+  run(20);
+  EXPECT_THAT(problems_of(at_south.status()),
+              testing::ElementsAre("region-link-down", "region-lag"));
+  EXPECT_TRUE(at_south.acts() && !at_north.acts());
+}
+
 }  // namespace
 }  // namespace mainstay::region

@@ -91,5 +91,83 @@ TEST_F(KeeperTest, AnArbiterThatThePeerDoesNotUseRenewsNoExpiredLease) {
   EXPECT_FALSE(at_north.acts());
 }
 
+struct PairTimesTest : LinkedRegions {
+  void pair_anew() {
+    finalize();
+    north.must(record::remove_region());
+    carry_out(north, plan_add(north.state, north.now, {"north", "south", {}, true},
+                              north.options.version));
+    join(south, north, "south");
+    exchange();
+  }
+  Plan plan(const TestRegion& region, std::uint64_t lease) const {
+    return plan_times(region.state, region.now, {lease * second, 2 * lease * second},
+                      region.options.version);
+  }
+  // The lease and the silence of north, and then of south, in seconds.
+  std::vector<std::uint64_t> times() const {
+    const auto n = north.pairing().times, s = south.pairing().times;
+    return {n.lease_ms / second, n.silence_ms / second, s.lease_ms / second, s.silence_ms / second};
+  }
+};
+
+TEST_F(PairTimesTest, ANewPairHasShortTimesWhileItHasAnArbiter) {
+  pair_anew();
+  run(10);
+  EXPECT_THAT(times(), testing::ElementsAre(15, 30, 15, 30));
+  use_arbiter();
+  EXPECT_THAT(times(), testing::ElementsAre(7, 14, 7, 14));
+  at_north.is_down = true;
+  run(16);
+  EXPECT_TRUE(at_south.acts());
+  at_north.is_down = false;
+  run(10);
+  at_north.restart(false);
+  at_south.restart(false);
+  run(15);
+  EXPECT_THAT(times(), testing::ElementsAre(15, 30, 15, 30));
+}
+
+TEST_F(PairTimesTest, AnArbiterChangesNoTimesOfAnOldPairOrAnOperator) {
+  finalize();
+  use_arbiter();
+  EXPECT_THAT(times(), testing::ElementsAre(15, 30, 15, 30));
+  pair_anew();
+  carry_out(north, plan(north, 10));
+  use_arbiter();
+  EXPECT_THAT(times(), testing::ElementsAre(10, 20, 10, 20));
+}
+
+TEST_F(PairTimesTest, TheUnsafeHalfOfAChangeWaitsForThePeer) {
+  finalize();
+  carry_out(north, plan(north, 7));
+  pull(north, south);
+  EXPECT_THAT(times(), testing::ElementsAre(7, 30, 15, 30));
+  EXPECT_FALSE(north.pairing().has_lease(north.now + 7 * second));
+  exchange();
+  EXPECT_THAT(times(), testing::ElementsAre(7, 14, 7, 14));
+  carry_out(north, plan(north, 20));
+  pull(north, south);
+  EXPECT_THAT(times(), testing::ElementsAre(7, 40, 7, 14));
+  exchange();
+  EXPECT_THAT(times(), testing::ElementsAre(20, 40, 20, 40));
+}
+
+TEST_F(PairTimesTest, AChangeThatLosesAgainstATakeOverIsUndone) {
+  pair_anew();
+  carry_out(north, plan(north, 7));
+  lose_north();
+  exchange();
+  EXPECT_THAT(times(), testing::ElementsAre(15, 30, 15, 30));
+}
+
+TEST_F(PairTimesTest, OnlyThePrimaryOfTwoNewRegionsChangesTheTimes) {
+  EXPECT_EQ(north.refusal(plan(north, 7).change), Errc::unsupported);
+  north.options.version = record::region_times_version;
+  EXPECT_EQ(plan(north, 7).refusal.value().reason, "cluster_version");
+  finalize();
+  EXPECT_EQ(plan(south, 7).refusal.value().reason, "not_holder");
+}
+
 }  // namespace
 }  // namespace mainstay::region

@@ -59,7 +59,8 @@ std::vector<record::Action> Beginning::moved() const {
   const AdapterDefinition& definition = parts_.definition;
   std::vector<record::Action> actions;
   for (const auto& [type, mapping] : definition.source->types)
-    if (definition.kind == "postgres" || poll_of(definition, type) != nullptr)
+    if (definition.kind == "postgres" || reads_files(definition) ||
+        poll_of(definition, type) != nullptr)
       actions.push_back(put_old_rows(definition.name, type, false));
   return actions;
 }
@@ -80,6 +81,12 @@ std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const 
       notices.push_back({"recovered_row", message.id,
                          "a full resync imported this row, which may be from before the adapter's "
                          "first start. Check that it does not count twice"});
+    else if (reads_files(definition) && was_never_read(view, definition, message))
+      notices.push_back(
+          {"recovered_file", file_in(message.id),
+           "the resync after a restore or a take-over imported this document from the archive. If "
+           "it was "
+           "wrong, or is from before the adapter's first start, correct its records"});
     return false;
   });
   return notices;

@@ -1,6 +1,7 @@
-// A source may hold rows that the hub was never meant to read: rows that were marked as done before
-// the first start, or that precede a position which an operator has set. A recovery would take them
-// for lost messages, so the hub lists them once while nothing is lost. The rows are in hub-states:
+// A source may hold rows that the hub was never meant to read: rows that were marked as done or
+// archived before the first start, or that precede a position which an operator has set. A recovery
+// would take them for lost messages, so the hub lists them once while nothing is lost. The rows are
+// in hub-states:
 //
 //   %before/<adapter>/<type>                     whether the list is complete
 //   %before/<adapter>/<type>/<ID hash><content>  one such row
@@ -17,7 +18,8 @@ class Beginning final : public Review {
  public:
   using Review::Review;
 
-  // The actions that have the rows listed again, because an operator has set the position.
+  // The actions that have the rows listed, because the source begins somewhere else than at its
+  // first row.
   std::vector<record::Action> moved() const;
   // Takes the listed rows out of a page of a full resync. Returns notices about the remaining rows
   // that may be from before the beginning too.

@@ -12,6 +12,7 @@
 #include "runtime/integration/hub/inbound/letter_search.hpp"
 #include "runtime/integration/hub/inbound/look_back.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
+#include "runtime/integration/hub/inbound/overlaps.hpp"
 #include "runtime/integration/hub/inbound/position.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
@@ -79,8 +80,16 @@ Result<Step> Source::load() {
   memory_.is_reset = memory_.is_reset || (saved.set_by && files_ == nullptr);
   loaded_ = true;
   std::vector<Action> actions = reviews_->look_back.schedule(*view);
+  const bool is_first_start =
+      saved.position.empty() && path_.sent.empty() && !is_recovering(*view, tenure_.adapter);
   view.reset();
-  if (saved.set_by && !saved.position.empty() && has_version_five_ && has_version_five_())
+  const auto has_unread_past = [&] {
+    if (files_ == nullptr) return saved.set_by && !saved.position.empty();
+    if (!is_first_start) return false;
+    const auto archived = files_->archived(std::nullopt);
+    return !archived || !archived->empty();
+  };
+  if (has_version_five_ && has_version_five_() && has_unread_past())
     std::ranges::move(Beginning{reviews_->parts}.moved(), std::back_inserter(actions));
   if (actions.empty()) return Step::idle;
   return commit_actions(port_, tenure_, std::move(actions));
@@ -327,11 +336,13 @@ Result<Step> Source::look_for_requests() {
   std::optional<CommandRow> asked;
   std::vector<Incoming> letters;
   bool has_returned = false;
+  ActionGroups overlaps;
   {
     TRY_ASSIGN(const auto view, port_.view());
     intake_.follow(*view);
     letters = intake_.due(*view);
     look_for_reviews(*view);
+    overlaps = watch_overlaps(*view, definition_, port_.wall());
     has_returned = return_watch_.is_due(*view, port_.monotonic());
     asked = backfill_ ? find_command(*view, tenure_, {"replay"})
                       : find_command(*view, tenure_, {"replay", "backfill", "sweep"});
@@ -340,6 +351,7 @@ Result<Step> Source::look_for_requests() {
     TRY_ASSIGN(const Step step, restore_lost_changes(port_, tenure_));
     if (step == Step::ended) return step;
   }
+  if (!overlaps.empty()) return commit_groups(port_, tenure_, std::move(overlaps));
   for (const Incoming& one : letters) {
     // The error's code begins the reason only if decode() has failed.
     if (files_ == nullptr || one.letter->kind != to_string(LetterClass::unparsable) ||

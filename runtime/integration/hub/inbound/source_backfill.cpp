@@ -12,6 +12,21 @@ namespace mainstay::integration {
 using json::Type;
 using json::Value;
 
+namespace {
+
+void leave_type(CommandRow& sweep, const std::string& type, const std::string& why) {
+  if (sweep.progress.is(Type::null)) sweep.progress = Value::object();
+  json::Array types = json::items_at(sweep.progress, "left_types");
+  if (std::ranges::count(types, Value::string(type)) != 0) return;
+  types.push_back(Value::string(type));
+  const std::string before = text_of(sweep.progress, "left");
+  sweep.progress.set("left",
+                     Value::string((before.empty() ? "" : before + "; ") + type + ": " + why));
+  sweep.progress.set("left_types", Value::array(std::move(types)));
+}
+
+}  // namespace
+
 Result<Step> Source::finish_backfill(std::string state, std::string detail) {
   CommandRow command = *std::move(backfill_);
   backfill_.reset();
@@ -23,8 +38,16 @@ Result<Step> Source::finish_backfill(std::string state, std::string detail) {
                      "). To import them, run `mainstay flow backfill`";
   log_info("adapter", "{}: {} {} {}{}", tenure_.adapter, command.command, command.id, command.state,
            command.detail.empty() ? "" : ": " + command.detail);
-  return commit_actions(port_, tenure_,
-                        {put_action(hub::commands, command_key(command), to_value(command))});
+  std::vector<record::Action> actions;
+  if (is_recovery(command)) {
+    for (const auto& [type, mapping] : definition_.source->types)
+      if (consumes_messages(definition_, type))
+        leave_type(command, type, "the source keeps no messages");
+    TRY_ASSIGN(const auto view, port_.view());
+    actions = name_lost_period(*view, command, port_.wall());
+  }
+  actions.push_back(put_action(hub::commands, command_key(command), to_value(command)));
+  return commit_actions(port_, tenure_, std::move(actions));
 }
 
 // A sweep is the backfill of everything, one type after the other: where the last page stands in
@@ -34,11 +57,7 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
   const auto& types = definition_.source->types;
   const bool only_one = !text_of(command.arguments, "type").empty();
   const auto next = only_one ? types.end() : types.upper_bound(type);
-  if (failed != nullptr) {
-    const std::string before = text_of(command.progress, "left");
-    command.progress.set("left", Value::string((before.empty() ? "" : before + "; ") + type + ": " +
-                                               failed->message));
-  }
+  if (failed != nullptr) leave_type(command, type, failed->message);
   if (next == types.end()) {
     const std::string left = text_of(command.progress, "left");
     const bool nothing = !left.empty() && command.progress.find("read") == nullptr;

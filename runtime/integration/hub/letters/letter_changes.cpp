@@ -4,6 +4,7 @@
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {
@@ -69,14 +70,19 @@ Result<record::Command> discard_letter(const record::StateReader& view, const Le
   record::Command command;
   change_parked(command, name, letter_patch(LetterState::discarded, now));
   const std::string effect = effect_key(name.adapter, text_of(row, "id"));
-  if (name.letter.starts_with("out/") && record::find_value(view, hub::effects, effect))
-    record::add_patch(
-        command, hub::effects, effect,
-        Value::object({{"state", Value::string(std::string{to_string(EffectState::refused)})},
-                       {"finished", Value::string(now)},
-                       {"detail", Value::string("discarded by " + who)},
-                       {"open", Value{}}}),
-        to_string(EffectState::parked));
+  const auto stored = record::find_value(view, hub::effects, effect);
+  if (!name.letter.starts_with("out/") || !stored) return command;
+  record::add_patch(
+      command, hub::effects, effect,
+      Value::object({{"state", Value::string(std::string{to_string(EffectState::refused)})},
+                     {"finished", Value::string(now)},
+                     {"detail", Value::string("discarded by " + who)},
+                     {"open", Value{}}}),
+      to_string(EffectState::parked));
+  EffectRow discarded = effect_row(*stored).value_or(EffectRow{});
+  discarded.state = EffectState::refused;
+  for (record::Action& action : result_changes(view, discarded, now))
+    command.actions.push_back(std::move(action));
   return command;
 }
 

@@ -203,6 +203,12 @@ class Previewer {
   }
 
   void export_again(const AdapterDefinition& definition, const LetterRow& letter, bool is_edited) {
+    const std::string result_key = letter_key(letter.adapter, "export", letter.id + "@result");
+    if (const auto result = find_letter(view_, result_key);
+        result && result->reason == letter.reason) {
+      preview_.outcome = Outcome::unknown;  // The replay only stores a result.
+      return;
+    }
     preview_.collections = {letter.type};
     if (is_edited)
       preview_.warnings.push_back({"edit_ignored",

@@ -15,6 +15,7 @@
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
@@ -124,6 +125,24 @@ void Exporter::see_letter(std::string_view key, const Value& value) {
   }
 }
 
+void Exporter::plan_replay(const record::StateReader& view, const std::string& key,
+                           const LetterRow& letter, std::vector<Action>& actions) {
+  if (const auto result = replay_result(view, definition_, key, letter, port_.wall());
+      !result.empty()) {
+    actions.insert(actions.end(), result.begin(), result.end());
+    return;
+  }
+  // A version that the mapping refused has never been compared with what was sent.
+  const auto after = letter.kind == to_string(LetterClass::refused) ? Change::After::unknown_version
+                                                                    : Change::After::same_version;
+  if (const auto record = record_of(view, key, letter))
+    plan(view, {{letter.type, letter.subject, *record}, after, false, false, ExportCause::replay},
+         actions);
+  if (find_action(actions, hub::letters, key) == nullptr)
+    actions.push_back(patch_action(hub::letters, key,
+                                   letter_patch(LetterState::resolved, time_text(port_.wall()))));
+}
+
 // Released letters: the record as it is now is mapped once more, and what follows from its facts is
 // reckoned once more.
 Result<Step> Exporter::try_again() {
@@ -152,17 +171,7 @@ Result<Step> Exporter::try_again() {
         followers.records.emplace(std::pair{letter->type, letter->subject}, Value{});
         continue;
       }
-      // A version that the mapping refused has never been compared with what was sent.
-      const auto after = letter->kind == to_string(LetterClass::refused)
-                             ? Change::After::unknown_version
-                             : Change::After::same_version;
-      if (const auto record = record_of(*view, key, *letter))
-        plan(*view,
-             {{letter->type, letter->subject, *record}, after, false, false, ExportCause::replay},
-             actions);
-      if (find_action(actions, hub::letters, key) == nullptr)
-        actions.push_back(patch_action(
-            hub::letters, key, letter_patch(LetterState::resolved, time_text(port_.wall()))));
+      plan_replay(*view, key, *letter, actions);
     }
     if (!command && !catching_up_) retry_waiting(*view, actions);
   }

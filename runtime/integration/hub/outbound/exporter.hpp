@@ -68,6 +68,8 @@ class Exporter {
   // there is.
   Result<Step> catch_up();
   Result<Step> try_again();
+  void plan_replay(const record::StateReader& view, const std::string& key, const LetterRow& letter,
+                   std::vector<record::Action>& actions);
   void see_letter(std::string_view key, const json::Value& value);
   void park(const ExportPlan& plan, const Error& why, bool may_be_known);
   void plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known);

@@ -11,6 +11,7 @@
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "runtime/integration/hub/outbound/call_window.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/placement/quarantine.hpp"
@@ -27,6 +28,7 @@ constexpr std::size_t batch_max = 32;
 constexpr Millis batch_time{500};
 constexpr std::size_t released_max = 50;  // letters, in one step
 constexpr Millis idle_pause{500};
+constexpr Millis renewal_pause{250};
 
 // The external system may have archived old operations. Similar keys usually have a similar age, so
 // the search starts with the longest common prefix. A shrunk operation is the last resort, because
@@ -117,7 +119,7 @@ Millis Lane::left_of_call(const record::StateReader& view, const std::string& ke
   // The other region's clock may be far from ours.
   if (role_.moved_at != 0)
     if (const auto stored = view.find_record(hub::effects, key))
-      if (stored->origin_region != role_.number) return most;
+      if (stored->origin_region != role_.number) return has_short_wait_ ? Millis{0} : most;
   const auto safe = time_of(row.sent).value_or(port_.wall()) + most;
   return std::clamp(std::chrono::duration_cast<Millis>(safe - port_.wall()), Millis{0}, most);
 }
@@ -187,10 +189,15 @@ Result<void> Lane::load() {
   feed_.begin(*view);
   role_ = placement::region_role(*view);
   restored_ = restored_at(*view, role_);
+  has_short_wait_ = false;
   if (role_.take_over && role_.take_over->at) {
-    const Millis most = call_lasts_at_most();
+    const Millis lasts = call_lasts_at_most() - call_begins_within;
+    const Millis most = call_begins_within + std::max(lasts, calls_of_peer(*view, tenure_.adapter));
     const auto left = std::chrono::ceil<Millis>(*role_.take_over->at + most - port_.wall());
-    quiet_at_ = port_.monotonic() + std::clamp(left, Millis{0}, most);
+    // The short wait leaves no room for an error of this node's clock, so it counts from now.
+    const auto wait = short_wait_for_peer(*view, definition_, lasts);
+    has_short_wait_ = wait && *wait < most && left > Millis{0};
+    quiet_at_ = port_.monotonic() + (has_short_wait_ ? *wait : std::clamp(left, Millis{0}, most));
   }
   path_ = path_of(*view, definition_, lane_path(number_), port_.wall());
   scan_open(*view, hub::effects, tenure_.adapter,
@@ -353,6 +360,7 @@ Result<Step> Lane::step() {
     TRY(load());
   else
     TRY(follow());
+  std::vector<Action> announcement;
   {
     // The host stops a paused adapter only at its next tick. Check after follow(), so that no
     // change written after the pause is sent.
@@ -361,7 +369,10 @@ Result<Step> Lane::step() {
       pause_ = idle_pause;
       return Step::idle;
     }
+    announcement =
+        announce_calls(*view, tenure_.adapter, call_lasts_at_most() - call_begins_within);
   }
+  if (!announcement.empty()) return note_calls(std::move(announcement));
   TRY_ASSIGN(ActionGroups released, release_asked());
   if (!released.empty()) return commit_groups(port_, tenure_, std::move(released));
   const MonotonicTime now = port_.monotonic();
@@ -394,6 +405,16 @@ Result<Step> Lane::note_calls(std::vector<Action> actions) {
   return commit_actions(port_, tenure_, std::move(actions), std::move(checks));
 }
 
+// The answer to the commit may have taken so long that somebody else has taken over.
+Result<MonotonicTime> Lane::calls_begin_until(MonotonicTime begun) {
+  Millis within = call_begins_within;
+  if (role_.is_paired()) {
+    TRY_ASSIGN(const auto view, port_.view());
+    within = std::min(within, call_window_left(*view, port_.wall()).value_or(within));
+  }
+  return std::min(port_.monotonic() + batch_time, begun + within);
+}
+
 Result<Step> Lane::work(const std::vector<Place>& places) {
   // First what is going to be called is written down, with one commit: its time is short.
   std::vector<Action> before;
@@ -421,8 +442,7 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
     if (step == Step::ended) return step;
   }
   ActionGroups after;  // of each effect
-  // The answer to the commit may have taken so long that somebody else has taken over.
-  const MonotonicTime until = std::min(port_.monotonic() + batch_time, begun + call_begins_within);
+  TRY_ASSIGN(const MonotonicTime until, calls_begin_until(begun));
   bool paced = false;
   std::size_t called = 0;
   const std::uint64_t finished = counts_.acknowledged;
@@ -439,12 +459,7 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
       continue;
     }
     ++called;
-    std::vector<Action> own;
-    if (looks)
-      look_first(*waiting, own);
-    else
-      call(*waiting, own);
-    if (!own.empty()) after.push_back(std::move(own));
+    TRY(call_or_look(*waiting, after));
   }
   if (called == chosen.size())
     batch_ = std::max(batch_, std::min(2 * called, batch_max));
@@ -453,11 +468,14 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
   if (counts_.acknowledged > finished && note_progress(path_, port_.wall()))
     after.push_back({put_path(path_)});
   pause_ = paced ? rate_.wait() : Millis{0};
-  if (after.empty()) return paced ? Step::idle : Step::worked;
+  const bool awaits_renewal = until <= begun;
+  if (awaits_renewal) pause_ = renewal_pause;
+  const Step next = paced || awaits_renewal ? Step::idle : Step::worked;
+  if (after.empty()) return next;
   TRY_ASSIGN(const Step step, commit_groups(port_, tenure_, std::move(after)));
   if (step == Step::ended) return step;
   TRY(follow());
-  return paced ? Step::idle : Step::worked;
+  return next;
 }
 
 }  // namespace mainstay::integration

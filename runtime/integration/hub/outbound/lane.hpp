@@ -83,9 +83,10 @@ class Lane {
   struct Waiting {
     EffectRow row;
     MonotonicTime due{};
-    std::uint32_t failures = 0;  // in a row
-    bool look = false;           // before it is repeated
-    bool timed_out = false;      // The last call may still be at work.
+    std::uint32_t failures = 0;            // in a row
+    bool look = false;                     // before it is repeated
+    bool timed_out = false;                // The last call may still be at work.
+    std::optional<EffectRow> result = {};  // What the application is to learn with the next commit.
   };
   // A heartbeat on its way: behind the effects of earlier changes.
   struct Heartbeat {
@@ -111,6 +112,10 @@ class Lane {
   Result<Step> pass_heartbeat();
   Result<ActionGroups> release_asked();
   Result<Step> tell_breaker(bool open);
+  Result<MonotonicTime> calls_begin_until(MonotonicTime begun);
+  Result<void> call_or_look(Waiting& waiting, ActionGroups& after);
+  bool holds_back(Waiting& waiting, const Effect& effect, std::vector<record::Action>& after);
+  void note_result(Waiting& waiting) const;
   Result<Step> work(const std::vector<Place>& places);
   void look_first(Waiting& waiting, std::vector<record::Action>& after);
   void call(Waiting& waiting, std::vector<record::Action>& after);
@@ -142,7 +147,8 @@ class Lane {
   placement::RegionRole role_;  // as it was when the effects were loaded
   // After a take-over, calls of the other region can take effect until then.
   MonotonicTime quiet_at_{};
-  std::map<Place, Waiting> effects_;                      // not finished, ours
+  bool has_short_wait_ = false;       // That time also covers the calls that the rows show.
+  std::map<Place, Waiting> effects_;  // not finished, ours
   std::map<std::string, std::set<Place>> subjects_;       // the same, by subject
   std::map<std::string, Place> places_;                   // the same, by record key
   std::map<std::string, std::set<std::string>> blocked_;  // subjects with letters that hold up

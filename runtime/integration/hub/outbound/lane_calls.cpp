@@ -8,6 +8,7 @@
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 
@@ -35,6 +36,14 @@ Value kept_receipt(Value receipt) {
                         {"bytes", Value::number(text.size())}});
 }
 
+// Operations are kept for ever, so only a result has the whole of a long HTTP response.
+void drop_long_response(Value& receipt) {
+  if (!receipt.is(json::Type::object)) return;
+  receipt.erase("text");
+  const Value* body = receipt.find("body");
+  if (body != nullptr && json::to_text(*body).size() > detail_bytes_max) receipt.erase("body");
+}
+
 void note_operation(const record::StateReader& view, const EffectRow& row, const char* kind,
                     const char* detail, std::vector<Action>& after) {
   for (Action& action : notice_changes(view, row.adapter, {{kind, row.key, detail}}))
@@ -49,6 +58,52 @@ bool may_hide_other_content(const record::StateReader& view, const EffectRow& ro
 }
 
 }  // namespace
+
+Result<void> Lane::call_or_look(Waiting& waiting, ActionGroups& after) {
+  std::vector<Action> own;
+  const bool looks = waiting.look && !adapter_.traits().idempotent;
+  if (looks)
+    look_first(waiting, own);
+  else
+    call(waiting, own);
+  if (const auto result = std::exchange(waiting.result, std::nullopt)) {
+    TRY_ASSIGN(const auto view, port_.view());
+    const bool is_looked_up = looks && result->state == EffectState::acknowledged;
+    for (Action& action : result_changes(*view, *result, time_text(port_.wall()), is_looked_up))
+      own.push_back(std::move(action));
+  }
+  if (!own.empty()) after.push_back(std::move(own));
+  return {};
+}
+
+// An operation that gives way to the next revision has no result of its own.
+void Lane::note_result(Waiting& waiting) const {
+  EffectRow& row = waiting.row;
+  row.results = results_collection(definition_, row.source_collection, row.mapping);
+  if (!row.results.empty() && row.content != other_content) waiting.result = row;
+}
+
+// A repeated interchange would get a new control number, so the partner could not recognize it.
+bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action>& after) {
+  if ((restored_ == 0 && !role_.take_over) ||
+      !renumbers_collected_files(definition_, effect.type) ||
+      released_.contains(letter_key(tenure_.adapter, "out", effect.key)))
+    return false;
+  if (const auto view = port_.view(); view && !may_repeat_lost_operation(**view, waiting.row))
+    return false;
+  const auto found = adapter_.lookup(effect);
+  if (found && *found) return false;
+  if (found)
+    park(waiting, LetterClass::conflict,
+         "the partner may have collected this document before the restore or take-over, and there "
+         "is no "
+         "'done_directory' to show it. If the partner has it, discard the dead letter. Otherwise, "
+         "replay it",
+         after);
+  else
+    settle(waiting, EffectResult::failed(Verdict::transient, found.error().message), after);
+  return true;
+}
 
 void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
   ++counts_.lookups;
@@ -111,19 +166,22 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
 }
 
 void Lane::call(Waiting& waiting, std::vector<Action>& after) {
-  ++counts_.calls;
   const Effect effect{waiting.row.key, waiting.row.type, waiting.row.subject, waiting.row.document,
                       waiting.row.attempt};
+  if (holds_back(waiting, effect, after)) return;
+  ++counts_.calls;
   const MonotonicTime deadline = port_.monotonic() + definition_.effects.call_timeout * 9 / 10;
   const EffectResult result = adapter_.apply(effect);
   waiting.timed_out = result.verdict == Verdict::unknown && port_.monotonic() >= deadline;
   const ExchangeFiles* files = waiting.look ? exchange_files_of(adapter_) : nullptr;
-  if (files != nullptr && files->may_repeat(result.receipt) &&
-      (effect.attempt > 1 || is_repetition(waiting))) {
+  if (files != nullptr && files->may_repeat(result.receipt)) {
+    const bool is_repeated = effect.attempt > 1 || is_repetition(waiting);
     const Notice notice{"maybe_repeated", text_of(result.receipt, "file"),
-                        "the file was written again after a failure. If the external system had "
+                        "the file was written after a failure, a restore or a take-over. If the "
+                        "external system had "
                         "collected it before, it now has the document twice. Set 'done_directory'"};
-    if (const auto view = port_.view())
+    if (const auto view = port_.view();
+        view && (is_repeated || is_verifying_loss(**view, tenure_.adapter)))
       for (Action& action : notice_changes(**view, tenure_.adapter, {notice}))
         after.push_back(std::move(action));
   }
@@ -141,6 +199,8 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
   waiting.row.finished = time_text(port_.wall());
   waiting.row.receipt = kept_receipt(std::move(receipt));
   waiting.row.detail.clear();
+  note_result(waiting);
+  if (definition_.kind == "http") drop_long_response(waiting.row.receipt);
   after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
   const std::string letter = letter_key(tenure_.adapter, "out", waiting.row.key);
   if (!released_.contains(letter)) return;
@@ -172,6 +232,7 @@ void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
   ++counts_.parked;
   waiting.row.state = EffectState::parked;
   waiting.row.detail = reason;
+  note_result(waiting);
   LetterRow letter;
   letter.adapter = tenure_.adapter;
   letter.direction = "out";

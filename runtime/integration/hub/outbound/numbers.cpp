@@ -1,5 +1,6 @@
 #include "runtime/integration/hub/outbound/numbers.hpp"
 
+#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -14,6 +15,17 @@ constexpr std::size_t tries_max = 100;  // against other workers that count the 
 // Left out after a restore or a take-over: those of the lost time were used, and nobody knows how
 // many.
 constexpr std::uint64_t lost_numbers_max = 100'000;
+// Two restores of one backup know nothing of each other, so only the time keeps their numbers
+// apart.
+constexpr Millis time_per_number{250};
+// The beginning of a series that may have begun in the lost time.
+constexpr std::chrono::sys_days numbers_epoch{std::chrono::year{2025} / 1 / 1};
+
+std::uint64_t number_after_loss(std::uint64_t last, WallTime since, WallTime now) {
+  const std::uint64_t by_time =
+      lost_numbers_max + static_cast<std::uint64_t>((now - std::min(since, now)) / time_per_number);
+  return last + lost_numbers_max <= by_time ? by_time : last + by_time;
+}
 
 // What the records say of a series; `version` 0: nothing yet.
 struct Series {
@@ -23,18 +35,23 @@ struct Series {
   record::Version version = 0;
 };
 
-Series series_of(const record::StateReader& view, std::string key, std::string now) {
-  Series series{std::move(key), 0, std::move(now)};
+Series series_of(const record::StateReader& view, const std::string& adapter, std::string key,
+                 WallTime now) {
+  Series series{std::move(key), 0, time_text(now)};
   const auto record = view.find_record(hub::numbers, series.key);
   const auto value = find_value(view, hub::numbers, series.key);
-  if (!record || !value) return series;
+  if (!record || !value) {
+    if (is_verifying_loss(view, adapter)) series.last = number_after_loss(0, numbers_epoch, now);
+    return series;
+  }
   series.version = record->version;
   series.since = text_of(*value, "since");
   if (const Value* last = value->find("last")) series.last = std::stoull(last->text());
   const placement::RegionRole role = placement::region_role(view);
   if (record->revision < restored_at(view, role) ||
       (role.take_over && precedes(order_of(role, *record), *role.take_over)))
-    series.last += lost_numbers_max;
+    series.last =
+        number_after_loss(series.last, time_of(series.since).value_or(numbers_epoch), now);
   return series;
 }
 
@@ -78,7 +95,7 @@ Result<void> HubNumbers::begin(const std::string& series) {
   record::Command command;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    const Series known = series_of(*view, key_part(series), time_text(port_.wall()));
+    const Series known = series_of(*view, tenure_.adapter, key_part(series), port_.wall());
     if (known.version != 0 || !view->find_collection(hub::numbers)) return {};
     add(known, command);
   }
@@ -102,7 +119,7 @@ Result<std::optional<std::uint64_t>> HubNumbers::number_of(const std::string& se
       TRY_ASSIGN(const auto view, port_.view());
       if (const auto known = find_value(*view, hub::numbers, key))
         return std::optional<std::uint64_t>{std::stoull(known->find("number")->text())};
-      Series counted = series_of(*view, key_part(series), time_text(port_.wall()));
+      Series counted = series_of(*view, tenure_.adapter, key_part(series), port_.wall());
       // Without the collection the cluster is still led by a release that does not count.
       if (!view->find_collection(hub::numbers) || is_older(*view, tenure_.adapter, name, counted))
         return std::optional<std::uint64_t>{};

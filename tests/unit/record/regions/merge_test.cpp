@@ -1,4 +1,6 @@
+#include "runtime/record/author.hpp"
 #include "runtime/record/balances.hpp"
+#include "runtime/record/rows.hpp"
 #include "tests/unit/record/two_regions.hpp"
 
 namespace mainstay::record {
@@ -322,6 +324,65 @@ TEST_F(MergeTest, AnUnsentDeletionOutlastsTheHoldButNotThePairing) {
   wait(50 * hour);
   north.must(remove_region());
   EXPECT_FALSE(north.state.find_record("orders", "A"));
+}
+
+struct LateWorkTest : TwoRegions {
+  LateWorkTest() {
+    finalize();
+    north.must(declaration("", "hub-mail-counters"));
+    north.must(declaration("", "hub-purged"));
+    north.must(writing("counters", "A", "0"));
+    exchange();
+  }
+  // Sets the state to 1, and posts an entry that is named after the call.
+  static Command turn(const std::string& call) {
+    Command command = writing("counters", "A", "1");
+    append(command, moving("moves", call, 4, "STORE", "OUT"));
+    append(command, writing("hub-mail-counters", call, "{}"));
+    command.author = encode_author({AuthorKind::actor, "counters"});
+    return command;
+  }
+  std::vector<std::string> undecided_after(Command lost, Command later) {
+    north.must(std::move(lost));
+    lose_north();
+    south.must(std::move(later));
+    exchange();
+    std::vector<std::string> all;
+    for (const Conflict& one : north.conflicts())
+      if (one.needs_decision())
+        all.push_back(std::string{to_string(one.reason)} + " " + one.collection + "/" + one.key);
+    return all;
+  }
+};
+
+TEST_F(LateWorkTest, ALateTurnsPostingAndItsEqualStateAreNamed) {
+  EXPECT_THAT(undecided_after(turn("a"), turn("b")),
+              testing::UnorderedElementsAre("late_turn moves/a", "concurrent_write counters/A"));
+}
+
+TEST_F(LateWorkTest, TheSameTurnInBothRegionsIsOneTurn) {
+  EXPECT_THAT(undecided_after(turn("a"), turn("a")), testing::IsEmpty());
+}
+
+TEST_F(LateWorkTest, ClusterVersionFourMergesAsItsReleaseDid) {
+  north.options.version = south.options.version = 4;
+  EXPECT_THAT(undecided_after(turn("a"), turn("b")), testing::IsEmpty());
+}
+
+TEST_F(LateWorkTest, TwoIncrementsOfClientsWithOneResultAreAConflict) {
+  Command increment = writing("counters", "A", "1");
+  increment.author = encode_author({AuthorKind::token, "shop"});
+  EXPECT_THAT(undecided_after(increment, increment),
+              testing::ElementsAre("concurrent_write counters/A"));
+}
+
+TEST_F(LateWorkTest, APurgeThatLosesNeedsADecision) {
+  north.must(writing("orders", "P", "1"));
+  exchange();
+  Command purge = deleting("orders", "P");
+  append(purge, writing("hub-purged", "orders/P", "{}"));
+  EXPECT_THAT(undecided_after(purge, writing("orders", "P", "2")),
+              testing::ElementsAre("concurrent_write orders/P"));
 }
 
 }  // namespace

@@ -41,6 +41,7 @@ export const effects: Record<string, string> = {
   adapters_move: '适配器和服务将迁移到地域 {to}。',
   adapters_verify: '适配器发送之前，会先核验外部系统已经收到了什么。',
   renew_lease: '租约将续期，本地域可以重新写入它持有写入权的集合。',
+  set_times: '两个地域都将使用新的租约和静默时长，适配器和服务将重启。',
   pause_link: '两个方向的复制都将暂停 {seconds}，之后自动恢复。',
   resume_link: '复制将立即恢复。',
   peer_unchecked: '{peer} 没有报告它能运行哪些适配器和服务（需要 0.7.0 版本）。请在对端检查。',

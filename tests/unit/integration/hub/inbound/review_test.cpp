@@ -221,5 +221,30 @@ TEST_F(ReviewTest, AChangeDuringTheLookBackIsLeftToThePoll) {
   EXPECT_EQ(state_of("B") + noticed(), "newest");
 }
 
+// The table is an archive of files.
+struct ArchiveReviewTest : ReviewTest, ExchangesFiles, ExchangeFiles {
+  ExchangeFiles* exchange_files() override { return this; }
+  Result<LeftFiles> unread() override { return LeftFiles{}; }
+  Result<LeftFiles> uncollected() override { return LeftFiles{}; }
+  Result<std::vector<std::string>> archived(std::optional<Millis>) override {
+    return std::vector<std::string>(table.size());
+  }
+  Result<std::vector<RawMessage>> quarantined() override { return std::vector<RawMessage>{}; }
+  const std::vector<std::string>& files_of_page() const override { return no_names; }
+
+  std::vector<std::string> no_names;
+};
+
+TEST_F(ArchiveReviewTest, ARecoverySkipsFilesFromBeforeTheFirstStartAndNamesTheOthers) {
+  definition.kind = "file";
+  set("old", "confirmed", "1");
+  work();
+  set("lost", "confirmed", "1");
+  restore();
+  work();
+  EXPECT_EQ(state_of("old") + "|" + state_of("lost"), "|confirmed");
+  EXPECT_EQ(noticed(), "recovered_file lost;");
+}
+
 }  // namespace
 }  // namespace mainstay::integration

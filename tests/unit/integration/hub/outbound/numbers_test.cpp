@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/record/restored.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
@@ -86,6 +87,24 @@ TEST_F(NumbersTest, WhatAnEarlierReleaseMayHaveSentKeepsItsNumber) {
   row.key = "new", row.attempt = 3, row.created = time_text(cluster.wall());
   cluster.put(hub::effects, effect_key("erp", "new"), json::to_text(to_value(row)));
   EXPECT_EQ(numbers.number_of("s", "new").value(), 2u);
+}
+
+TEST_F(NumbersTest, RestoresToAnyEarlierStateUseNoNumberTwice) {
+  cluster.advance(std::chrono::hours{24 * 800});
+  std::vector<record::MemoryState> backups{cluster.state};  // The first is older than the series.
+  std::set<std::uint64_t> used;
+  for (const std::size_t backup : {1U, 1U, 2U, 2U, 4U, 1U, 0U, 0U, 8U, 8U, 0U}) {
+    for (int i = 0; i < 20; ++i) {
+      ASSERT_TRUE(used.insert(number(std::to_string(used.size()))).second) << backups.size();
+      if (i == 9) backups.push_back(cluster.state);
+    }
+    cluster.advance(Millis{60'000});
+    cluster.state = backups.at(backup);
+    record::Counters counters = cluster.state.counters();
+    counters.revision = record::last_restore(counters.revision) + record::restored_revisions;
+    cluster.state.set_counters(counters);
+    cluster.run(record::single(begin_doubt(cluster.state, {"erp"}).front()));
+  }
 }
 
 }  // namespace

@@ -1,0 +1,109 @@
+#include "runtime/integration/hub/outbound/results.hpp"
+
+#include <utility>
+
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/record/dry_run.hpp"
+#include "runtime/record/regions/pairing.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+using json::Value;
+using record::Action;
+
+std::string result_letter_key(const LetterRow& letter) {
+  return letter_key(letter.adapter, "export", letter.id + "@result");
+}
+
+Value result_value(const EffectRow& effect, bool is_looked_up) {
+  const std::string state{effect.state == EffectState::refused ? "discarded"
+                                                               : to_string(effect.state)};
+  Value result = Value::object({{"adapter", Value::string(effect.adapter)},
+                                {"operation", Value::string(effect.key)},
+                                {"type", Value::string(effect.type)},
+                                {"source_collection", Value::string(effect.source_collection)},
+                                {"source_key", Value::string(effect.source_key)},
+                                {"state", Value::string(state)}});
+  if (effect.state == EffectState::acknowledged)
+    result.set("receipt", effect.receipt);
+  else
+    result.set("reason", Value::string(effect.detail));
+  if (is_looked_up) result.set("looked_up", Value::boolean(true));
+  return result;
+}
+
+// Returns "" if the write would succeed. A dry run does not look at homes.
+std::string obstacle_to_result(const record::StateReader& view, const Action& put) {
+  if (put.collection.empty()) return "the export has no setting 'results'";
+  const record::Outcome outcome = record::dry_run(view, record::single(put));
+  if (outcome.refused) return std::string{to_string(*outcome.refused)} + ": " + outcome.detail;
+  const record::Homes homes = record::read_homes(view);
+  if (record::home_of(homes, put.collection).holder ==
+      record::home_of(homes, record::default_home).holder)
+    return "";
+  return "the collection has its home in the other region";
+}
+
+// The letter's body is the result.
+std::vector<Action> store_result(const record::StateReader& view, const std::string& collection,
+                                 LetterRow letter) {
+  const std::string key = result_letter_key(letter);
+  const Action put{record::ActionKind::put, collection, effect_key(letter.adapter, letter.id),
+                   Bytes{letter.body}};
+  if (const std::string obstacle = obstacle_to_result(view, put); !obstacle.empty()) {
+    letter.state = LetterState::parked;
+    letter.reason =
+        "cannot store the result of this operation in '" + collection +
+        "'. Correct that collection and replay the dead letter, which sends nothing: " + obstacle;
+    return {put_action(hub::letters, key, to_value(letter))};
+  }
+  const auto earlier = find_letter(view, key);
+  if (!earlier || !is_open(earlier->state)) return {put};
+  return {put, patch_action(hub::letters, key, letter_patch(LetterState::resolved, letter.last))};
+}
+
+}  // namespace
+
+// The only export of a collection may have got another mapping since.
+std::string results_collection(const AdapterDefinition& definition, const std::string& source,
+                               std::string_view mapping) {
+  std::vector<std::string> others;
+  for (const ExportDefinition& exported : definition.exports) {
+    if (exported.collection != source) continue;
+    if (exported.mapping->name() == mapping.substr(0, mapping.rfind('@'))) return exported.results;
+    others.push_back(exported.results);
+  }
+  return others.size() == 1 ? others.front() : "";
+}
+
+std::vector<Action> result_changes(const record::StateReader& view, const EffectRow& effect,
+                                   const std::string& now, bool is_looked_up) {
+  if (effect.results.empty()) return {};
+  const Value result = result_value(effect, is_looked_up);
+  const Action put = put_action(effect.results, effect_key(effect.adapter, effect.key), result);
+  // A repair sends an acknowledged operation again, which is no news to whoever asked for it.
+  if (const auto known = find_value(view, put.collection, put.key);
+      known &&
+      (*known == result || text_of(*known, "state") == to_string(EffectState::acknowledged)))
+    return {};
+  LetterRow letter = letter_about_key(effect, "", {});
+  letter.kind = to_string(LetterClass::refused);
+  letter.first = letter.last = now;
+  letter.body = put.value.view();
+  letter.content_type = "application/json";
+  return store_result(view, effect.results, std::move(letter));
+}
+
+std::vector<Action> replay_result(const record::StateReader& view,
+                                  const AdapterDefinition& definition, const std::string& key,
+                                  LetterRow letter, WallTime now) {
+  if (key != result_letter_key(letter)) return {};
+  const std::string collection = results_collection(definition, letter.type, letter.mapping);
+  letter.last = time_text(now);
+  return store_result(view, collection, std::move(letter));
+}
+
+}  // namespace mainstay::integration

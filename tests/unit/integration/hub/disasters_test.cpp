@@ -1,0 +1,172 @@
+// What the hub holds back, waits for and names after a take-over or a restore.
+#include <gmock/gmock.h>
+
+#include "runtime/integration/hub/commands.hpp"
+#include "runtime/integration/hub/letters/letter_changes.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
+#include "tests/unit/integration/hub/pair_lab.hpp"
+#include "tests/unit/integration/hub/reread_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+struct TakeOverTest : PairTest {
+  void read_in(LabHub& region) {
+    Source source{definition, start(region), adapter, region, random};
+    for (int i = 0; i < 3; ++i, pass(Millis{500})) drain(source);
+  }
+  // North has sent A and collected it. Returns what south sends of A and of the new order B.
+  std::vector<std::string> interchanges_after_loss(const char* settings) {
+    definition.kind = "edi";
+    definition.settings = json::parse(settings).value();
+    pair();
+    order(south, "A", "new");
+    exchange();
+    work(north);
+    counterpart.effects.clear();
+    lose_north();
+    order(south, "B", "new");
+    work(south, 15);
+    return counterpart.effects;
+  }
+  // The seconds from a take-over until south sends. `automatic` is that record, or null.
+  int wait_after_take_over(const char* automatic, Millis north_timeout, Millis south_timeout) {
+    north.version = south.version = record::region_times_version;
+    pair();
+    must(north, record::set_times({record::arbiter_lease_ms, record::arbiter_silence_ms}));
+    must(north, record::region_heartbeat("arbiter"));
+    definition.effects.call_timeout = north_timeout;
+    work(north);
+    exchange();
+    lost = &north;
+    pass(Millis{record::arbiter_silence_ms});
+    std::vector<record::Action> with;
+    if (automatic != nullptr)
+      with.push_back(put_action(record::system_collection::regions, record::automatic_key,
+                                json::parse(automatic).value()));
+    must(south, record::take_over(with));
+    definition.effects.call_timeout = south_timeout;
+    order(south, "A", "new");
+    export_in(south);
+    Lane lane{definition, start(south), 0, adapter, south, random};
+    int seconds = 0;
+    for (drain(lane); counterpart.effects.empty() && seconds < 60; drain(lane), ++seconds)
+      pass(Millis{1'000});
+    return seconds;
+  }
+
+  static constexpr const char* new_peer = R"({"silence_ms":14000,"peer_version":5})";
+  static constexpr Millis usual{10'000};
+};
+
+TEST_F(TakeOverTest, TheWaitIsShortAfterAnAutomaticTakeOver) {
+  EXPECT_EQ(wait_after_take_over(new_peer, usual, usual), 3);
+}
+
+TEST_F(TakeOverTest, AManualTakeOverKeepsTheWait) {
+  EXPECT_EQ(wait_after_take_over(nullptr, usual, usual), 14);
+}
+
+TEST_F(TakeOverTest, AnOlderPeerKeepsTheWait) {
+  EXPECT_EQ(wait_after_take_over(R"({"silence_ms":14000,"peer_version":4})", usual, usual), 14);
+}
+
+TEST_F(TakeOverTest, ALongerTimeoutKeepsTheWait) {
+  EXPECT_EQ(wait_after_take_over(new_peer, 2 * usual, 2 * usual), 24);
+}
+
+TEST_F(TakeOverTest, ALongerTimeoutInThePeerIsAwaitedToo) {
+  EXPECT_EQ(wait_after_take_over(new_peer, 3 * usual, usual), 34);
+}
+
+TEST_F(TakeOverTest, AnInterchangeThatMayHaveBeenCollectedWaitsForAPerson) {
+  EXPECT_THAT(interchanges_after_loss("{}"), testing::ElementsAre("ship/B/1"));
+  must(south,
+       replay_letter(south.state, {"erp", letter_key("erp", "out", "ship/A/1").substr(4)}).value());
+  work(south, 15);
+  EXPECT_THAT(counterpart.effects, testing::ElementsAre("ship/B/1", "ship/A/1"));
+}
+
+TEST_F(TakeOverTest, AnInterchangeThatIsNotInTheDoneDirectoryIsSent) {
+  EXPECT_EQ(interchanges_after_loss(R"({"out":[{"type":"ship","done_directory":"done"}]})").size(),
+            2U);
+}
+
+TEST_F(TakeOverTest, MessagesThatCannotBeReadAgainAreMissingOnlyUntilThePeerReturns) {
+  definition.exports.clear();
+  counterpart.without_past = {"order"};
+  pair();
+  lose_north();
+  read_in(south);
+  EXPECT_EQ(notices_of(south.state, "erp").at(0).kind, "unsent_period");
+  return_north();
+  for (int i = 0; i < 2; ++i) write(south, tend_doubt(south.state, definition, south.wall()));
+  EXPECT_FALSE(doubt_of(south.state, "erp"));
+  EXPECT_THAT(notices_of(south.state, "erp"), testing::IsEmpty());
+}
+
+TEST_F(TakeOverTest, AnOrderThatEachRegionCountedInAnotherSessionIsNamedOnce) {
+  definition.kind = "mqtt";
+  definition.settings = json::parse(R"({"counters":[{"type":"order"}]})").value();
+  const auto count = [this](LabHub& region, const std::string& machine, const std::string& session,
+                            const std::string& job) {
+    InboxRow row;
+    row.adapter = "erp", row.type = "order", row.subject = machine, row.trace = job;
+    row.id = machine + "#" + session;
+    row.records = {{"reports", row.id + job}};
+    write(region, {put_action(hub::inbox, inbox_key("erp", row.id, time_text(region.wall())),
+                              to_value(row))});
+    pass(Millis{100});
+  };
+  pair();
+  count(north, "replicated", "0@1", "M");
+  exchange();
+  for (const char* machine : {"press", "steady", "next"}) count(north, machine, "1@5", "M");
+  lose_north();
+  read_in(south);
+  count(south, "press", "1@9", "M");
+  count(south, "replicated", "1@9", "M");
+  count(south, "steady", "1@5", "M");
+  count(south, "steady", "2@9", "M");
+  count(south, "next", "1@9", "N");
+  return_north();
+  read_in(south);
+  const std::string key = letter_key("erp", "in", "reports/press#1@5M/overlap");
+  EXPECT_THAT(south.text(hub::letters, key, "/reason"), testing::HasSubstr("'reports/press#1@9M'"));
+  must(south, discard_letter(south.state, {"erp", key.substr(4)}, "kim", "now").value());
+  read_in(south);
+  EXPECT_EQ(south.count(hub::letters), 1U);
+  EXPECT_EQ(south.text(hub::letters, key, "/state"), "discarded");
+}
+
+struct LostPeriodTest : RereadTest {
+  void expect_named_period() {
+    definition.exports.clear();
+    run();
+    const std::string since = time_text(cluster.wall());
+    cluster.advance(Millis{5'000});
+    restore();
+    run();
+    for (int i = 0; i < 3; ++i) {
+      write(tend_doubt(cluster.state, definition, cluster.wall()));
+      write(old_commands(cluster.state, "erp", cluster.wall()));
+    }
+    EXPECT_THAT(doubt_of(cluster.state, "erp").value().detail, testing::HasSubstr(since));
+    const Notice notice = notices_of(cluster.state, "erp").at(0);
+    EXPECT_EQ(notice.kind + " " + notice.document, "lost_period order");
+  }
+};
+
+TEST_F(LostPeriodTest, AFailedResyncKeepsTheVerificationOpen) {
+  counterpart.without_past = {"order"};
+  expect_named_period();
+}
+
+TEST_F(LostPeriodTest, AnOutboxWhoseRowsAreDeletedKeepsItOpenToo) {
+  definition.kind = "postgres";
+  definition.settings = json::parse(R"({"consumed":"delete"})").value();
+  expect_named_period();
+}
+
+}  // namespace
+}  // namespace mainstay::integration
