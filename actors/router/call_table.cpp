@@ -57,7 +57,8 @@ void CallTable::add(RouteCall request, MonotonicTime now) {
     return request.done({Errc::busy, "too many calls of actors are waiting. Retry later"});
   bytes_ += weight_of(request.call);
   request.call.id = ++next_id_;
-  advance(calls_.emplace(next_id_, Waiting{std::move(request)}).first, now);
+  const bool may_relay = !std::exchange(request.call.is_relayed, false);
+  advance(calls_.emplace(next_id_, Waiting{std::move(request), may_relay}).first, now);
 }
 
 void CallTable::tick(MonotonicTime now) {
@@ -83,7 +84,7 @@ void CallTable::advance(Calls::iterator call, MonotonicTime now) {
     windows_[{frame.kind, shard}].held.insert(frame.id);
     return;
   }
-  if (!owner.node || !send_(owner.node, frame)) {
+  if (!owner.node || !transmit(waiting, owner.node)) {
     if (!waiting.request.is_patient && waiting.unanswered == 0) finish(call, no_runner());
     return;
   }
@@ -93,6 +94,17 @@ void CallTable::advance(Calls::iterator call, MonotonicTime now) {
   if (!is_remote) return;
   bytes_sent_[owner.node] += weight_of(frame);
   ++windows_[{frame.kind, shard}].sent;
+}
+
+// A shard does not move while the leader reaches its node, even if this node does not. The call
+// then goes through a third node. A cut link can look healthy for a while, so copies alternate.
+bool CallTable::transmit(Waiting& waiting, NodeId owner) {
+  wire::ActorCall& frame = waiting.request.call;
+  const bool may_relay = waiting.may_relay && owner != self_;
+  frame.is_relayed = may_relay && waiting.unanswered != 0 && !frame.is_relayed;
+  if (send_(owner, frame)) return true;
+  frame.is_relayed = may_relay && !frame.is_relayed;
+  return may_relay && send_(owner, frame);
 }
 
 void CallTable::recall(Waiting& waiting) {

@@ -22,7 +22,8 @@ using Glance = std::function<Result<record::Lookup>(const std::string&, const st
 
 class CallTable {
  public:
-  // Returns false if the node cannot be reached. It must not call the table.
+  // Returns false if the node cannot be reached. A relayed call must go through a third node.
+  // It must not call the table.
   using Send = std::function<bool(NodeId, const wire::ActorCall&)>;
 
   // `first_id` must differ between tables, so that a late reply cannot match another call.
@@ -42,6 +43,7 @@ class CallTable {
   };
   struct Waiting {
     RouteCall request;
+    bool may_relay = true;              // It is false if this node is the relay.
     std::optional<Owner> sent_to = {};  // Empty while it is not on its way.
     MonotonicTime sent_at = {};
     std::uint32_t unanswered = 0;  // Each of these copies may still take effect.
@@ -54,6 +56,7 @@ class CallTable {
 
   const std::vector<Owner>& owners_of(const std::string& kind, MonotonicTime now);
   void advance(Calls::iterator call, MonotonicTime now);
+  bool transmit(Waiting& waiting, NodeId owner);
   void recall(Waiting& waiting);
   void finish(Calls::iterator call, wire::ActorReply reply);
 

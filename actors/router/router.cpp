@@ -1,6 +1,7 @@
 #include "actors/router/router.hpp"
 
 #include <utility>
+#include <vector>
 
 #include <caf/actor_registry.hpp>
 #include <caf/send.hpp>
@@ -22,7 +23,8 @@ Router::Router(caf::actor_config& config, NodeId node, std::uint64_t random, Gla
     : kit::NetworkActor{config},
       node_{node},
       send_frame_{std::move(send_frame)},
-      calls_{node, random / 2, std::move(glance), std::bind_front(&Router::forward, this)} {}
+      calls_{node, random / 2, std::move(glance), std::bind_front(&Router::forward, this)},
+      random_{random} {}
 
 caf::behavior Router::make_behavior() {
   kit::route_errors(*this, "router");
@@ -72,6 +74,7 @@ void Router::on_frame(wire::Frame& frame) {
     return calls_.on_reply(std::move(*reply), kit::now_of(*this));
   const auto* call = std::get_if<wire::ActorCall>(&frame.body);
   if (call == nullptr || deliver(frame.from, *call)) return;
+  if (call->is_relayed) return relay(frame.from, *call);
   send_frame_({frame.from,
                {},
                first_group,
@@ -95,9 +98,26 @@ void Router::keep_ticking() {
 
 bool Router::forward(NodeId node, const wire::ActorCall& call) {
   if (node == node_) return deliver(node_, call);
+  if (call.is_relayed) {
+    std::vector<NodeId> others{peers_.begin(), peers_.end()};
+    std::erase(others, node);
+    if (others.empty()) return false;
+    node = others[random_.between(0, others.size() - 1)];
+  }
   if (!peers_.contains(node)) return false;
   send_frame_({node, {}, first_group, call});
   return true;
+}
+
+void Router::relay(NodeId origin, const wire::ActorCall& call) {
+  RouteCall request{call, kit::now_of(*this) + Millis{call.within_ms}, false,
+                    [this, origin, id = call.id](wire::ActorReply reply) {
+                      // The origin then treats this copy as unanswered, and keeps trying.
+                      if (reply.error == Errc::outcome_unknown) return;
+                      reply.id = id;
+                      send_frame_({origin, {}, first_group, std::move(reply)});
+                    }};
+  on_route_call(request);
 }
 
 bool Router::deliver(NodeId origin, const wire::ActorCall& call) {

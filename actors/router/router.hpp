@@ -11,6 +11,7 @@
 #include "actors/kit/network_actor.hpp"
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/router/call_table.hpp"
+#include "runtime/base/random.hpp"
 
 namespace mainstay::router {
 
@@ -36,6 +37,7 @@ class Router final : public kit::NetworkActor {
   void on_router_tick();
   void keep_ticking();
   bool forward(NodeId node, const wire::ActorCall& call);
+  void relay(NodeId origin, const wire::ActorCall& call);
   bool deliver(NodeId origin, const wire::ActorCall& call);
 
   const NodeId node_;
@@ -43,6 +45,7 @@ class Router final : public kit::NetworkActor {
   CallTable calls_;
   std::map<std::string, caf::actor> runners_;  // By the shard's name.
   std::set<NodeId> peers_;                     // Those that are linked and understand calls.
+  SeededRandom random_;
   bool is_ticking_ = false;
 };
 

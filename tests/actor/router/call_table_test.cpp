@@ -29,6 +29,8 @@ class CallTableTest : public testing::Test {
   std::vector<std::uint64_t> sent_to;
   std::vector<std::optional<Errc>> errors;
   std::uint64_t last_id = 0;
+  std::vector<bool> relayed;
+  bool is_linked = true;
   CallTable table{NodeId{1}, 100,
                   [this](const std::string&, const std::string& key) {
                     record::Lookup found;
@@ -38,6 +40,8 @@ class CallTableTest : public testing::Test {
                     return found;
                   },
                   [this](NodeId node, const wire::ActorCall& frame) {
+                    if (!is_linked && !frame.is_relayed) return false;
+                    relayed.push_back(frame.is_relayed);
                     sent_to.push_back(node.value);
                     last_id = frame.id;
                     return true;
@@ -75,6 +79,21 @@ TEST_F(CallTableTest, OnlyAPatientCallWaitsForItsRunner) {
   EXPECT_THAT(errors, ElementsAre(Errc::not_leader, Errc::not_leader));
 }
 
+TEST_F(CallTableTest, ASilentOrCutLinkIsBypassedThroughOneRelay) {
+  call();
+  pass(1'000);
+  pass(2'000);
+  is_linked = false;
+  call();
+  wire::ActorCall arrived{"order", "A", "pay", "op", "1"};
+  arrived.is_relayed = true;
+  table.add({arrived, now + Millis{100}, false,
+             [this](const wire::ActorReply& reply) { errors.push_back(reply.error); }},
+            now);
+  EXPECT_THAT(relayed, ElementsAre(false, true, false, true));
+  EXPECT_THAT(errors, ElementsAre(Errc::not_leader));
+}
+
 TEST_F(CallTableTest, CallsCannotFillALinkAndWaitInOrder) {
   for (int count = 0; count < 100; ++count) call();
   EXPECT_EQ(sent_to.size(), 64U);
@@ -98,7 +117,7 @@ TEST(ActorFrames, ReachOnlyPeersThatKnowThemAndArriveWhole) {
     hello.routes_actors = true;
     EXPECT_TRUE(is_understood(frame.body, hello));
   };
-  check(wire::ActorCall{"order", "机", "pay", "op", "{}", true, 1, 2, 3});
+  check(wire::ActorCall{"order", "机", "pay", "op", "{}", true, 1, 2, 3, "caller", true});
   check(wire::ActorReply{Errc::precondition_failed, "no", true, true, 4, 5});
 }
 
