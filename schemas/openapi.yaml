@@ -729,12 +729,13 @@ paths:
       summary: Call an actor, or store a message for it
       description: >-
         Runs one turn, and returns the reply after the commit. A retry with the same idempotency key returns the same result. The key
-        applies to this actor only, and /v1/operations does not cover it. If the handler refuses the call or fails three times, the error
-        is `conflict`.
+        applies to this actor only, and /v1/operations can look it up or fence it. If the handler refuses the call or fails three times, the
+        error is `conflict`. A retry of a failed call runs again if the code has changed. A grant in `calls` replaces the role.
       tags: [actors]
       x-role: writer
       parameters:
         - {name: Prefer, in: header, schema: {type: string}, description: "With `respond-async`, the node only stores the message."}
+        - $ref: "#/components/parameters/Mainstay-Note"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       requestBody:
@@ -946,7 +947,7 @@ paths:
       summary: Fence a write so that it cannot be applied later
       description: >-
         The response gives the final outcome: `fenced` (the write will never be applied), `committed` or `refused`. You can safely repeat
-        this request.
+        this request. It also covers calls of actors. A restricted token fences only its own collections and calls.
       tags: [operations]
       x-role: writer
       parameters:
@@ -2105,7 +2106,7 @@ paths:
     post:
       operationId: discardServiceLetter
       summary: Discard a dead letter of a service
-      description: Deletes the dead letter. The service never processes the change.
+      description: Deletes the dead letter. The service never processes the change. For an actor, the ID may name a waiting message.
       tags: [services]
       x-role: operator
       parameters:
@@ -4459,6 +4460,7 @@ components:
       properties:
         id: {type: string, description: The ID of the message or the name of the timer.}
         method: {type: string}
+        caller: {$ref: "#/components/schemas/Author"}
         sender: {type: string}
         time: {$ref: "#/components/schemas/Time"}
         body: {type: string, description: The body as JSON text.}
@@ -4469,6 +4471,7 @@ components:
       properties:
         id: {type: string}
         state: {type: string, enum: [waiting, done, refused, failed, parked], description: A parked message is a dead letter.}
+        caller: {$ref: "#/components/schemas/Author"}
         reply: {description: The reply of a call that is done.}
         error: {type: object, required: [type, detail], properties: {type: {type: string}, detail: {type: string}}}
     ServiceLetter:
@@ -4492,6 +4495,7 @@ components:
         attempts: {type: integer}
         error: {type: string}
         method: {type: string, description: "For a durable actor, the message's method. The version, revision and position are then 0."}
+        caller: {$ref: "#/components/schemas/Author"}
         sender: {type: string, description: "For a durable actor, the message's sender."}
     ServiceLetterPage:
       type: object
@@ -4865,6 +4869,7 @@ components:
         collections: {type: [array, "null"], items: {type: string}, description: "The allowed names and patterns, or null for all."}
         read: {type: array, items: {type: string}, description: Further names and patterns that are only readable.}
         audit: {type: boolean, description: Whether the audit log is readable without the operator role.}
+        calls: {type: array, items: {type: string}, description: The methods of actors that are granted.}
         single_sign_on: {type: boolean, description: Whether the token comes from single sign-on.}
         expires: {type: [string, "null"], description: "When the token expires, or null if it never does."}
         auth_enabled: {type: boolean, description: "If false, every caller is an admin."}
@@ -6531,15 +6536,17 @@ components:
     Role: {type: string, enum: [reader, writer, operator, admin, region]}
     NewToken:
       type: object
-      required: [name, role]
+      required: [name]
+      description: The role is required unless `calls` is given. Its default is then `reader`.
       additionalProperties: false
       properties:
         name: {type: string, minLength: 1, maxLength: 64, description: "The name of the token's owner, which appears in the audit trail."}
         role: {$ref: "#/components/schemas/Role"}
         collections: {type: array, minItems: 1, maxItems: 64, items: {type: string, pattern: "^[a-z0-9_-]*\\*?$"}, description: "Limit the
-            token to these collections or name prefixes, such as wms-*. The default is all collections, or none if `read` is given."}
+            token to these collections or name prefixes, such as wms-*. The default is all collections, or none with `read` or `calls`."}
         read: {type: array, minItems: 1, maxItems: 64, items: {type: string, pattern: "^[a-z0-9_-]*\\*?$"}, description: "Further
             collections or name prefixes that the token may only read."}
+        calls: {type: array, maxItems: 64, items: {type: string}, description: "Methods that the token may call, as KIND/METHOD or KIND/*."}
         audit: {type: boolean, description: Let the token read the audit log without the operator role.}
         expires: {oneOf: [{type: string, format: date-time}, {type: "null"}], description: "The expiry time with any UTC offset, such as
             2036-01-01T00:00:00Z. If it is null or absent, the token never expires."}
@@ -6553,6 +6560,9 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         collections: {type: array, items: {type: string}}
         read: {type: array, items: {type: string}}
+        calls: {type: array, items: {type: string}}
+        created_by: {type: string, description: "The name of the token that created this one, or the subject of the person."}
+        creator_subject: {type: string, description: "The subject of the person who created the token, directly or through other tokens."}
         audit: {type: boolean}
         subject: {type: string, description: "After single sign-on, the person's ID at the identity provider."}
         created: {$ref: "#/components/schemas/Time"}
@@ -6576,6 +6586,9 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         collections: {type: array, items: {type: string}}
         read: {type: array, items: {type: string}}
+        calls: {type: array, items: {type: string}}
+        created_by: {type: string, description: "The name of the token that created this one, or the subject of the person."}
+        creator_subject: {type: string, description: "The subject of the person who created the token, directly or through other tokens."}
         audit: {type: boolean}
         created: {$ref: "#/components/schemas/Time"}
         expires: {type: [string, "null"]}

@@ -34,10 +34,9 @@ constexpr Millis attempt_pause{20};
 constexpr Millis backoff_min{100}, backoff_max{5'000};
 constexpr std::size_t warnings_max = 100;
 
-std::string hash_of(const wire::ActorCall& call) {
-  const std::uint64_t seed = xxh3_128(call.method, call.is_async ? 1 : 0)[0];
-  return fmt::format("{:x}", xxh3_128(call.body, seed)[0]);
-}
+// Calls that must not wait for the actor's stored mail have mailboxes of their own, whose names end
+// with these characters. No actor's key contains them.
+constexpr char storing_mark = '\n', overtaking_mark = '\r';
 
 wire::ActorReply reply_of(const mail::Row& receipt) {
   if (receipt.error) return {receipt.error->code, receipt.error->message, receipt.has_failed};
@@ -60,15 +59,18 @@ Shard::Box Shard::mailbox(std::string_view key) {
   return box;
 }
 
+bool Shard::is_blocked(std::string_view key) const {
+  const auto box = mailboxes_.find(key);
+  return box != mailboxes_.end() && !box->second.obstacle.empty();
+}
+
 Result<void> Shard::admit(const wire::ActorCall& call) const {
   if (!chores_[declaring].problem.empty()) return fail(Errc::not_ready, chores_[declaring].problem);
   if (calls_ >= calls_max || call_bytes_ >= call_bytes_max ||
       (call.is_async && lag_ > send_lag_max))
     return fail(Errc::busy,
                 "too many messages are waiting for '" + options_.kind + "'. Retry later");
-  const auto box = mailboxes_.find(call.key);
-  if (call.is_async || box == mailboxes_.end() || box->second.obstacle.empty()) return {};
-  return fail(Errc::not_ready, box->second.obstacle);
+  return {};
 }
 
 void Shard::call(wire::ActorCall call, Respond respond) {
@@ -76,8 +78,9 @@ void Shard::call(wire::ActorCall call, Respond respond) {
     return respond({admitted.error().code, admitted.error().message});
   ++calls_;
   call_bytes_ += call.body.size();
-  // Storing a message does not wait for the actor. No actor's key contains a line break.
-  Item& item = mailbox(call.is_async ? call.key + '\n' : call.key)->second.items.emplace_back();
+  std::string box = call.key;
+  if (call.is_async || is_blocked(call.key)) box += call.is_async ? storing_mark : overtaking_mark;
+  Item& item = mailbox(box)->second.items.emplace_back();
   item.name = mail::call_name(call.key, call.operation);
   item.millis = now_millis();
   item.deadline = clock_.monotonic() + Millis{call.within_ms};
@@ -147,7 +150,7 @@ void Shard::fill(Batch& batch, Draft& draft, Box box) {
       own.items.erase(own.items.begin() + static_cast<std::ptrdiff_t>(own.submitted));
       continue;
     }
-    batch.is_closed = item.runs_alone || item.failures != 0;
+    batch.is_closed = item.runs_alone || item.failures != 0 || !draft.has_steps();
     if (batch.is_closed && batch.turns != 0) return;
     item.has_run = false;
     Draft turn{records_, &draft};
@@ -157,7 +160,7 @@ void Shard::fill(Batch& batch, Draft& draft, Box box) {
     } else if (!*ran) {
       own.pause = attempt_pause;
     } else if (batch.turns == 0 || draft.can_absorb(turn)) {
-      draft.absorb(std::move(turn));
+      item.extent = draft.absorb(std::move(turn));
       own.obstacle.clear();
       ++own.submitted;
       ++batch.turns;
@@ -178,15 +181,21 @@ Result<bool> Shard::run_call(Item& item, Draft& draft) {
                     .method = call.method,
                     .body = call.body,
                     .sent_millis = item.millis,
-                    .hash = hash_of(call)};
+                    .hash = mail::call_hash(call.method, call.body, call.is_async),
+                    .caller = call.caller};
   TRY_ASSIGN(const Bytes stored, draft.get(collection_, item.name));
   if (!stored.empty()) {
     const mail::Row known = mail::row_of(item.name, stored.view());
     item.reply = call.is_async ? wire::ActorReply{} : reply_of(known);
     item.reply.is_replayed = true;
-    if (known.hash != message.hash)
-      item.reply = {Errc::operation_reused,
-                    "the idempotency key was already used for another request to this actor"};
+    const bool is_same = known.hash == message.hash;
+    if (!is_same) item.reply = {Errc::operation_reused, mail::reused_key_error().message};
+    // A crash has had no effect, and new code may have fixed it.
+    if (!is_same || known.crashed_code.empty() || known.crashed_code == program_.code_hash())
+      return true;
+  }
+  if (item.rejection && item.rejection->code == Errc::operation_fenced) {
+    item.reply = {Errc::operation_fenced, item.rejection->message};
     return true;
   }
   auto valid = check_known(options_.kind, program_, call.method);
@@ -203,6 +212,7 @@ Result<bool> Shard::run_call(Item& item, Draft& draft) {
     TRY_ASSIGN(const bool has_ended, attempt(item, message, draft));
     if (!has_ended) return false;
     message = mail::receipt_of(message, std::move(item.reply.text), now_millis());
+    if (message.has_failed) message.crashed_code = program_.code_hash();
     item.reply = reply_of(message);
   }
   draft.put(collection_, item.name, to_text(message));
@@ -219,11 +229,26 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft) {
   // The cluster time may have stepped back since the scan.
   const bool is_early = message.is(mail::Lane::timer) && item.millis > now_millis();
   if (is_early && !MUTANT(actor_timer_fires_early)) return true;
+  if (message.method.empty()) {  // The report of a gap in the change feed was retried.
+    TRY(draft.remove(collection_, item.name));
+    return true;
+  }
+  // The sender may have been updated before this kind.
+  if (message.is(mail::Lane::message))
+    if (const auto known = check_known(options_.kind, program_, message.method); !known)
+      return fail(
+          Errc::not_ready,
+          fmt::format(
+              "{} waits, because {}. Deploy the method, or run `mainstay service discard {} {}`",
+              describe(message), known.error().message, options_.kind,
+              mail::address_of(item.name).id));
   // The row goes first, because a timer may set itself again.
   TRY(draft.remove(collection_, item.name));
   TRY_ASSIGN(const bool has_ended, attempt(item, message, draft));
   if (!has_ended) return false;
-  if (message.error)
+  if (!message.reply_to.empty() && !message.has_failed)
+    TRY(answer(item, message, draft));
+  else if (message.error)
     TRY(bury(item, std::move(message), draft));
   else if (!message.hash.empty())
     draft.put(collection_, item.name,
@@ -258,6 +283,20 @@ Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft) {
   return true;
 }
 
+Result<void> Shard::answer(const Item& item, const mail::Row& request, Draft& draft) {
+  sequence_.witness(draft.stamp());
+  mail::Answer made =
+      mail::answer_to(options_.kind, request, item.reply.text, sequence_.next(), now_millis());
+  TRY_ASSIGN(const Bytes declared,
+             draft.get(record::system_collection::collections, made.collection));
+  if (declared.empty()) return {};  // The sender's kind has been deleted.
+  TRY_ASSIGN(const bool is_taken, draft.peek(made.collection, made.row.name));
+  if (is_taken) mail::rename(made);
+  draft.put(made.collection, made.row.name, to_text(made.row));
+  return {};
+}
+
+// A timer keeps its name, so that the actor can still cancel or replace it.
 Result<void> Shard::bury(Item& item, mail::Row message, Draft& draft) {
   const std::string error = message.error.value_or(Error{}).message;
   if (dead_letters_ >= cluster::dead_letters::letters_max) {
@@ -271,12 +310,10 @@ Result<void> Shard::bury(Item& item, mail::Row message, Draft& draft) {
   item.warning = fmt::format("{} is now a dead letter: {}. Run `mainstay service dead-letters {}`",
                              describe(message), error, options_.kind);
   message.attempts += std::max(item.failures, 1U);
-  if (message.is(mail::Lane::timer)) {  // The timer's name becomes free again.
-    TRY(draft.remove(collection_, item.name));
-    const mail::Address timer = mail::address_of(item.name);
-    message.name = mail::message_name(timer.key, fmt::format("{}@{}", timer.id, now_millis()));
-  }
-  const mail::Row letter = mail::dead_letter_of(std::move(message), now_millis());
+  message.failed_millis = now_millis();
+  // Letters are listed, and thus retried, in the order of these times.
+  last_letter_millis_ = std::max(last_letter_millis_ + 1, now_millis());
+  const mail::Row letter = mail::dead_letter_of(std::move(message), last_letter_millis_);
   draft.put(collection_, letter.name, to_text(letter));
   return {};
 }
@@ -301,13 +338,19 @@ bool Shard::finish(std::uint64_t ticket, const Result<record::Outcome>& outcome)
     if (error)
       repeat(box->second, *error, outcome.has_value(), batch.mapped().turns == 1);
     else
-      complete(box->second, outcome->revision);
+      complete(box->second, *outcome);
     schedule(box);
   }
   return false;
 }
 
-void Shard::complete(Mailbox& box, record::Revision revision) {
+// A command ends before a later turn that is rejected. That turn and those after it run alone.
+void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
+  while (box.submitted != 0 && !box.items[box.submitted - 1].extent.is_committed(outcome)) {
+    box.items[--box.submitted].runs_alone = true;
+    box.obstacle.clear();
+    ++report_.repeats;
+  }
   box.conflicts = 0;
   box.backoff = Millis{0};
   std::uint64_t timer_millis = never_millis;
@@ -322,7 +365,8 @@ void Shard::complete(Mailbox& box, record::Revision revision) {
         report_.timer_lateness =
             std::max(report_.timer_lateness, Millis{now_millis()} - Millis{item.millis});
     }
-    item.reply.revision = revision;
+    item.reply.revision = item.extent.revision(outcome);
+    if (item.call && item.has_run) wake(item.call->key);
     if (item.call) item.respond(std::move(item.reply));
     forget(item);
     box.items.pop_front();
@@ -351,6 +395,8 @@ void Shard::repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_a
     box.items[at].is_in_doubt |= !is_rejection && !is_refusal && error.code != Errc::storage_full;
   }
   Item& first = box.items.front();
+  // A fence also stops the receipt of an earlier rejection.
+  if (error.code == Errc::operation_fenced && was_alone && first.call) first.rejection.reset();
   if (is_rejection && !was_alone) return;
   if (is_rejection && !first.rejection) {
     first.rejection = error;
@@ -363,7 +409,7 @@ void Shard::repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_a
   }
 }
 
-// A caller is told about the obstacle, and can retry. Stored mail waits and holds up its key.
+// A caller is told about the obstacle, and can retry. Stored mail holds up the mail after it.
 void Shard::obstruct(Mailbox& box, const Error& error) {
   const auto item = box.items.begin() + static_cast<std::ptrdiff_t>(box.submitted);
   if (item->call) {
@@ -402,18 +448,32 @@ void Shard::schedule(Box box) {
   Mailbox& own = box->second;
   // The backlog of a blocked key must not fill the window. A later scan finds it again.
   while (!own.obstacle.empty() && own.items.size() > 1) {
-    const Item& last = own.items.back();
-    if (last.call)
-      last.respond({last.is_in_doubt ? Errc::outcome_unknown : Errc::not_ready, own.obstacle});
-    forget(last);
+    Item& last = own.items.back();
+    if (last.call) {
+      Mailbox& other = mailbox(box->first + overtaking_mark)->second;
+      other.items.insert(other.items.begin() + static_cast<std::ptrdiff_t>(other.submitted),
+                         std::move(last));
+    } else {
+      forget(last);
+    }
     own.items.pop_back();
   }
-  if (own.items.empty())
+  if (own.items.empty()) {
     mailboxes_.erase(box);
-  else if (own.pause == Millis{0})
+  } else if (own.pause == Millis{0}) {
     ready_.push_back(box);
-  else
-    sleeping_.emplace(clock_.monotonic() + std::exchange(own.pause, Millis{0}), box);
+  } else {
+    own.wakes_at = clock_.monotonic() + std::exchange(own.pause, Millis{0});
+    sleeping_.emplace(own.wakes_at, box);
+  }
+}
+
+// A call may have brought what the actor's mail is waiting for.
+void Shard::wake(std::string_view key) {
+  if (sleeping_.empty() || !is_blocked(key)) return;
+  const Box box = mailboxes_.find(key);
+  for (auto [at, end] = sleeping_.equal_range(box->second.wakes_at); at != end; ++at)
+    if (at->second == box) return ready_.push_back(sleeping_.extract(at).mapped());
 }
 
 std::string Shard::stuck() const {
@@ -421,7 +481,7 @@ std::string Shard::stuck() const {
     if (!chore.problem.empty()) return chore.problem;
   for (const auto& [key, box] : mailboxes_)
     if (!box.obstacle.empty()) return box.obstacle;
-  return {};
+  return rule_problem_;
 }
 
 void Shard::warn(std::string text) {

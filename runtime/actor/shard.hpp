@@ -87,6 +87,7 @@ class Shard {
     std::string warning = {};
     std::uint64_t timer_millis = never_millis;
     bool has_run = false;
+    Draft::Extent extent = {};
   };
   // A mailbox is in exactly one of ready_, sleeping_ and batches_.
   struct Mailbox {
@@ -96,6 +97,7 @@ class Shard {
     Millis pause{0};    // It sleeps this long before its next turn.
     Millis backoff{0};  // The last such pause for an obstacle.
     std::string obstacle;
+    MonotonicTime wakes_at;
   };
   using Mailboxes = std::map<std::string, Mailbox, std::less<>>;
   using Box = Mailboxes::iterator;
@@ -108,24 +110,28 @@ class Shard {
 
   std::uint64_t now_millis() const { return sys::millis_of(clock_.wall()); }
   Box mailbox(std::string_view key);
+  bool is_blocked(std::string_view key) const;
   Result<void> admit(const wire::ActorCall& call) const;
   void fill(Batch& batch, Draft& draft, Box box);
   // These return false if the turn is to be attempted again soon. An error is an obstacle.
   Result<bool> run_call(Item& item, Draft& draft);
   Result<bool> run_stored(Item& item, Draft& draft);
   Result<bool> attempt(Item& item, mail::Row& message, Draft& draft);
+  Result<void> answer(const Item& item, const mail::Row& request, Draft& draft);
   Result<void> bury(Item& item, mail::Row message, Draft& draft);
   std::string describe(const mail::Row& message) const;
-  void complete(Mailbox& box, record::Revision revision);
+  void complete(Mailbox& box, const record::Outcome& outcome);
   void repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_alone);
   void obstruct(Mailbox& box, const Error& error);
   void forget(const Item& item);
   void yield_to_timer(Mailbox& box, std::uint64_t due);
   void schedule(Box box);
+  void wake(std::string_view key);
   void warn(std::string text);
 
   bool set_up(const record::StateReader& view);
   void scan_slot(const record::StateReader& view, std::uint32_t slot, std::uint64_t timers_before);
+  bool add_message(std::string_view key, std::string_view name, std::uint64_t millis);
   void add_timer(std::string_view key, std::string_view name, std::uint64_t due);
   std::deque<record::Command> sweep(const record::StateReader& view) const;
   void finish_chore(std::uint64_t ticket, const std::optional<Error>& error);
@@ -160,9 +166,11 @@ class Shard {
   std::uint64_t tickets_ = chore_kinds;
   std::vector<std::string> skipped_;  // By the command that routes.
 
+  std::string rule_problem_;
   bool is_set_up_ = false;
   std::uint32_t scans_ = 0;
   std::size_t dead_letters_ = 0;
+  std::uint64_t last_letter_millis_ = 0;
   std::uint64_t next_timer_millis_ = never_millis;
   Millis lag_{0};
   Report report_;

@@ -24,11 +24,17 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   sequence_.witness(view.counters().stamp);
   is_set_up_ = set_up(view);
   if (!is_set_up_) return;
-  dead_letters_ = mail::count_dead(view, options_.kind);
+  dead_letters_ = 0;
+  mail::scan(view, options_.kind, queue_prefix(mail::Lane::dead),
+             [this](std::string_view queue, std::string_view) {
+               ++dead_letters_;
+               last_letter_millis_ = std::max(last_letter_millis_, mail::millis_of(queue));
+               return true;
+             });
 
   Chore& route = chores_[routing];
   const bool routes = options_.shard == 0 && !route.is_in_flight;
-  auto step = following_.next(view, routes);
+  auto step = following_.next(view, routes, records_.version());
   if (!step) {
     route.problem = "cannot follow the change feed: " + step.error().message;
   } else if (!route.is_in_flight) {
@@ -36,6 +42,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
     if (step->command) route.commands.push_back(*std::move(step->command));
     skipped_ = std::move(step->skipped);
     if (route.commands.empty()) route.problem.clear();
+    if (routes) rule_problem_ = following_.problem(view);
   }
   if (options_.shard == 0 && !chores_[sweeping].is_in_flight)
     chores_[sweeping].commands = sweep(view);
@@ -81,16 +88,6 @@ bool Shard::set_up(const record::StateReader& view) {
 void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
                       std::uint64_t timers_before) {
   std::map<std::string, std::uint64_t, std::less<>> left_out;  // Each key's first such item.
-  const auto is_blocked = [this](std::string_view key) {
-    const auto box = mailboxes_.find(key);
-    return box != mailboxes_.end() && !box->second.obstacle.empty();
-  };
-  const auto has_room = [this](std::string_view key) {
-    const auto box = mailboxes_.find(key);
-    if (box == mailboxes_.end()) return true;
-    const Mailbox& own = box->second;
-    return own.obstacle.empty() && (own.items.size() < key_items_max || own.items.back().call);
-  };
   std::size_t rows = 0;
   std::uint64_t newest_message = 0;
   bool has_measured = false;
@@ -107,11 +104,7 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
       return false;
     }
     newest_message = millis;
-    if (left_out.contains(key) || loaded_.contains(std::string{name})) return true;
-    if (has_room(key))
-      mailbox(key)->second.items.push_back({loaded_.emplace(name, millis).first->first, millis});
-    else
-      left_out.emplace(key, millis);
+    if (!left_out.contains(key) && !add_message(key, name, millis)) left_out.emplace(key, millis);
     return true;
   };
   mail::scan(view, options_.kind, queue_prefix(mail::Lane::message, slot), on_message);
@@ -136,6 +129,20 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
     return true;
   };
   mail::scan(view, options_.kind, queue_prefix(mail::Lane::timer, slot), on_timer);
+}
+
+// Returns false if the key's later messages must wait for another scan.
+bool Shard::add_message(std::string_view key, std::string_view name, std::uint64_t millis) {
+  if (loaded_.contains(std::string{name}))
+    return !is_blocked(key) || mailbox(key)->second.items.back().name != name;
+  Mailbox& box = mailbox(key)->second;
+  if (box.items.size() >= key_items_max && !box.items.back().call) return false;
+  auto place = box.items.end();
+  // A retried dead letter returns to its place before the held message, which may be waiting for
+  // it.
+  if (!box.obstacle.empty() && (box.submitted != 0 || (--place)->millis < millis)) return false;
+  box.items.insert(place, {loaded_.emplace(name, millis).first->first, millis});
+  return true;
 }
 
 // A timer runs after all input from before its due time, and before later input.

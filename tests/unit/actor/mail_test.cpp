@@ -1,0 +1,214 @@
+// Answers, callers, fences, and the order of waiting and failed mail. The handlers speak the worker
+// protocol directly.
+#include <gmock/gmock.h>
+
+#include "runtime/actor/in_memory.hpp"
+#include "runtime/actor/shard.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/record/author.hpp"
+#include "runtime/record/fences.hpp"
+
+namespace mainstay::actor {
+namespace {
+
+// Ends each method with the message that the test has set.
+struct ScriptedEnds final : Program {
+  bool is_ready() const override { return true; }
+  const std::set<std::string>& methods() const override { return names; }
+  std::string code_hash() const override { return code; }
+  Result<json::Value> run(const json::Value& turn, const Reader&) override {
+    json::Value end = json::parse(ends.at(text_of(turn, "method"))).value();
+    if (text_of(end, "end") == "done") done.push_back(turn);
+    return end;
+  }
+
+  std::set<std::string> names;
+  std::map<std::string, std::string> ends;
+  std::string code = "first";
+  json::Array done;
+};
+
+class ActorMailTest : public testing::Test {
+ protected:
+  using Texts = std::vector<std::string>;
+  static constexpr const char* crash = R"({"end":"failed","reason":"bug"})";
+  static constexpr const char* later = R"({"end":"later","reason":"early"})";
+
+  ActorMailTest() {
+    on("checked");
+    on_effect(
+        "ask",
+        R"({"do":"request","kind":"sale","key":"B/1","method":"check","value":"1","reply_to":"checked"})");
+  }
+
+  void on(const std::string& method, const std::string& end = R"({"end":"done"})") {
+    program.names.insert(method);
+    program.ends[method] = end;
+  }
+  void on_effect(const std::string& method, const std::string& effect) {
+    on(method, R"({"end":"done","effects":[)" + effect + "]}");
+  }
+  void settle(int rounds = 12) {
+    for (int round = 0; round < rounds; ++round, clock.millis += 25) {
+      shard.scan(records.state(), clock.millis);
+      while (shard.has_work())
+        if (const auto made = shard.next())
+          shard.finish(made->ticket, records.apply(made->command, clock.millis));
+    }
+  }
+  void begin(const std::string& method, const std::string& id, bool is_async = false) {
+    wire::ActorCall frame{"sale", "A/1", method, id, "null", is_async, 10'000};
+    frame.caller = record::encode_author({record::AuthorKind::token, token, "", "why"}).view();
+    shard.call(frame, [this, id](const wire::ActorReply& reply) { replies[id] = reply; });
+  }
+  wire::ActorReply call(const std::string& method, const std::string& id, bool is_async = false) {
+    replies.erase(id);
+    begin(method, id, is_async);
+    settle();
+    return replies.at(id);
+  }
+  std::vector<mail::Row> rows(mail::Lane lane) const {
+    std::vector<mail::Row> found;
+    mail::scan(records.state(), "sale", queue_prefix(lane), [&](auto, std::string_view name) {
+      found.push_back(mail::find(records.state(), "sale", std::string{name}).value());
+      return true;
+    });
+    return found;
+  }
+  void commit(record::Command command) {
+    ASSERT_FALSE(records.apply(std::move(command), clock.millis).value().refused);
+    settle();
+  }
+  void retry_all() {
+    for (const mail::Row& letter : rows(mail::Lane::dead))
+      commit(mail::retry(records.state(), "sale", letter));
+  }
+  Texts seen(const char* field) const {
+    Texts texts;
+    for (const json::Value& turn : program.done) texts.push_back(text_of(turn, field));
+    return texts;
+  }
+
+  SteppedClock clock;
+  MemoryRecords records;
+  ScriptedEnds program;
+  Shard shard{{"sale"}, records, program, clock};
+  std::map<std::string, wire::ActorReply> replies;
+  std::string token = "shop";
+};
+
+TEST_F(ActorMailTest, TheLargestReplyAndARefusalComeBackAsAnswers) {
+  const std::string text(mail::body_bytes_max - 2, 'x');
+  on("check", R"({"end":"done","reply":"\")" + text + R"(\""})");
+  call("ask", "1");
+  EXPECT_EQ(seen("body").back(), R"({"reply":")" + text + R"("})");
+  EXPECT_EQ(seen("sender"), (Texts{"", "sale/A/1", "sale/B/1"}));
+  EXPECT_EQ(seen("key").back(), "A/1");
+  on("check", R"({"end":"refused","reason":"no credit"})");
+  call("ask", "2");
+  EXPECT_EQ(seen("body").back(), R"({"error":{"code":"conflict","message":"no credit"}})");
+  EXPECT_TRUE(rows(mail::Lane::dead).empty());
+}
+
+TEST_F(ActorMailTest, ACrashedRequestIsAnsweredWhenItIsSettledAndBlocksADowngradeUntilThen) {
+  on("check", crash);
+  call("ask", "1");
+  call("ask", "2");
+  EXPECT_EQ(seen("method"), (Texts{"ask", "ask"}));
+  commit(mail::discard(records.state(), "sale", rows(mail::Lane::dead).at(0)));
+  EXPECT_THAT(seen("body").back(), testing::ContainsRegex("error.*bug"));
+  EXPECT_FALSE(mail::check_mail_allows(records.state(), 4));
+  on("check");
+  retry_all();
+  EXPECT_EQ(seen("body").back(), R"({"reply":null})");
+  EXPECT_TRUE(mail::check_mail_allows(records.state(), 4));
+  records.cluster_version = 4;
+  EXPECT_EQ(call("ask", "3").error, Errc::not_ready);
+}
+
+TEST_F(ActorMailTest, ATurnKnowsItsCallerAndARetryMayUseAnotherToken) {
+  on("check");
+  call("ask", "1", true);
+  token = "rotated";
+  EXPECT_FALSE(call("ask", "1", true).error);
+  Texts callers;
+  for (const json::Value& turn : program.done) callers.push_back(to_text(*turn.find("caller")));
+  const std::string actor = R"({"kind":"actor","name":"sale"})";
+  EXPECT_EQ(callers, (Texts{R"({"kind":"token","name":"shop","note":"why"})", actor, actor}));
+  EXPECT_EQ(record::decode_author(rows(mail::Lane::receipt).at(0).caller).value().name, "shop");
+}
+
+TEST_F(ActorMailTest, DeadLettersKeepTheirOrderEvenIfOneFailsAgain) {
+  on("step", R"({"end":"refused","reason":"no"})");
+  Texts ids;
+  for (int at = 0; at < 12; ++at) begin("step", ids.emplace_back(std::to_string(at)), true);
+  settle();
+  commit(mail::retry(records.state(), "sale", rows(mail::Lane::dead).at(3)));
+  on("step");
+  retry_all();
+  EXPECT_EQ(seen("id"), ids);
+}
+
+TEST_F(ActorMailTest, AnUnknownMethodWaitsUntilItIsDeployedOrDiscarded) {
+  call("ask", "1");
+  call("ask", "2");
+  EXPECT_THAT(shard.stuck(), testing::HasSubstr("no method 'check'"));
+  const std::string id{mail::address_of(rows(mail::Lane::message).at(0).name).id};
+  commit(mail::discard(records.state(), "sale",
+                       mail::find_waiting(records.state(), "sale", id).value()));
+  EXPECT_THAT(seen("body").back(), testing::HasSubstr("discarded"));
+  on("check");
+  settle(250);
+  EXPECT_EQ(seen("method"), (Texts{"ask", "ask", "checked", "check", "checked"}));
+}
+
+TEST_F(ActorMailTest, CallsAndOlderDeadLettersPassHeldMailButLaterMessagesDoNot) {
+  on("place", crash);
+  on("pay", later);
+  call("place", "old", true);
+  call("pay", "held", true);
+  call("checked", "after", true);
+  on("place");
+  retry_all();
+  settle(400);
+  on("pay");
+  begin("place", "call");
+  settle(2);
+  EXPECT_EQ(seen("id"), (Texts{"old", "call", "held", "after"}));
+}
+
+TEST_F(ActorMailTest, AFailedTimerCanStillBeCancelled) {
+  on("charge", crash);
+  on_effect("lend", R"({"do":"set_timer","name":"charge","due":1,"value":"1"})");
+  on_effect("waive", R"({"do":"cancel_timer","name":"charge"})");
+  call("lend", "1");
+  ASSERT_EQ(rows(mail::Lane::dead).size(), 1U);
+  call("waive", "2");
+  EXPECT_TRUE(rows(mail::Lane::dead).empty());
+}
+
+TEST_F(ActorMailTest, ACrashedCallRunsAgainWithNewCodeUnlessItIsFenced) {
+  on("place", crash);
+  for (const char* id : {"1", "2"}) ASSERT_TRUE(call("place", id).has_failed);
+  on("place");
+  EXPECT_TRUE(call("place", "1").has_failed);
+  program.code = "fixed";
+  EXPECT_FALSE(call("place", "1").error);
+  program.code = "newer";
+  EXPECT_TRUE(call("place", "1").is_replayed);
+  records.apply(record::fence_command("2"), clock.millis).value();
+  EXPECT_EQ(call("place", "2").error, Errc::operation_fenced);
+}
+
+TEST_F(ActorMailTest, AFenceStopsOnlyItsOwnCallOfABatch) {
+  for (const char* id : {"1", "3", "5"})
+    records.apply(record::fence_command(id), clock.millis).value();
+  for (int at = 1; at <= 6; ++at) begin("checked", std::to_string(at), at > 4);
+  settle();
+  for (const char* id : {"1", "3", "5"}) EXPECT_EQ(replies.at(id).error, Errc::operation_fenced);
+  for (const char* id : {"2", "4", "6"}) EXPECT_FALSE(replies.at(id).error);
+  EXPECT_EQ(rows(mail::Lane::receipt).size(), 3U);
+}
+
+}  // namespace
+}  // namespace mainstay::actor
