@@ -5,8 +5,10 @@
 
 #include <fmt/format.h>
 
+#include "runtime/cluster/mail.hpp"
 #include "runtime/cluster/sparing.hpp"
 #include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/needs_space.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/retention.hpp"
@@ -202,7 +204,7 @@ void NodeBackend::enqueue(requests::WriteClass sender, record::Command command, 
 
 bool NodeBackend::is_known(const std::string& operation) {
   const auto shown = view();
-  return shown && (*shown)->find_operation(operation).has_value();
+  return shown && record::find_outcome(**shown, operation).has_value();
 }
 
 void NodeBackend::read_barrier(cluster::ReadNeed need, MonotonicTime deadline,
@@ -314,6 +316,7 @@ Result<void> NodeBackend::check_stored_settings(record::ClusterVersion to) {
   if (to == from || from < record::regions_version) return {};
   TRY_ASSIGN(const auto state, view());
   TRY(record::check_regions_allow(*state, to));
+  if (to < from) TRY(cluster::mail::check_mail_allows(*state, to));
   return to < from ? record::check_retention_allows(*state, to) : Result<void>{};
 }
 

@@ -6,6 +6,7 @@
 #include "runtime/api/times.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/tls/digest.hpp"
 
@@ -65,6 +66,7 @@ constexpr Access table[] = {
     {Method::get, "/v1/region/unsent", Role::reader},
     {Method::post, "/v1/region/peer", Role::admin},
     {Method::remove, "/v1/region/peer", Role::admin},
+    {Method::post, "/v1/region/times", Role::admin},
     {Method::put, "/v1/region/homes/{collection}", Role::operating, true},
     {Method::post, "/v1/region/hand-over", Role::operating},
     {Method::post, "/v1/region/take-over", Role::operating},
@@ -86,6 +88,7 @@ constexpr Access table[] = {
     {Method::get, "/v1/services", Role::reader},
     {Method::post, "/v1/services/{service}/pause", Role::operating},
     {Method::post, "/v1/services/{service}/resume", Role::operating},
+    {Method::post, "/v1/services/{service}/forget", Role::operating},
     {Method::post, "/v1/services/{service}/move", Role::operating},
     {Method::get, "/v1/services/{service}/letters", Role::reader},
     {Method::post, "/v1/services/{service}/letters/{id}/retry", Role::operating},
@@ -109,6 +112,7 @@ constexpr Access table[] = {
     {Method::post, "/v1/adapters/{adapter}/test", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/pause", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/resume", Role::operating},
+    {Method::post, "/v1/adapters/{adapter}/forget", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/trust", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/move", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/backfill", Role::operating},
@@ -123,6 +127,8 @@ constexpr Access table[] = {
     {Method::get, "/v1/items/{item}/factors", Role::reader},
     {Method::remove, "/v1/items/{item}/factors/{factor}", Role::operating},
     {Method::post, "/v1/erase", Role::admin},
+    {Method::remove, "/v1/actors/{kind}", Role::operating, true},
+    {Method::remove, "/v1/actors/{kind}/{key}", Role::operating, true},
     {Method::get, "/v1/adapters/{adapter}/letters", Role::reader},
     {Method::get, "/v1/adapters/{adapter}/letters/{letter}", Role::reader},
     {Method::put, "/v1/adapters/{adapter}/letters/{letter}", Role::operating},
@@ -164,12 +170,6 @@ constexpr Access table[] = {
     {Method::get, "/v1/openapi.json", Role::open},
     {Method::get, "/errors/{name}", Role::open},
 };
-
-bool fits(std::string_view pattern, std::string_view name) {
-  if (!pattern.empty() && pattern.back() == '*')
-    return name.starts_with(pattern.substr(0, pattern.size() - 1));
-  return pattern == name;
-}
 
 // Moving the leadership, like draining a node, puts no data at risk.
 bool affects_all_collections(const Access& access) {
@@ -219,6 +219,21 @@ Result<void> Principal::enter(const Access& access) {
   return need(audit && access.pattern == "/v1/audit" ? Role::reader : access.role);
 }
 
+bool Principal::enters_by_calls(const Access& access, std::string_view kind) const {
+  if (calls.empty()) return false;
+  if (access.pattern == "/v1/operations/{operation}/fence") return true;
+  if (access.pattern != "/v1/actors/{kind}/{key}/{method}" &&
+      access.pattern != "/v1/actors/{kind}/{key}/calls/{id}")
+    return false;
+  return std::ranges::any_of(calls, [kind](std::string_view grant) {
+    return kind.empty() || grant.substr(0, grant.find('/')) == kind;
+  });
+}
+
+bool Principal::has_call(const std::string& kind, const std::string& method) const {
+  return record::fits_any(calls, kind + "/" + method);
+}
+
 Result<void> Principal::need(Role needed) const {
   const bool is_link = role == Role::region;
   if (is_link ? needed == Role::region || needed == Role::open
@@ -256,13 +271,11 @@ Result<void> Principal::need_read(std::string_view collection) const {
 }
 
 bool Principal::covers(std::string_view grant) const {
-  return !collections || std::any_of(collections->begin(), collections->end(),
-                                     [&](const std::string& own) { return fits(own, grant); });
+  return !collections || record::fits_any(*collections, grant);
 }
 
 bool Principal::covers_reading(std::string_view grant) const {
-  return covers(grant) ||
-         std::ranges::any_of(read, [&](const std::string& own) { return fits(own, grant); });
+  return covers(grant) || record::fits_any(read, grant);
 }
 
 Result<void> Principal::need_scope(const Access& access) const {
@@ -314,6 +327,10 @@ Result<TokenRecord> parse_token_record(std::string_view json) {
   }
   for (const json::Value& item : items_at(value, "read"))
     if (item.is(json::Type::string)) token.read.push_back(item.text());
+  for (const json::Value& item : items_at(value, "calls"))
+    if (item.is(json::Type::string)) token.calls.push_back(item.text());
+  token.created_by = text_of(value, "created_by");
+  token.creator_subject = text_of(value, "creator_subject");
   token.audit = flag_at(value, "audit");
   token.subject = text_of(value, "subject");
   return token;
@@ -324,10 +341,14 @@ std::string token_members(const TokenRecord& token) {
   json::append_string(text, token.name);
   text += ",\"role\":\"" + std::string{to_string(token.role)} + "\"";
   if (token.collections) text += ",\"collections\":" + grants_text(*token.collections);
-  // Earlier releases ignore these three fields, and thereby grant less.
+  // Earlier releases ignore these fields, and thereby grant less.
   if (!token.read.empty()) text += ",\"read\":" + grants_text(token.read);
   if (token.audit) text += ",\"audit\":true";
-  if (!token.subject.empty()) json::append_string(text.append(",\"subject\":"), token.subject);
+  if (!token.calls.empty()) text += ",\"calls\":" + grants_text(token.calls);
+  for (const auto& [field, value] : {std::pair{R"(,"subject":)", &token.subject},
+                                     {R"(,"created_by":)", &token.created_by},
+                                     {R"(,"creator_subject":)", &token.creator_subject}})
+    if (!value->empty()) json::append_string(text.append(field), *value);
   text += ",\"created\":\"" + token.created + "\",\"expires\":";
   text += token.expires ? "\"" + *token.expires + "\"" : "null";
   return text;
@@ -369,7 +390,9 @@ Result<Principal> authenticate(const TokenLookup& look_up, std::string_view toke
                    .id = std::string{*id},
                    .read = std::move(kept.read),
                    .audit = kept.audit,
-                   .is_person = !kept.subject.empty()};
+                   .is_person = !kept.subject.empty(),
+                   .calls = std::move(kept.calls),
+                   .person = kept.subject.empty() ? kept.creator_subject : kept.subject};
 }
 
 Result<std::string> bearer_of(const http::Request& request) {

@@ -45,9 +45,15 @@ struct Principal {
   bool audit = false;                       // Whether the audit log is readable with any role.
   bool is_changing = false;                 // Whether the route that was entered changes something.
   bool is_person = false;                   // Whether the token comes from single sign-on.
+  std::vector<std::string> calls = {};      // Methods of actors, as KIND/METHOD or KIND/*.
+  std::string person = {};  // The subject of the person who has signed in or created the token.
 
   // Checks the role for a route, and notes whether the route changes something. Errors: forbidden.
   Result<void> enter(const Access& access);
+  // Whether `calls` admits a request to this route, whatever the role and the collections are. With
+  // an empty kind, any kind counts. The handler checks the method.
+  bool enters_by_calls(const Access& access, std::string_view kind) const;
+  bool has_call(const std::string& kind, const std::string& method) const;
   // Errors: forbidden, naming the role that is needed.
   Result<void> need(Role needed) const;
   // Whether records of this collection may be seen and, if the route changes something, changed.
@@ -82,6 +88,9 @@ struct TokenRecord {
   std::vector<std::string> read = {};
   bool audit = false;
   std::string subject = {};  // After single sign-on, the person's ID at the identity provider.
+  std::vector<std::string> calls = {};
+  std::string created_by = {};       // The name of a token, or the subject of a person.
+  std::string creator_subject = {};  // The person from whom it descends, also through other tokens.
 };
 Result<TokenRecord> parse_token_record(std::string_view json);
 std::string to_json(const TokenRecord& token);

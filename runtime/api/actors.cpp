@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/api/author.hpp"
 #include "runtime/api/context.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
@@ -16,6 +17,7 @@
 #include "runtime/http/problem.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/placement/shards.hpp"
+#include "runtime/record/author_json.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -93,6 +95,18 @@ ActorShard actor_shard(const record::StateReader& view, const std::string& kind,
   return found;
 }
 
+// Whether the kind has run before, and now waits for a person.
+bool is_actor_stopped(const Call& call, const wire::ActorCall& frame) {
+  const auto shown = call.backend().view();
+  if (!shown) return false;
+  const record::StateReader& view = **shown;
+  if (placement::region_role(view).is_standby ||
+      !view.find_collection(mail::collection_of(frame.kind)))
+    return false;
+  const ActorShard shard = actor_shard(view, frame.kind, frame.key);
+  return shard.shards == 0 ? !shard.mistake.empty() : shard.placed.paused || !shard.detail.empty();
+}
+
 // Explains why no runner has taken a call. It succeeds if waiting may help.
 Result<void> check_actor_runs(const Call& call, const wire::ActorCall& frame, bool has_waited) {
   TRY_ASSIGN(const auto view, call.backend().view());
@@ -127,18 +141,26 @@ Result<wire::ActorCall> actor_call_of(const Call& call) {
   TRY(check_query(request, {"key"}));
   TRY_ASSIGN(ActorRequest actor, actor_of(request));
   TRY(mail::check_method(request.captures.at(2)));
+  const Principal& principal = call.principal;
+  if (!(principal.need(Role::writer) && principal.covers(actor.kind)) &&
+      !principal.has_call(actor.kind, request.captures.at(2)))
+    return fail(Errc::forbidden, fmt::format("token '{}' may not call {}/{}", principal.name,
+                                             actor.kind, request.captures.at(2)));
+  TRY_ASSIGN(const Bytes caller, author_of(call));
   TRY_ASSIGN(std::string operation, operation_for(call));
   TRY(check_call_id(operation));
   if (!request.body.empty()) {
     TRY(check_media(request));
     TRY(mail::check_json(request.body.view(), "body", mail::body_bytes_max));
   }
-  return wire::ActorCall{std::move(actor.kind),
-                         std::move(actor.key),
-                         request.captures.at(2),
-                         std::move(operation),
-                         request.body.empty() ? "null" : std::string{request.body.view()},
-                         prefers_async(request.headers)};
+  wire::ActorCall frame{std::move(actor.kind),
+                        std::move(actor.key),
+                        request.captures.at(2),
+                        std::move(operation),
+                        request.body.empty() ? "null" : std::string{request.body.view()},
+                        prefers_async(request.headers)};
+  frame.caller = caller.view();
+  return frame;
 }
 
 http::Response actor_response(const Call& call, const wire::ActorCall& frame,
@@ -165,6 +187,42 @@ http::Response actor_response(const Call& call, const wire::ActorCall& frame,
   return response;
 }
 
+// Does the work of Shard::run_call for a kind that has no runner. Nobody knows its methods now.
+void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::ActorCall>& frame) {
+  const auto view = call->backend().view();
+  if (!view) return call->refuse(view.error(), frame->operation);
+  const record::Counters counters = (*view)->counters();
+  const mail::Row row{
+      .name = mail::call_name(frame->key, frame->operation),
+      .queue = mail::message_queue(frame->key, {counters.stamp.millis, counters.stamp.counter, 0}),
+      .method = frame->method,
+      .body = frame->body,
+      .sent_millis = sys::millis_of(call->context->clock.wall()),
+      .hash = mail::call_hash(frame->method, frame->body, true),
+      .caller = frame->caller};
+  if (const auto known = mail::find(**view, frame->kind, row.name)) {
+    if (known->hash != row.hash) return call->refuse(mail::reused_key_error(), frame->operation);
+    return call->answer(actor_response(*call, *frame, {{}, "", false, true, counters.revision}));
+  }
+  if (reject_if_overloaded(*call)) return;
+  record::Condition is_new;
+  is_new.must_be_absent = true;
+  record::Command command = record::single(
+      {record::ActionKind::put, mail::collection_of(frame->kind), row.name, Bytes{to_text(row)}},
+      is_new);
+  command.operation = call->backend().make_operation_id();
+  const auto finish = [call, frame](const Result<record::Outcome>& outcome) {
+    if (!outcome) return call->refuse(outcome.error(), frame->operation);
+    if (outcome->refused == Errc::precondition_failed) return store_actor_message(call, frame);
+    call->answer(actor_response(
+        *call, *frame, {outcome->refused, outcome->detail, false, false, outcome->revision}));
+  };
+  call->backend().submit_for_client(write_size_of(*call), std::move(command), call->deadline,
+                                    [call, finish](const Result<record::Outcome>& outcome) {
+                                      call->responder.post([finish, outcome] { finish(outcome); });
+                                    });
+}
+
 // The first attempt reads no view. Only if it finds no runner does the node look for the reason.
 void route_actor_call(const CallPtr& call, const std::shared_ptr<const wire::ActorCall>& frame,
                       bool is_patient) {
@@ -175,6 +233,8 @@ void route_actor_call(const CallPtr& call, const std::shared_ptr<const wire::Act
       });
     const ReadNeed need{is_patient ? ReadLevel::local : ReadLevel::linearizable};
     when_shown(call, need, [call, frame, is_patient] {
+      if (frame->is_async && !is_patient && is_actor_stopped(*call, *frame))
+        return store_actor_message(call, frame);
       if (const auto runs = check_actor_runs(*call, *frame, is_patient); !runs)
         return call->refuse(runs.error(), frame->operation);
       route_actor_call(call, frame, true);
@@ -205,12 +265,14 @@ Result<ActorRequest> actor_read_of(const http::Request& request) {
 json::Value mail_value(const std::string& kind, const mail::Row& row) {
   using json::Value;
   if (row.is(mail::Lane::dead)) return letter_value(kind, row);
-  return Value::object(
+  Value value = Value::object(
       {{"id", Value::string(std::string{mail::address_of(row.name).id})},
        {"method", Value::string(row.method)},
        {"sender", Value::string(row.sender)},
        {"time", Value::string(mainstay::time_text(WallTime{Millis{row.sent_millis}}))},
        {"body", Value::string(row.body)}});
+  mail::add_caller(value, kind, row);
+  return value;
 }
 
 Result<http::Response> show_actor(const record::StateReader& view, const ActorRequest& actor) {
@@ -219,14 +281,15 @@ Result<http::Response> show_actor(const record::StateReader& view, const ActorRe
   json::Array items;
   std::size_t scanned = 0, bytes = 0;
   bool is_truncated = false;
-  const auto visit = [&](std::string_view, std::string_view name) {
+  const auto visit = [&](std::string_view queue, std::string_view name) {
     if (++scanned > page_scanned_max || items.size() == actor_rows_shown_max ||
         bytes > limits::mib) {
       is_truncated = true;
       return false;
     }
     if (mail::address_of(name).key != actor.key) return true;
-    if (const auto row = mail::find(view, actor.kind, std::string{name})) {
+    if (const auto row = mail::find(view, actor.kind, std::string{name});
+        row && row->queue.starts_with(queue)) {
       items.push_back(mail_value(actor.kind, *row));
       bytes += row->body.size();
     }
@@ -237,7 +300,9 @@ Result<http::Response> show_actor(const record::StateReader& view, const ActorRe
     return json::to_text(json::Value::array(std::exchange(items, {})));
   };
   view.scan_records(collection, mail::timer_name(actor.key, ""), "",
-                    [&](std::string_view name, const record::Record&) { return visit({}, name); });
+                    [&](std::string_view name, const record::Record&) {
+                      return visit(queue_prefix(mail::Lane::timer), name);
+                    });
   const std::string timers = take_items();
   mail::scan(view, actor.kind, queue_prefix(mail::Lane::message, mail::slot_of(actor.key)), visit);
   const std::string messages = take_items();
@@ -253,12 +318,14 @@ Result<http::Response> show_actor(const record::StateReader& view, const ActorRe
                        is_truncated));
 }
 
-Result<http::Response> show_actor_call(const record::StateReader& view, const ActorRequest& actor) {
+Result<http::Response> show_actor_call(const record::StateReader& view, const ActorRequest& actor,
+                                       const Principal& principal) {
   const auto row = mail::find(view, actor.kind, mail::call_name(actor.key, actor.operation));
   if (!row)
     return fail(Errc::not_found,
                 "the actor has no call with this ID. It has not been committed yet, or it is older "
                 "than the retention window");
+  if (!principal.has_call(actor.kind, row->method)) TRY(principal.need_read(actor.kind));
   std::string rest = R"("waiting")";
   if (row->error)
     rest = fmt::format(R"("{}","error":{{"type":"{}","detail":{}}})",
@@ -268,6 +335,9 @@ Result<http::Response> show_actor_call(const record::StateReader& view, const Ac
                        http::problem_type(row->error->code), json_string(row->error->message));
   else if (row->is(mail::Lane::receipt))
     rest = R"("done","reply":)" + row->body;
+  if (const auto caller = record::decode_author(row->caller);
+      caller && (caller->kind != record::AuthorKind::anonymous || !caller->note.empty()))
+    record::append_author_object(rest.append(R"(,"caller":)"), *caller);
   return http::json_response(
       200, fmt::format(R"({{"id":{},"state":{}}})", json_string(actor.operation), rest));
 }
@@ -280,7 +350,10 @@ void add_actor_routes(Routes& routes) {
     read_asked(call, actor_read_of(call->request), show_actor);
   });
   routes.add(http::Method::get, "/v1/actors/{kind}/{key}/calls/{id}", [](const CallPtr& call) {
-    read_asked(call, actor_read_of(call->request), show_actor_call);
+    read_asked(call, actor_read_of(call->request),
+               [call](const record::StateReader& view, const ActorRequest& actor) {
+                 return show_actor_call(view, actor, call->principal);
+               });
   });
 }
 

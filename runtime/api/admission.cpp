@@ -123,6 +123,9 @@ void hand_over(const Admission& admission, Request request, const Responder& res
   if (allowed) allowed = principal.need_scope(admission.access);
   if (allowed && admission.access.collection)
     allowed = principal.need_collection(request.captures.at(0));
+  if (!allowed && !request.captures.empty() &&
+      principal.enters_by_calls(admission.access, request.captures.front()))
+    allowed = {};
   if (!allowed) {
     // Writing to the log may wait.
     responder.post([admission, request = std::move(request), responder,

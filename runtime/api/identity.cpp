@@ -35,6 +35,7 @@ const std::vector<GrantRule>& grant_rules() {
       {"/v1/adapters/{adapter}/discrepancies", {hub::discrepancies}},
       {"/v1/adapters/{adapter}/pause", {hub::adapters}},
       {"/v1/adapters/{adapter}/resume", {hub::adapters}},
+      {"/v1/adapters/{adapter}/forget", {hub::adapters}},
       {"/v1/adapters/{adapter}/move", {hub::adapters}},
       {"/v1/adapters/{adapter}/test", {hub::adapters}},
       {"POST /v1/adapters", {hub::commands}},
@@ -74,6 +75,7 @@ std::vector<std::string> collections_needed(const Access& access, const std::str
 Value permission_value(Principal principal, const Access& access, const std::string& asked) {
   Value value = Value::object({{"role", Value::string(std::string{to_string(access.role)})},
                                {"allowed", Value::boolean(true)}});
+  if (principal.enters_by_calls(access, asked)) return value;
   const auto deny = [&value](const char* reason, const Error& error) {
     value.set("allowed", Value::boolean(false));
     value.set("reason", Value::string(reason));
@@ -120,6 +122,7 @@ void show_identity(const CallPtr& call) {
            {"role", Value::string(std::string{to_string(principal.role)})},
            {"collections", principal.collections ? grants_value(*principal.collections) : Value{}},
            {"read", grants_value(principal.read)},
+           {"calls", grants_value(principal.calls)},
            {"audit", Value::boolean(principal.audit)},
            {"single_sign_on", Value::boolean(principal.is_person)},
            {"expires", principal.expires ? Value::string(*principal.expires) : Value{}},

@@ -4,6 +4,9 @@
 #include "runtime/api/audit.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/cluster/dead_letters.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/stored_outcome.hpp"
@@ -38,6 +41,86 @@ std::uint64_t time_of_operation(const record::StateReader& view, const record::O
   return record::read_time_state(view).time_of(row.outcome.revision, row.recorded_millis);
 }
 
+// What the token could have written or called. It is empty for a token without a restriction.
+record::FenceScope fence_scope_of(const Principal& principal) {
+  if (!principal.collections) return {};
+  const bool only_calls = principal.role == Role::reader && !principal.calls.empty();
+  record::FenceScope scope = principal.calls;
+  if (only_calls) return scope;
+  if (principal.covers("*")) return {};
+  scope.insert(scope.end(), principal.collections->begin(), principal.collections->end());
+  scope.emplace_back(record::system_collection::conflicts);
+  if (principal.role == Role::admin) scope.emplace_back(record::system_collection::tokens);
+  if (principal.need(Role::operating)) {
+    scope.emplace_back(record::system_collection::regions);
+    for (const std::string& grant : *principal.collections)
+      scope.push_back(cluster::mail::collection_of(grant));
+    if (principal.covers(cluster::dead_letters::collection))
+      scope.push_back(cluster::mail::collection_of("*"));
+  }
+  return scope;
+}
+
+// The result of a call is in the mail of its kind. One key can have reached several actors, and a
+// call that has taken effect counts first.
+std::optional<record::Operation> find_call_of(const Principal& principal,
+                                              const record::StateReader& view,
+                                              const std::string& id) {
+  namespace mail = cluster::mail;
+  std::optional<record::Operation> found;
+  for (const std::string& kind : mail::stored_kinds(view))
+    view.scan_records(mail::collection_of(kind), mail::call_name("", id), "",
+                      [&](std::string_view, const record::Record& stored) {
+                        if (found && !found->outcome.refused) return false;
+                        const mail::Row row = mail::row_of({}, stored.value.view());
+                        if (stored.tombstone ||
+                            !(principal.may_see(kind) || principal.has_call(kind, row.method)))
+                          return true;
+                        found = record::Operation{{}, {}, stored.stamp.millis};
+                        found->outcome.revision = stored.revision;
+                        if (row.error && row.is(mail::Lane::receipt)) {
+                          found->outcome.refused = row.error->code;
+                          found->outcome.detail = row.error->message;
+                        }
+                        return true;
+                      });
+  return found;
+}
+
+// Whether the row belongs to a write that no token with this scope can have sent.
+bool is_outside_scope(const record::FenceScope& scope, const record::StateReader& view,
+                      const record::Operation& row) {
+  bool is_outside = false;
+  if (!scope.empty() && row.outcome.revision != 0)
+    view.scan_commits(row.outcome.revision - 1, [&](const record::Commit& commit) {
+      is_outside = !record::covers_writes(scope, commit.changes);
+      return false;
+    });
+  return is_outside;
+}
+
+// What has become of this caller's request with the key. A limited fence counts only for a caller
+// whose whole scope it covers.
+std::optional<record::Operation> operation_for_caller(const Principal& principal,
+                                                      const record::StateReader& view,
+                                                      const std::string& id) {
+  if (id.size() > limits::operation_id_bytes_max) return std::nullopt;
+  auto row = view.find_operation(id);
+  const record::FenceScope own = fence_scope_of(principal);
+  const bool is_foreign = row && is_outside_scope(own, view, *row);
+  if (row && !row->outcome.refused && !is_foreign) return row;
+  if (auto called = find_call_of(principal, view, id)) return called;
+  if (!row || !(is_foreign || record::is_limited_fence(*row))) return row;
+  const record::FenceScope fenced = record::fenced_scope(view, id);
+  const auto is_fenced = [&fenced](const std::string& pattern) {
+    return record::fits_any(fenced, pattern);
+  };
+  if (own.empty() || !std::ranges::all_of(own, is_fenced)) return is_foreign ? row : std::nullopt;
+  row->outcome = {};
+  row->outcome.refused = Errc::operation_fenced;
+  return row;
+}
+
 // A region cannot rule out that its peer applies the write, and says so.
 Response operation_response(const record::StateReader& view, const record::Outcome& outcome,
                             std::string object) {
@@ -54,7 +137,7 @@ void read_operation(const CallPtr& call) {
   read(call, {ReadLevel::linearizable, 0},
        [call,
         id = call->request.captures.at(0)](const record::StateReader& view) -> Result<Response> {
-         const auto operation = view.find_operation(id);
+         const auto operation = operation_for_caller(call->principal, view, id);
          if (operation)
            return operation_response(
                view, operation->outcome,
@@ -77,42 +160,52 @@ bool would_hide_duplicate(const Call& call, const record::StateReader& view) {
          call.backend().cluster().cluster_version < record::distinct_histories_version;
 }
 
+void answer_fence(const CallPtr& call, const std::string& id, record::Outcome outcome) {
+  const auto view = call->backend().view();
+  if (!view) return call->refuse(view.error(), id);
+  if (const auto known = operation_for_caller(call->principal, **view, id))
+    outcome = record::answered_form(known->outcome);
+  if (outcome.refused && would_hide_duplicate(*call, **view))
+    return call->refuse({Errc::wrong_region,
+                         "this region will not apply the write, but the lost region may have "
+                         "applied it. Fence the key in that region when it has returned"},
+                        id);
+  const bool whole = call->principal.covers_reading("*");
+  Response response = operation_response(**view, outcome, operation_json(id, outcome, 0, whole));
+  response.headers.emplace_back(session_header, session_of(call->backend().revision()));
+  call->answer(std::move(response));
+  // A key has no owner, so this may have cancelled the write of another client.
+  if (outcome.refused == Errc::operation_fenced && !call->principal.covers("*"))
+    write_audit(call, {"fence operation", id, "done", id}, [] {});
+}
+
 void fence_operation(const CallPtr& call) {
   const auto checked = [&]() -> Result<void> {
     TRY(check_query(call->request, {}));
     return check_no_body(call->request);
   }();
   if (!checked) return call->refuse(checked.error());
-  record::Command command;
-  command.kind = record::CommandKind::fence;
-  command.operation = call->request.captures.at(0);
+  const bool has_scopes = call->backend().cluster().cluster_version >= record::fence_marks_version;
+  // A token that may only call must not be able to stop every write.
+  if (!has_scopes && !call->principal.need(Role::writer))
+    return call->refuse({Errc::conflict,
+                         "fencing a call requires cluster version 5. Retry the call with the same "
+                         "Idempotency-Key, or run `mainstay upgrade finalize`"});
+  record::Command command =
+      record::fence_command(call->request.captures.at(0),
+                            has_scopes ? fence_scope_of(call->principal) : record::FenceScope{});
   if (auto named = check_operation_name(command.operation); !named)
     return call->refuse(named.error());
   if (auto valid = record::validate(command); !valid) return call->refuse(valid.error());
   const std::string id = command.operation;
   // A refusal is the answer here: of the operation, or the fence itself.
-  call->backend().submit(
-      std::move(command), call->deadline, [call, id](const Result<record::Outcome>& told) {
-        call->responder.post([call, id, outcome = told] {
-          if (!outcome) return call->refuse(outcome.error(), id);
-          const auto view = call->backend().view();
-          if (!view) return call->refuse(view.error(), id);
-          if (outcome->refused && would_hide_duplicate(*call, **view))
-            return call->refuse({Errc::wrong_region,
-                                 "this region will not apply the write, but the lost region may "
-                                 "have applied it. Fence the key in that region when it has "
-                                 "returned"},
-                                id);
-          const bool whole = call->principal.covers_reading("*");
-          Response response =
-              operation_response(**view, *outcome, operation_json(id, *outcome, 0, whole));
-          response.headers.emplace_back(session_header, session_of(call->backend().revision()));
-          call->answer(std::move(response));
-          // A key has no owner, so this may have cancelled a write to any collection.
-          if (outcome->refused == Errc::operation_fenced && !call->principal.covers("*"))
-            write_audit(call, {"fence operation", id, "done", id}, [] {});
-        });
-      });
+  call->backend().submit(std::move(command), call->deadline,
+                         [call, id](const Result<record::Outcome>& told) {
+                           call->responder.post([call, id, outcome = told] {
+                             if (!outcome) return call->refuse(outcome.error(), id);
+                             answer_fence(call, id, *outcome);
+                           });
+                         });
 }
 
 }  // namespace

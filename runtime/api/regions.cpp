@@ -9,6 +9,7 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/services.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/stored_outcome.hpp"
 #include "runtime/region/status.hpp"
@@ -115,7 +116,7 @@ void plan_and_act(const CallPtr& call, const PlannedAction& action, bool is_dry_
                   const record::Command& identity) {
   auto view = call->backend().view();
   if (!view) return call->refuse(view.error());
-  if (const auto first = (*view)->find_operation(identity.operation); first && !is_dry_run)
+  if (const auto first = record::find_outcome(**view, identity.operation); first && !is_dry_run)
     return call->answer(retried_response(*call, *first, identity));
   auto plan = action.plan(**view, region_facts_of(*call));
   view->reset();
@@ -154,11 +155,30 @@ Result<PlannedAction> add_action_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(pair.peer, members.text("peer"));
   TRY_ASSIGN(pair.self, members.text("this"));
   TRY_ASSIGN(pair.times, pairing_times_of(members));
+  pair.are_default_times = body.find("lease_ms") == nullptr && body.find("silence_ms") == nullptr;
   TRY(members.finish());
   return PlannedAction{"add region", pair.peer,
                        tool_command({"region", "add", pair.peer, "--this", pair.self}),
                        [pair](const auto& view, const auto& here) {
                          return region::plan_add(view, here.now_millis, pair, here.version);
+                       }};
+}
+
+Result<PlannedAction> times_action_of(const Call& call, std::string& wrong_at) {
+  TRY_ASSIGN(const json::Value body, body_of(call.request));
+  TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
+  TRY_ASSIGN(const auto lease,
+             members.optional_number("lease_ms", region_lease_ms_min, region_lease_ms_max));
+  if (!lease) return members.at("lease_ms").wrong("is required");
+  TRY_ASSIGN(const auto silence,
+             members.optional_number("silence_ms", 2 * *lease, region_hold_ms_max));
+  TRY(members.finish());
+  const record::WantedTimes times{*lease, silence.value_or(2 * *lease)};
+  const std::string options = "--lease " + std::to_string(times.lease_ms) + "ms --silence " +
+                              std::to_string(times.silence_ms) + "ms";
+  return PlannedAction{"set region times", options, "mainstay region set " + options,
+                       [times](const auto& view, const auto& here) {
+                         return region::plan_times(view, here.now_millis, times, here.version);
                        }};
 }
 
@@ -290,6 +310,7 @@ void add_region_routes(Routes& routes) {
   routes.add(Method::post, "/v1/region/peer", run_region_action<add_action_of>);
   routes.add(Method::remove, "/v1/region/peer", run_region_action<remove_action_of>);
   routes.add(Method::put, "/v1/region/homes/{collection}", run_region_action<home_action_of>);
+  routes.add(Method::post, "/v1/region/times", run_region_action<times_action_of>);
   routes.add(Method::post, "/v1/region/hand-over", run_region_action<hand_over_action_of>);
   routes.add(Method::post, "/v1/region/take-over", run_region_action<take_over_action_of>);
   routes.add(Method::post, "/v1/region/resume", run_region_action<resume_action_of>);

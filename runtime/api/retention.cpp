@@ -7,6 +7,7 @@
 #include "runtime/api/body.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/time_state.hpp"
 
 namespace mainstay::api {
@@ -72,7 +73,7 @@ Result<Write> retention_write_of(const Call& call, const RetentionChange& change
                             "and run `mainstay upgrade finalize`",
                             version));
   const std::uint64_t before = retention_hours_in(*view);
-  const bool is_retry = view->find_operation(change.operation).has_value();
+  const bool is_retry = record::find_outcome(*view, change.operation).has_value();
   if (change.hours < before && !change.accept_loss && !is_retry)
     return fail(
         Errc::conflict,

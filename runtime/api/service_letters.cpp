@@ -6,6 +6,7 @@
 #include "runtime/api/steering.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -92,11 +93,15 @@ void change_service_letter(const CallPtr& call, bool is_retry) {
     } else if (const auto row = mail::find_letter(view, service, id)) {
       write.command =
           is_retry ? mail::retry(view, service, *row) : mail::discard(view, service, *row);
-    } else if (view.find_operation(operation)) {
+    } else if (record::find_outcome(view, operation)) {
       // The first attempt of this request has removed the letter. The command is not run again.
       write.command = record::single(record::remove_action(dead_letters::collection, service));
     } else {
-      return Failure{letter.error()};
+      const auto waiting = mail::find_waiting(view, service, id);
+      if (is_retry || (!waiting && waiting.error().code == Errc::not_found))
+        return Failure{letter.error()};
+      if (!waiting) return Failure{waiting.error()};
+      write.command = mail::discard(view, service, *waiting);
     }
     return write;
   };

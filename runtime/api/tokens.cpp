@@ -9,6 +9,8 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/sys/random.hpp"
 
@@ -54,18 +56,36 @@ Result<void> take_grants(std::vector<std::string>& taken, Members& members, cons
   return {};
 }
 
+Result<void> take_calls(std::vector<std::string>& taken, Members& members) {
+  if (!members.has("calls")) return {};
+  TRY_ASSIGN(const json::Array* grants, members.array("calls", grants_max));
+  for (const json::Value& grant : *grants) {
+    const std::string text = grant.is(json::Type::string) ? grant.text() : "";
+    const std::size_t slash = text.find('/');
+    const std::string method = slash == std::string::npos ? "" : text.substr(slash + 1);
+    if (!cluster::mail::check_kind(text.substr(0, slash)) ||
+        (method != "*" && !cluster::mail::check_method(method)))
+      return members.at("calls")
+          .at(taken.size())
+          .wrong("must be KIND/METHOD or KIND/*, such as order/place");
+    taken.push_back(text);
+  }
+  return {};
+}
+
 Result<void> take_rights(TokenRecord& token, Members& members) {
-  for (const char* field : {"collections", "read", "audit"})
+  for (const char* field : {"collections", "read", "audit", "calls"})
     if (token.role == Role::region && members.has(field))
       return members.at(field).wrong(
           "is not allowed with the role region, because the link carries all collections");
-  // Whoever names only readable collections does not mean that all are writable.
-  if (members.has("collections") || members.has("read"))
+  // Whoever names only calls or readable collections does not mean that all are writable.
+  if (members.has("collections") || members.has("read") || members.has("calls"))
     TRY(take_grants(token.collections.emplace(), members, "collections"));
   if (const json::Value* given = members.take("audit")) {
     if (!given->is(json::Type::boolean)) return members.at("audit").wrong("must be true or false");
     token.audit = given->as_boolean();
   }
+  TRY(take_calls(token.calls, members));
   return take_grants(token.read, members, "read");
 }
 
@@ -91,7 +111,10 @@ Result<TokenRecord> token_of(const Request& request, std::uint64_t now, std::str
   if (is_reserved_name(token.name))
     return members.at("name").wrong(
         "is reserved for other callers in the audit log. Choose another name");
-  TRY_ASSIGN(const std::string role, members.text("role"));
+  std::string role = "reader";
+  if (members.has("role") || !members.has("calls")) {
+    TRY_ASSIGN(role, members.text("role"));
+  }
   if (!role_of(role))
     return members.at("role").wrong("must be reader, writer, operator, admin or region");
   token.role = *role_of(role);
@@ -106,6 +129,8 @@ Result<NewToken> new_token_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY_ASSIGN(TokenRecord token,
              token_of(call.request, sys::millis_of(call.context->clock.wall()), wrong_at));
+  token.created_by = call.principal.is_person ? call.principal.person : call.principal.name;
+  token.creator_subject = call.principal.person;
   NewToken made = draw_token(std::move(token));
   made.write.command.request_hash = request_hash({"token", call.request.body.view()});
   TRY_ASSIGN(made.write.command.operation, operation_for(call));
@@ -154,8 +179,12 @@ bool may_manage(const Principal& admin, const TokenRecord& token) {
   const auto grants = token.collections.value_or(std::vector<std::string>{"*"});
   return std::all_of(grants.begin(), grants.end(),
                      [&](const std::string& grant) { return admin.covers(grant); }) &&
-         std::ranges::all_of(token.read,
-                             [&](const std::string& grant) { return admin.covers_reading(grant); });
+         std::ranges::all_of(
+             token.read, [&](const std::string& grant) { return admin.covers_reading(grant); }) &&
+         std::ranges::all_of(token.calls, [&](const std::string& grant) {
+           return admin.covers(grant.substr(0, grant.find('/'))) ||
+                  record::fits_any(admin.calls, grant);
+         });
 }
 
 void refuse_wider_token(const CallPtr& call) {

@@ -9,6 +9,7 @@
 #include "runtime/api/purge.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/retention.hpp"
@@ -272,6 +273,7 @@ void begin_upgrade(const CallPtr& call) {
         const auto version = upgrade::version_needed_by(plan.to, facts);
         if (version) TRY(record::check_regions_allow(view, *version));
         if (version) TRY(record::check_retention_allows(view, *version));
+        if (version) TRY(cluster::mail::check_mail_allows(view, *version));
         if (version) TRY(check_lowering(*call, plan, *version));
         plan.number = plan.since = sys::millis_of(call->context->clock.wall());
         plan.asked_by = call->principal.name;

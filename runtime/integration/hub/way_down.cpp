@@ -58,6 +58,7 @@ std::vector<std::string> settings_of_version_five(const AdapterDefinition& defin
     if (exported.takes_instruction) names.emplace("input");
     if (!exported.where.empty()) names.emplace("where");
     if (!exported.except.empty()) names.emplace("except");
+    if (!exported.results.empty()) names.emplace("results");
   }
   for (const AddedSetting& setting : added_settings)
     if (has_setting(definition, setting)) names.emplace(setting.name);

@@ -77,6 +77,11 @@ Result<int> pause_service(Run& run, const ServiceOptions& options) {
                         "service " + options.service + " is paused");
 }
 
+Result<int> forget_removed_service(Run& run, const ServiceOptions& options) {
+  return change_service(run, options, "forget", "", "forget the removed service " + options.service,
+                        "forgot service " + options.service);
+}
+
 Result<int> resume_service(Run& run, const ServiceOptions& options) {
   return change_service(run, options, "resume", "", "resume service " + options.service,
                         "service " + options.service + " goes on");
@@ -102,13 +107,11 @@ Result<json::Array> service_letters(Run& run, const ServiceOptions& options) {
 
 Result<int> list_service_letters(Run& run, const ServiceOptions& options) {
   TRY_ASSIGN(const json::Array found, service_letters(run, options));
-  return print_rows(run, found,
-                    {{"ID", "id"},
-                     {"STATE", "state"},
-                     {"COLLECTION", "collection"},
-                     {"KEY", "key"},
-                     {"VERSION", "version"},
-                     {"ERROR", "error"}});
+  std::vector<Column> columns{{"ID", "id"},   {"STATE", "state"},     {"COLLECTION", "collection"},
+                              {"KEY", "key"}, {"VERSION", "version"}, {"ERROR", "error"}};
+  if (!found.empty() && found.back().find("method") != nullptr)
+    columns.insert(columns.end() - 1, {Column{"METHOD", "method"}, Column{"SENDER", "sender"}});
+  return print_rows(run, found, columns);
 }
 
 // `verb` is "retry" or "discard".
@@ -165,6 +168,9 @@ void add_service_commands(CLI::App& app, Run& run) {
            "Resume a paused or quarantined service. Mainstay quarantines a service whose code has "
            "crashed a node.",
            resume_service);
+  changing("forget",
+           "Confirm that a service was removed on purpose. The cluster then stops reporting it.",
+           forget_removed_service);
   changing("move",
            "Choose the node on which a service should run. You can move only services that run on "
            "a single node.",
@@ -179,7 +185,9 @@ void add_service_commands(CLI::App& app, Run& run) {
   on(run, listing, [&run, options] { return list_service_letters(run, *options); });
   for (CLI::App* command :
        {changing("retry", "Deliver a dead letter to its service again.", retry_service_letters),
-        changing("discard", "Delete a dead letter, so that the service never processes the change.",
+        changing("discard",
+                 "Delete a dead letter, so that the service never processes the change. For an "
+                 "actor, this also deletes a waiting message.",
                  discard_service_letters)}) {
     command->add_option("id", options->letter,
                         "ID of the dead letter, as shown by `service dead-letters`.");

@@ -1,6 +1,7 @@
 // token create, list, delete, bootstrap; audit.
 #include <algorithm>
 #include <ostream>
+#include <set>
 
 #include "runtime/base/limits.hpp"
 #include "runtime/http/target.hpp"
@@ -16,8 +17,8 @@ constexpr std::size_t id_size = 8;       // of mst_<id>_<secret>
 constexpr std::size_t secret_size = 43;  // base64url of 32 bytes
 
 struct TokenOptions {
-  std::string name, role = "reader", expires, id, operation, after;
-  std::vector<std::string> collections, read;
+  std::string name, role = "reader", expires, id, operation, after, user;
+  std::vector<std::string> collections, read, calls;
   bool audit = false;
   std::uint64_t limit = 50;
 };
@@ -26,7 +27,8 @@ Result<int> create(Run& run, const TokenOptions& options) {
   json::Value body =
       json::Value::object({{"name", text(options.name)}, {"role", text(options.role)}});
   for (const auto& [field, names] :
-       {std::pair{"collections", options.collections}, std::pair{"read", options.read}}) {
+       {std::pair{"collections", options.collections}, std::pair{"read", options.read},
+        std::pair{"calls", options.calls}}) {
     json::Array grants;
     for (const std::string& name : names) grants.push_back(text(name));
     if (!grants.empty()) body.set(field, json::Value::array(std::move(grants)));
@@ -44,17 +46,26 @@ Result<int> create(Run& run, const TokenOptions& options) {
   return print(run, made, text_of(made, "token"));
 }
 
-Result<int> list(Run& run) {
+Result<json::Array> all_tokens(Run& run) {
   json::Array tokens;
   TRY(each_item(run, "/v1/tokens?limit=1000", "tokens", "", [&](const json::Value& token) {
     tokens.push_back(token);
     return true;
   }));
+  return tokens;
+}
+
+Result<int> list(Run& run) {
+  TRY_ASSIGN(const json::Array tokens, all_tokens(run));
   std::vector<Column> columns{{"ID", "id"},           {"NAME", "name"},
                               {"ROLE", "role"},       {"COLLECTIONS", "collections"},
                               {"CREATED", "created"}, {"EXPIRES", "expires"}};
   // Scripts that use none of these features keep their table.
-  for (const auto& extra : {std::pair{"READ", "read"}, {"AUDIT", "audit"}, {"SUBJECT", "subject"}})
+  for (const auto& extra : {std::pair{"READ", "read"},
+                            {"AUDIT", "audit"},
+                            {"SUBJECT", "subject"},
+                            {"CALLS", "calls"},
+                            {"CREATOR", "creator_subject"}})
     if (std::ranges::any_of(
             tokens, [&](const json::Value& one) { return one.find(extra.second) != nullptr; }))
       columns.push_back({extra.first, extra.second});
@@ -70,6 +81,44 @@ Result<int> remove(Run& run, const TokenOptions& options) {
                        "", options.operation}));
   TRY_ASSIGN(const json::Value result, object_of(reply));
   return print(run, result, "deleted token " + options.id);
+}
+
+// A person's name is known only while a session is listed.
+Result<std::string> subject_of_user(const json::Array& tokens, const std::string& user) {
+  std::set<std::string> subjects;
+  for (const json::Value& token : tokens) {
+    const std::string subject = text_of(token, "subject");
+    if (subject == user || text_of(token, "creator_subject") == user) return user;
+    if (!subject.empty() && text_of(token, "name") == user) subjects.insert(subject);
+  }
+  if (subjects.size() == 1) return *subjects.begin();
+  const std::string advice =
+      "'. Use the person's subject, which `mainstay token list` shows under SUBJECT or CREATOR";
+  if (subjects.empty())
+    return fail(Errc::not_found, "no session or token belongs to '" + user + advice);
+  return fail(Errc::conflict, "several people have the name '" + user + advice);
+}
+
+Result<int> revoke_tokens(Run& run, TokenOptions options) {
+  if (options.user.empty() == options.id.empty())
+    return fail(Errc::invalid_argument, "give either the ID of a token or --user");
+  if (options.user.empty()) return remove(run, options);
+  if (!options.operation.empty())
+    return fail(Errc::invalid_argument,
+                "--operation cannot be used with --user, because each token is one write");
+  TRY_ASSIGN(const json::Array tokens, all_tokens(run));
+  TRY_ASSIGN(const std::string subject, subject_of_user(tokens, options.user));
+  // The sessions go first, because they could create more tokens.
+  for (const char* field : {"subject", "creator_subject"}) {
+    TRY_ASSIGN(const json::Array left, all_tokens(run));
+    for (const json::Value& token : left) {
+      if (text_of(token, field) != subject) continue;
+      options.id = text_of(token, "id");
+      if (auto removed = remove(run, options); !removed && removed.error().code != Errc::not_found)
+        return removed;
+    }
+  }
+  return 0;
 }
 
 // `size` random characters of `alphabet`, whose own size is a power of two, so that none is
@@ -143,6 +192,8 @@ Result<int> show_whoami(Run& run) {
                                   {"role", text_of(*identity, "role")},
                                   {"collections", collections},
                                   {"expires", expires.empty() ? "never" : expires}});
+  for (const json::Value& grant : items_at(*identity, "calls"))
+    table += "may call     " + cell_of(&grant) + "\n";
   table.pop_back();
   return print(run, *identity, table);
 }
@@ -192,6 +243,12 @@ void add_token_commands(CLI::App& app, Run& run) {
           "Collection or name pattern that the token may only read. Repeat the option to allow "
           "several. The token can then change only the collections given with `--collection`.")
       ->allow_extra_args(false);
+  create_command
+      ->add_option("--call", options->calls,
+                   "Method of an actor that the token may call, such as `order/place` or "
+                   "`order/*`. Repeat the option to allow several. The token then has only the "
+                   "collections given with `--collection` or `--read`.")
+      ->allow_extra_args(false);
   create_command->add_flag("--audit", options->audit,
                            "Let the token read the audit log, even without the operator role.");
   create_command->add_option("--expires", options->expires,
@@ -204,10 +261,12 @@ void add_token_commands(CLI::App& app, Run& run) {
      [&run] { return list(run); });
 
   CLI::App* delete_command = token->add_subcommand("revoke", "Revoke a token.")->alias("delete");
-  delete_command->add_option("id", options->id, "ID of the token, as shown by `token list`.")
-      ->required();
+  delete_command->add_option("id", options->id, "ID of the token, as shown by `token list`.");
+  delete_command->add_option("--user", options->user,
+                             "Revoke all sessions of this person, and the tokens that they "
+                             "created. Give the name or subject that `token list` shows.");
   add_operation(run, delete_command, options->operation);
-  on(run, delete_command, [&run, options] { return remove(run, *options); });
+  on(run, delete_command, [&run, options] { return revoke_tokens(run, *options); });
 
   on(run,
      token->add_subcommand(

@@ -79,10 +79,11 @@ class RightsTest(AccessCase):
         self.call(403, "PUT /v1/collections/wages", {}, self.shop)
         self.assertEqual(before, self.call(200, "GET /v1/collections/parts", token=ADMIN))
 
-    def test_the_fence_of_a_restricted_writer_is_audited(self):
+    def test_the_fence_of_a_restricted_writer_is_limited_and_audited(self):
         self.assertEqual("fenced", self.client(self.shop).fence("payday").state)
         with self.assertRaises(mainstay.OperationFenced):
-            self.client(ADMIN).collection("wages").put("2", {}, operation="payday")
+            self.client(ADMIN).collection("orders").put("2", {}, operation="payday")
+        self.client(ADMIN).collection("wages").put("3", {}, operation="payday")
         wait_until(lambda: self.audit("payday") == [("shop", "fence operation")], 60 * SLOWNESS, "the fence is audited")
 
 

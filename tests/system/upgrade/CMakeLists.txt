@@ -10,6 +10,7 @@ mainstay_system_test(system_upgrade_regions_test MODULE tests.system.upgrade.reg
 mainstay_system_test(released_pair_test MODULE tests.system.upgrade.released_pair_test LABELS released)
 mainstay_system_test(released_rollback_test MODULE tests.system.upgrade.released_rollback_test LABELS released)
 mainstay_system_test(released_tool_test MODULE tests.system.upgrade.released_tool_test LABELS released)
+mainstay_system_test(released_way_down_test MODULE tests.system.upgrade.released_way_down_test LABELS released)
 foreach(name released_pair_test released_rollback_test)
   mainstay_system_test(${name}.0.6.0 MODULE tests.system.upgrade.${name} ARGS --release 0.6.0 LABELS released)
 endforeach()

@@ -5,6 +5,6 @@ mainstay_test(record_test
           state_machine_test.cpp retention_test.cpp time_state_test.cpp transactions_test.cpp validate_test.cpp versions/version_test.cpp
           regions/conflicts_test.cpp regions/merge_test.cpp regions/page_codec_test.cpp regions/page_test.cpp regions/pairing_test.cpp
           regions/region_rules_test.cpp schema/pattern_alternatives_test.cpp schema/pattern_dialect_test.cpp schema/pattern_tokens_test.cpp
-          declaration_change_test.cpp history_period_test.cpp version_ranges_test.cpp internal_collections_test.cpp
+          declaration_change_test.cpp history_period_test.cpp version_ranges_test.cpp internal_collections_test.cpp fences_test.cpp
   DEPENDS mainstay_record mainstay_rapidcheck)
 mainstay_test(author_test SOURCES author_test.cpp DEPENDS mainstay_record mainstay_region mainstay_wire)

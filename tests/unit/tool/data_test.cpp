@@ -175,6 +175,35 @@ TEST(AuditCommandTest, ANodeWithoutTheAuditRouteGivesTheSameResult) {
             newest);
 }
 
+TEST_F(TokenTest, RevokingAPersonEndsTheirSessionsAndTheTokensThatTheyCreated) {
+  start(api::hash_of_token("first"));
+  const auto sign_in = [this](const std::string& id, const char* name, const char* subject) {
+    std::string secret = "mst_" + id + "_" + std::string(api::token_secret_size, 's');
+    api::TokenRecord session{name, api::hash_of_token(secret), api::Role::admin, {}, "", {}};
+    session.subject = subject;
+    record::Command command =
+        record::single({record::ActionKind::put, "_tokens", id, Bytes{to_json(session)}});
+    command.operation = id;
+    node_->backend.apply(command);
+    return secret;
+  };
+  const auto created_by = [this](const std::string& token) {
+    const std::string out = tool({"token", "create", "job", "--role", "admin"}, token).out;
+    return out.substr(0, out.size() - 1);
+  };
+  const std::string desk = sign_in("desk0000", "li", "u-1"),
+                    phone = sign_in("phone000", "li", "u-1");
+  const std::string other = sign_in("other000", "ma", "u-2");
+  const std::string child = created_by(desk), grandchild = created_by(child),
+                    kept = created_by(other);
+  EXPECT_THAT(tool({"token", "list"}, "first").out, testing::ContainsRegex("job[^\n]*u-1\n"));
+  EXPECT_NE(tool({"token", "revoke", "--user", "job"}, "first").code, 0);
+  EXPECT_EQ(tool({"token", "revoke", "--user", "li"}, "first").code, 0);
+  for (const std::string& token : {desk, phone, child, grandchild})
+    EXPECT_EQ(tool({"whoami"}, token).code, 7);
+  for (const std::string& token : {other, kept}) EXPECT_EQ(tool({"whoami"}, token).code, 0);
+}
+
 TEST_F(TokenTest, TheFirstTokenMakesTheOthers) {
   const auto made = boost::json::parse(run_tool({"token", "bootstrap", "--json"}).out);
   const std::string admin = made.at("token").as_string().c_str();
