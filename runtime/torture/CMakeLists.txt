@@ -19,7 +19,8 @@ target_compile_options(mainstay_torture_hook PRIVATE -Wall -Wextra -O2 -fno-exce
 target_link_options(mainstay_torture_hook PRIVATE -fno-sanitize=all)
 if(MAINSTAY_COVERAGE)
   target_compile_options(mainstay_torture_hook PRIVATE -fno-profile-instr-generate -fno-coverage-mapping)
-  target_link_options(mainstay_torture_hook PRIVATE -fno-profile-instr-generate)
+  # Clang 14 links its profiler despite -fno-profile-instr-generate, which leaves default.profraw in the working directory.
+  target_link_options(mainstay_torture_hook PRIVATE -noprofilelib)
 endif()
 target_link_libraries(mainstay_torture_hook PRIVATE ${CMAKE_DL_LIBS})
 set_target_properties(mainstay_torture_hook PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/lib/mainstay" PREFIX "")
