@@ -267,8 +267,8 @@ Plan plan_times(const record::StateReader& view, std::uint64_t now_millis,
   planner.effect("set_times",
                  "use " + both + " in both regions, and restart the adapters and services");
   return planner.finish(
-      fmt::format("the pair uses {} as soon as region {} has acknowledged the change. "
-                  "Check with `mainstay region status --json`",
+      fmt::format("the pair uses {} as soon as region {} has acknowledged the change. Check with "
+                  "`mainstay region status --json`",
                   both, planner.peer()));
 }
 

@@ -7,6 +7,7 @@
 #include "actors/adapters/http/templates.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 
@@ -27,12 +28,16 @@ Value receipt_of(const http::Reply& reply) {
     if (const auto value = reply.headers.find(name))
       receipt.set(name[0] == 'E' ? "etag" : "location", Value::string(std::string{*value}));
   constexpr std::size_t kept_bytes_max = 56 * limits::kib;
-  if (reply.body.size() > kept_bytes_max)
-    receipt.set("body_bytes", Value::number(reply.body.size()));
-  else if (auto body = json::parse(reply.body))
-    receipt.set("body", std::move(*body));
-  else if (!reply.body.empty())
-    receipt.set("text", Value::string(reply.body));
+  if (reply.body.empty()) return receipt;
+  if (reply.body.size() <= kept_bytes_max) {
+    const auto body = json::parse(reply.body);
+    Value kept = body.value_or(Value::string(reply.body));
+    if (well_formed(reply.body) == reply.body && json::to_text(kept).size() <= kept_bytes_max) {
+      receipt.set(body ? "body" : "text", std::move(kept));
+      return receipt;
+    }
+  }
+  receipt.set("body_bytes", Value::number(reply.body.size()));
   return receipt;
 }
 

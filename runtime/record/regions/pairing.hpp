@@ -64,8 +64,8 @@ inline constexpr std::uint64_t arbiter_silence_ms = 14'000;
 struct WantedTimes {
   std::uint64_t lease_ms = 0;  // 0: the pair keeps its times
   std::uint64_t silence_ms = 0;
-  bool are_defaults =
-      false;  // No operator chose them, so they depend on whether there is an arbiter.
+  // No operator chose them, so they depend on whether there is an arbiter.
+  bool are_defaults = false;
 
   bool operator==(const WantedTimes&) const = default;
 };

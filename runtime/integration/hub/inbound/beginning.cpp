@@ -85,8 +85,7 @@ std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const 
       notices.push_back(
           {"recovered_file", file_in(message.id),
            "the resync after a restore or a take-over imported this document from the archive. If "
-           "it was "
-           "wrong, or is from before the adapter's first start, correct its records"});
+           "it was wrong, or is from before the adapter's first start, correct its records"});
     return false;
   });
   return notices;

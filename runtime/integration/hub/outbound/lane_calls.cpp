@@ -96,9 +96,8 @@ bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action
   if (found)
     park(waiting, LetterClass::conflict,
          "the partner may have collected this document before the restore or take-over, and there "
-         "is no "
-         "'done_directory' to show it. If the partner has it, discard the dead letter. Otherwise, "
-         "replay it",
+         "is no 'done_directory' to show it. If the partner has it, discard the dead letter. "
+         "Otherwise, replay it",
          after);
   else
     settle(waiting, EffectResult::failed(Verdict::transient, found.error().message), after);
@@ -176,10 +175,10 @@ void Lane::call(Waiting& waiting, std::vector<Action>& after) {
   const ExchangeFiles* files = waiting.look ? exchange_files_of(adapter_) : nullptr;
   if (files != nullptr && files->may_repeat(result.receipt)) {
     const bool is_repeated = effect.attempt > 1 || is_repetition(waiting);
-    const Notice notice{"maybe_repeated", text_of(result.receipt, "file"),
-                        "the file was written after a failure, a restore or a take-over. If the "
-                        "external system had "
-                        "collected it before, it now has the document twice. Set 'done_directory'"};
+    const Notice notice{
+        "maybe_repeated", text_of(result.receipt, "file"),
+        "the file was written after a failure, a restore or a take-over. If the external system "
+        "had collected it before, it now has the document twice. Set 'done_directory'"};
     if (const auto view = port_.view();
         view && (is_repeated || is_verifying_loss(**view, tenure_.adapter)))
       for (Action& action : notice_changes(**view, tenure_.adapter, {notice}))

@@ -44,6 +44,9 @@ std::string obstacle_to_result(const record::StateReader& view, const Action& pu
   if (record::home_of(homes, put.collection).holder ==
       record::home_of(homes, record::default_home).holder)
     return "";
+  const auto declared = find_value(view, record::system_collection::collections, put.collection);
+  if (declared && text_of(*declared, "conflict") != to_string(record::ConflictRule::home_region))
+    return "";
   return "the collection has its home in the other region";
 }
 
