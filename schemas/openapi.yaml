@@ -398,6 +398,7 @@ paths:
               properties:
                 revision: {type: integer, minimum: 1, description: Restore the value that the record had at this revision.}
                 at: {type: string, format: date-time, description: "Restore the value that the record had at this time, instead."}
+                state_only: {type: boolean, const: true, description: Restore an actor's state although its later turns had other effects.}
             examples:
               at a time: {value: {at: "2036-05-04T14:05:00Z"}}
       responses:
@@ -764,11 +765,60 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/actors/{kind}:
+    parameters:
+      - $ref: "#/components/parameters/actor_kind"
+    delete:
+      operationId: deleteActorKind
+      summary: Delete all actors of a kind that no node defines any more
+      description: >-
+        Also deletes the receipts and the position in the change feed. Repeat the request while `more` is true.
+      tags: [actors]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - {name: after, in: query, schema: {type: string}, description: The `after` of the previous response.}
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200":
+          description: The progress, or with `dry_run` the amounts that would be deleted.
+          headers:
+            Mainstay-Operation: {$ref: "#/components/headers/Mainstay-Operation"}
+            Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ActorDeletion"}}}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "412": {$ref: "#/components/responses/PreconditionFailed"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/actors/{kind}/{key}:
     parameters:
       - $ref: "#/components/parameters/actor_kind"
       - $ref: "#/components/parameters/actor_key"
       - $ref: "#/components/parameters/actor_key_in_query"
+    delete:
+      operationId: deleteActor
+      summary: Delete an actor's state, timers, messages and dead letters
+      description: >-
+        The receipts stay, so that a retried call does not run again. Repeat the request while `more` is true.
+      tags: [actors]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200":
+          description: The progress, or with `dry_run` the amounts that would be deleted.
+          headers:
+            Mainstay-Operation: {$ref: "#/components/headers/Mainstay-Operation"}
+            Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ActorDeletion"}}}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "412": {$ref: "#/components/responses/PreconditionFailed"}
+        default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: getActor
       summary: Read an actor's state, timers, messages and dead letters
@@ -1206,6 +1256,7 @@ paths:
                 required: [duties]
                 properties:
                   duties: {type: array, items: {type: string}, description: Each item is `adapter NAME` or `service NAME`.}
+                  contents: {type: object, description: "For each duty, the hashes and the problem that its node reports."}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/region/changes:
@@ -2596,7 +2647,8 @@ paths:
       operationId: eraseText
       summary: Find a text in one page of all records, and erase the hub's copies
       description: >-
-        Finished outbound operations, closed dead letters and resolved discrepancies that contain the text lose their content. Other
+        Finished outbound operations, closed dead letters and resolved discrepancies that contain the text lose their content. So do
+        the receipts of actors. A person's whole name or account is erased from authors and the audit log. Other
         matches are only listed. The search ignores the case of ASCII letters. Requires cluster version 4 and access to all collections.
       tags: [records]
       x-role: admin
@@ -2612,6 +2664,7 @@ paths:
               required: [text]
               properties:
                 text: {type: string, description: "From 4 to 1,024 bytes."}
+                history: {type: boolean, const: true, description: Let the history of each match with `in_history` expire early.}
                 dry_run: {type: boolean, const: true}
                 after: {type: string, description: The `next` of the previous page.}
             examples:
@@ -2638,6 +2691,7 @@ paths:
                         key: {type: string}
                         erased: {type: boolean}
                         in_author: {type: boolean, description: The author's name or note contains the text.}
+                        in_history: {type: boolean, description: "Only old versions contain the text, and they outlast the window."}
                   next: {type: [string, "null"], description: Null after the last page.}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
@@ -4328,7 +4382,8 @@ components:
             required: [node, hash, draining]
             properties:
               node: {type: integer}
-              hash: {type: string, description: The hash of the definition on that node. It should be the same on all nodes.}
+              hash: {type: string, description: The hash of the whole definition on that node.}
+              content_hash: {type: string, description: "The hash of what the node would run, without secrets and site addresses."}
               draining: {type: boolean}
               state: {type: string, description: The state of the adapter's workers on that node. It is absent if they do not run there.}
               declines: {type: string, description: The reason why another node should run it.}
@@ -4420,6 +4475,10 @@ components:
             properties:
               node: {type: integer}
               hash: {type: string, description: The hash of the definition on that node.}
+              content_hash: {type: string, description: "The hash of what the node would run, without secrets and site addresses."}
+              installed_hash: {type: string, description: The same hash for the installed files of a kind of actors.}
+              problem: {type: string, description: The reason why the installed program cannot start.}
+              cannot_start: {type: boolean, description: The node has no earlier program that starts either.}
               draining: {type: boolean}
               state: {type: string, description: The state of the service on that node. It is absent if the service does not run there.}
               declines: {type: string, description: The reason why another node should run it.}
@@ -4438,6 +4497,16 @@ components:
             properties:
               node: {type: integer}
               mistake: {type: string}
+    ActorDeletion:
+      type: object
+      additionalProperties: false
+      properties:
+        more: {type: boolean}
+        after: {type: string}
+        states: {type: integer}
+        timers: {type: integer}
+        messages: {type: integer}
+        dead_letters: {type: integer}
     Actor:
       type: object
       additionalProperties: false

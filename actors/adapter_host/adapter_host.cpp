@@ -27,6 +27,8 @@ class AdapterService final : public service_host::Service {
         kinds_{std::move(kinds)},
         parts_{parts} {}
 
+  placement::Content content() const override { return {definition_->content_hash}; }
+
   kit::SupervisorSpec supervise(const service_host::Tenure& tenure) const override {
     JobParts parts;
     parts.definition = definition_;

@@ -12,6 +12,7 @@
 #include "actors/router/router_api.hpp"
 #include "actors/runner/runner_api.hpp"
 #include "actors/service_host/supervision.hpp"
+#include "runtime/actor/checked_program.hpp"
 #include "runtime/actor/shard.hpp"
 #include "runtime/actor/worker.hpp"
 #include "runtime/placement/shards.hpp"
@@ -89,6 +90,7 @@ class Runner final : actor::Records, sys::Clock {
     return cluster_.look_up(collection, key);
   }
   Result<std::shared_ptr<const record::StateReader>> view() override { return self_.view(); }
+  record::ClusterVersion version() override { return cluster_.standing().cluster_version; }
   Result<void> catch_up() override {
     const auto promise = std::make_shared<std::promise<Result<void>>>();
     auto reached = promise->get_future();
@@ -199,9 +201,17 @@ class Runner final : actor::Records, sys::Clock {
                              });
   }
 
+  // If the checked version has other settings, the host is about to replace this runner.
+  actor::Launch launch() const {
+    if (!host_.definition().program) return {settings_.program};
+    const auto current = host_.definition().program->current();
+    const json::Value* settings = current->definition.find("settings");
+    return settings != nullptr && *settings == self_.settings() ? current->launch : actor::Launch{};
+  }
+
   void tend() {
     report();
-    if (const auto tended = worker_.tend(); !tended)
+    if (const auto tended = worker_.tend(launch()); !tended)
       throw std::runtime_error{tended.error().message};
     self_.set_timer("tend", worker_.is_starting() ? tend_start_every : tend_every);
     host_.show_worker({worker_.pid(), worker_.restarts(), worker_.last_end()});

@@ -22,6 +22,11 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
+#include "runtime/placement/rows.hpp"
+
+namespace mainstay::actor {
+class CheckedProgram;
+}
 
 namespace mainstay::service_host {
 
@@ -41,6 +46,9 @@ struct Definition {
   std::uint32_t shards = 1;
   std::string directory = {};     // The absolute path of the directory that holds the file.
   bool has_answer_limit = false;  // `answers_within` was given, or follows from the settings.
+  // Whoever reads the files sets these two. Only durable actors have a program.
+  std::function<placement::Content()> content = nullptr;
+  std::shared_ptr<const actor::CheckedProgram> program = nullptr;
 
   // A library may have a kind of its own with the name "actor".
   bool runs_actors() const;

@@ -37,6 +37,9 @@ class HostedService final : public Service {
     return spec;
   }
   bool has_answer_limit() const override { return definition_->has_answer_limit; }
+  placement::Content content() const override {
+    return definition_->content ? definition_->content() : placement::Content{};
+  }
   void leave() const override {
     parts_.hold_log(name, 0);
     health_->reset();
@@ -61,6 +64,7 @@ class HostedService final : public Service {
     return cluster::backups::unsaved_from(view, name, parts_.store->identity().cluster);
   }
   std::string declines(const record::StateReader& view) const override {
+    if (content().cannot_start) return "its program cannot start on this node";
     const std::uint64_t from = needs_log_from(view);
     if (from == 0 || parts_.store->log().read(from, from, 0)) return {};
     return "this node does not have all log entries that are still to be backed up";

@@ -74,6 +74,7 @@ class Service {
   virtual std::string declines(const record::StateReader& /*view*/) const { return {}; }
   // Whether the `answers_within` of its actors really limits their handlers.
   virtual bool has_answer_limit() const { return true; }
+  virtual placement::Content content() const { return {}; }
 };
 using ServicePtr = std::shared_ptr<const Service>;
 

@@ -46,7 +46,8 @@ void ServiceHost::show_node(const record::StateReader& view, const cluster::Stan
                               "",
                               {},
                               service->zone,
-                              declines(view, *service)});
+                              declines(view, *service),
+                              service->content()});
   for (const kit::ChildStatus& status : states())
     for (placement::Candidate& candidate : row.candidates)
       if (candidate.name == status.name) {

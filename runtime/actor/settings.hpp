@@ -26,7 +26,8 @@ struct Settings {
   std::vector<std::string> program;
   std::vector<FollowRule> follow;
   Millis turn_within{2'000};
-  std::uint64_t memory_bytes = std::uint64_t{512} << 20;
+  // The limit counts each thread's whole stack, which usually has 8 MiB.
+  std::uint64_t memory_bytes = std::uint64_t{1} << 30;
   json::Value values = json::Value::object();  // The program's own settings.
 };
 

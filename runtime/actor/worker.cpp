@@ -1,10 +1,12 @@
 #include "runtime/actor/worker.hpp"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "runtime/base/ascii.hpp"
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
@@ -17,9 +19,8 @@ namespace {
 
 constexpr std::uint64_t worker_protocol = 1;
 constexpr std::size_t line_bytes_max = 4 * limits::mib;
-constexpr std::size_t modules_max = 200;
+constexpr std::size_t traceback_bytes_max = 8 * limits::kib;
 constexpr Millis start_within{30'000};
-// A changed program may have failed only because another of its files was still being copied.
 constexpr Millis start_again_after{5'000};
 constexpr Millis exit_within{500};
 // Up to this much of the node's own time for a turn's reads does not count against the turn.
@@ -40,29 +41,43 @@ Worker::Worker(std::string kind, Settings settings, std::string directory, Log l
     : kind_{std::move(kind)},
       settings_{std::move(settings)},
       log_{std::move(log)},
-      options_{settings_.program, std::move(directory), settings_.memory_bytes,
-               [this](std::string_view line) { log_output(line); }} {}
+      directory_{std::move(directory)} {}
 
+void Worker::log_traceback() {
+  if (!traceback_.empty())
+    log_(LogLevel::warn, "worker:" + well_formed(std::exchange(traceback_, {})));
+}
+
+// A Python traceback ends with its first line that is not indented.
 void Worker::log_output(std::string_view line) {
   if (const MonotonicTime now = sys::monotonic_now(); now - output_since_ >= Millis{1'000}) {
     output_since_ = now;
     output_lines_ = 0;
   }
-  if (++output_lines_ <= output_lines_per_second_max)
+  if (++output_lines_ > output_lines_per_second_max) return;
+  const bool begins_traceback = line.ends_with("Traceback (most recent call last):");
+  if (begins_traceback || !traceback_.empty()) {
+    if (const std::string_view text = trimmed(line, " ^~"); !text.empty())
+      traceback_.append(traceback_.empty() ? " " : " | ").append(text);
+    if ((!begins_traceback && !line.starts_with(' ')) || traceback_.size() > traceback_bytes_max)
+      log_traceback();
+  } else {
     log_(LogLevel::info, "worker: " + well_formed(line));
+  }
   if (output_lines_ == output_lines_per_second_max)
     log_(LogLevel::warn, "the worker prints too much, so its output is dropped for a second");
 }
 
-Result<void> Worker::tend() {
+Result<void> Worker::tend(const Launch& launch) {
   if (running_) {
     const auto unasked = running_->receive(line_bytes_max, {});
     if (unasked || unasked.error().code != Errc::deadline_exceeded)
       log_(LogLevel::warn, end_running(unasked ? Errc::invalid_argument : unasked.error().code));
   }
+  if (running_ && !starting_) log_traceback();
   if (early_ends_ >= early_ends_max)
     return fail(Errc::unavailable, last_end_ + " after each start");
-  const auto started = advance_start();
+  const auto started = advance_start(launch);
   if (started) return {};
   starting_.reset();
   const std::string reason = well_formed(started.error().message);
@@ -73,17 +88,27 @@ Result<void> Worker::tend() {
   return {};
 }
 
-Result<void> Worker::advance_start() {
+Result<void> Worker::try_out(const std::function<bool()>& goes_on) {
+  for (; goes_on(); std::this_thread::sleep_for(Millis{5})) {
+    if (const auto started = advance_start({settings_.program}); !started)
+      return fail(Errc::unavailable, well_formed(started.error().message));
+    if (running_) return {};
+  }
+  return fail(Errc::unavailable, "the check was interrupted");
+}
+
+Result<void> Worker::advance_start(const Launch& launch) {
   if (!starting_) {
-    std::string files =
-        sys::ChildProcess::fingerprint(options_) + '|' + sys::ChildProcess::fingerprint(modules_);
     const bool is_retry_due =
         retry_after_ != Millis{0} && sys::monotonic_now() - started_at_ >= retry_after_;
-    if (running_ && files == fingerprint_ && !is_retry_due) return {};
-    if (files != fingerprint_) retry_after_ = Millis{0};
-    fingerprint_ = std::move(files);
+    const bool is_new = launch.serial != launched_.serial;
+    if (launch.command.empty() || (running_ && !is_new && !is_retry_due)) return {};
+    if (is_new) retry_after_ = Millis{0};
+    launched_ = launch;
     started_at_ = sys::monotonic_now();
-    TRY_ASSIGN(starting_, sys::ChildProcess::start(options_));
+    TRY_ASSIGN(starting_,
+               sys::ChildProcess::start({launch.command, directory_, settings_.memory_bytes,
+                                         std::bind_front(&Worker::log_output, this)}));
     const auto start =
         json::Value::object({{"kind", json::Value::string(kind_)},
                              {"settings", json::Value::string(json::to_text(settings_.values))}});
@@ -101,7 +126,7 @@ Result<void> Worker::advance_start() {
     return fail(Errc::unavailable, "the program " + end + (output.empty() ? "" : ": " + output));
   }
   TRY_ASSIGN(methods_, methods_in(*hello));
-  watch_modules(*hello);
+  hash_ = launched_.hash;
   log_(LogLevel::info,
        fmt::format("{} worker process {}",
                    running_ ? "switched to the changed program in" : "started", starting_->id()));
@@ -127,16 +152,6 @@ Result<std::set<std::string>> Worker::methods_in(const json::Value& hello) const
       if (!method.empty() && !methods.contains(method))
         return fail(Errc::not_found, "settings.follow names the missing method '" + method + "'");
   return methods;
-}
-
-void Worker::watch_modules(const json::Value& hello) {
-  std::vector<std::string> files;
-  for (const json::Value& file : items_at(hello, "files"))
-    if (file.is(json::Type::string) && files.size() < modules_max) files.push_back(file.text());
-  if (files == modules_.words) return;
-  modules_.words = std::move(files);
-  fingerprint_.resize(fingerprint_.find('|') + 1);
-  fingerprint_ += sys::ChildProcess::fingerprint(modules_);
 }
 
 std::string Worker::end_running(Errc cause) {

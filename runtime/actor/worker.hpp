@@ -1,5 +1,5 @@
 // The worker process of one shard. It runs one turn at a time, so a crash identifies its message.
-// When the program's files change, a second process starts, and takes over once it has introduced
+// When the program changes, a second process starts, and takes over once it has introduced
 // itself. Use it from one thread, which run() blocks for a turn.
 #pragma once
 
@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "runtime/actor/settings.hpp"
 #include "runtime/actor/turn.hpp"
@@ -17,19 +18,29 @@
 
 namespace mainstay::actor {
 
+// What a worker shall run.
+struct Launch {
+  std::vector<std::string> command;  // While it is empty, no process starts.
+  std::string hash = {};
+  std::uint64_t serial = 0;  // A process that was started with another number is replaced.
+};
+
 class Worker final : public Program {
  public:
   using Log = std::function<void(LogLevel, std::string_view)>;
 
   Worker(std::string kind, Settings settings, std::string directory, Log log);
 
-  // Notices an ended process or changed files, and advances a start. It does not wait. Call it soon
+  // Notices an ended process or a new launch, and advances a start. It does not wait. Call it soon
   // again while is_starting(). An error means that no process runs and that none can start.
-  Result<void> tend();
+  Result<void> tend(const Launch& launch);
+  // Starts a process and waits until it has introduced itself, or until `goes_on` returns false.
+  Result<void> try_out(const std::function<bool()>& goes_on);
   bool is_starting() const { return !running_ || starting_; }
 
   bool is_ready() const override { return running_ != nullptr; }
   const std::set<std::string>& methods() const override { return methods_; }
+  std::string code_hash() const override { return hash_; }
   Result<json::Value> run(const json::Value& turn, const Reader& read) override;
 
   int pid() const { return running_ ? running_->id() : 0; }
@@ -37,19 +48,19 @@ class Worker final : public Program {
   const std::string& last_end() const { return last_end_; }
 
  private:
-  Result<void> advance_start();
+  Result<void> advance_start(const Launch& launch);
   Result<std::set<std::string>> methods_in(const json::Value& hello) const;
-  void watch_modules(const json::Value& hello);
   std::string end_running(Errc cause);
   void log_output(std::string_view line);
+  void log_traceback();
 
   const std::string kind_;
   const Settings settings_;
   const Log log_;
-  const sys::ChildProcess::Options options_;
-  sys::ChildProcess::Options modules_;  // Its words are the files that the program has named.
+  const std::string directory_;
   std::set<std::string> methods_;
-  std::string fingerprint_;  // Of the files at the last start.
+  Launch launched_;   // At the last start.
+  std::string hash_;  // Of the running process.
   MonotonicTime started_at_;
   Millis retry_after_{0};         // It is 0 unless the changed program has failed to start.
   std::uint32_t early_ends_ = 0;  // Processes in a row that ended at once, and not in a turn.
@@ -57,6 +68,7 @@ class Worker final : public Program {
   std::string last_end_;
   MonotonicTime output_since_;
   std::size_t output_lines_ = 0;
+  std::string traceback_;  // The lines that have arrived so far.
   // These are last, because they log while they are destroyed.
   std::unique_ptr<sys::ChildProcess> running_, starting_;
 };

@@ -19,6 +19,7 @@ mainstay_library(api
           zones.cpp ${document} origin.cpp alerts.cpp actors.cpp
           answers.cpp long_read.cpp sign_in.cpp item_factors.cpp
           definitions.cpp previews.cpp purge.cpp author.cpp notices.cpp
+          actor_deletion.cpp undone_turns.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_sys mainstay_config mainstay_http mainstay_integration mainstay_record mainstay_region
           mainstay_upgrade
   PRIVATE_DEPENDS mainstay_answers mainstay_doctor mainstay_events mainstay_metrics mainstay_tls Boost::json fmt::fmt)

@@ -10,6 +10,8 @@
 #include "runtime/http/target.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/author_json.hpp"
+#include "runtime/record/erasure.hpp"
+#include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
 
@@ -65,6 +67,28 @@ Result<Bytes> author_of(const Call& call) {
   }
   return record::encode_author(
       {kind_of_caller(call), call.principal.name, call.principal.id, note});
+}
+
+Bytes stored_author(const Call& call, const Bytes& author) {
+  if (!call.principal.is_person) return author;
+  const auto found = call.backend().look_up(record::people_collection, call.principal.id);
+  return found ? without_name(author, found->record) : author;
+}
+
+void list_person(const CallPtr& call, const std::function<void()>& then) {
+  if (call->backend().cluster().cluster_version < record::erasure_version) return then();
+  const auto write = [call](record::Command command, const std::function<void()>& next) {
+    command.operation = call->backend().make_operation_id();
+    call->backend().submit(
+        std::move(command), call->deadline,
+        [call, next](const Result<record::Outcome>&) { call->responder.post(next); });
+  };
+  const auto row = json::Value::object({{"name", json::Value::string(call->principal.name)}});
+  write(
+      record::declare_rows(record::people_collection, R"({"description":"The names of authors"})"),
+      [write, then,
+       put = record::single(record::put_action(record::people_collection, call->principal.id,
+                                               row))] { write(put, then); });
 }
 
 void add_author_header(http::Response& response, const record::Record& version) {

@@ -48,7 +48,8 @@ Result<std::vector<Write>> writes_of(const Call& call, const std::string& operat
   TRY_ASSIGN(Members members, Members::of(body, place));
   TRY_ASSIGN(const json::Array* items, members.array("operations", limits::batch_operations_max));
   TRY(members.finish());
-  TRY_ASSIGN(const Bytes author, author_of(call));
+  TRY_ASSIGN(const Bytes caller, author_of(call));
+  const Bytes author = stored_author(call, caller);
   std::vector<Write> writes;
   std::set<std::string> ids;
   for (std::size_t i = 0; i < items->size(); ++i) {

@@ -8,6 +8,7 @@
 #include "runtime/api/render.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/record/author_json.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/region/settle.hpp"
 
@@ -94,7 +95,7 @@ void show_conflict(const CallPtr& call) {
     std::string body = region::conflict_with_values(view, conflict);
     body.pop_back();
     if (const auto row = view.find_record(record::system_collection::conflicts, conflict.id))
-      record::append_author(body, *row);
+      record::append_author(body, with_name(view, *row));
     return http::json_response(200, body + '}');
   });
 }

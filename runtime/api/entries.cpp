@@ -11,6 +11,7 @@
 #include "runtime/api/times.hpp"
 #include "runtime/api/writing.hpp"
 #include "runtime/record/author_json.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -171,7 +172,7 @@ Result<Response> entries_response(const record::StateReader& view, const EntryLi
                              time_text(times.time_of(record)) + "\",\"entry\":";
                       out += record.value.view();
                       if (change) out += ",\"change\":\"" + change->to_string() + "\"";
-                      if (list.authors) record::append_author(out, record);
+                      if (list.authors) record::append_author(out, with_name(view, record));
                       out += '}';
                       return true;
                     });

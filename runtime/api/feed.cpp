@@ -6,6 +6,7 @@
 #include "runtime/api/render.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/record/author_json.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/filtered_changes.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -102,8 +103,9 @@ bool Feed::full(const std::string& text, bool whole, std::size_t items, std::siz
          (items >= request_.limit || text.size() >= page_bytes_max || scanned >= page_scanned_max);
 }
 
-void Feed::append(std::string& out, const record::ChangeView& change, std::size_t position,
-                  std::size_t of, std::uint64_t millis) const {
+void Feed::append(std::string& out, const record::StateReader& view,
+                  const record::ChangeView& change, std::size_t position, std::size_t of,
+                  std::uint64_t millis) const {
   const record::Commit& commit = *change.commit;
   const bool removed = change.change->kind == record::ChangeKind::remove;
   const bool last = position + 1 == of;
@@ -119,7 +121,7 @@ void Feed::append(std::string& out, const record::ChangeView& change, std::size_
   out += ",\"version\":" + std::to_string(change.change->version);
   out += ",\"time\":\"" + time_text(millis) + "\"";
   out += ",\"operation\":" + json_string(commit.operation);
-  record::append_author(out, change.record);
+  record::append_author(out, with_name(view, change.record));
   if (!removed) {
     out += ",\"value\":";
     append_on_one_line(out, change.record.value.view());
@@ -158,7 +160,7 @@ Result<std::string> Feed::read(const record::StateReader& view) {
     ++scanned;
     skip_ = change.position + 1;
     if (!wants(change.change->collection)) return true;
-    append(text, change, position++, of, times.time_of(*change.commit));
+    append(text, view, change, position++, of, times.time_of(*change.commit));
     ++items;
     if (request_.form == FeedForm::page && text.size() - commit_begin > commit_bytes_max)
       failed = fail(Errc::too_large, "the changes in revision " + std::to_string(current) +

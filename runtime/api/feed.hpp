@@ -51,8 +51,8 @@ class Feed {
   bool wants(const std::string& collection) const;
   std::string snapshot_json(const record::StateReader& view) const;
   bool full(const std::string& text, bool whole, std::size_t items, std::size_t scanned) const;
-  void append(std::string& out, const record::ChangeView& change, std::size_t position,
-              std::size_t of, std::uint64_t millis) const;
+  void append(std::string& out, const record::StateReader& view, const record::ChangeView& change,
+              std::size_t position, std::size_t of, std::uint64_t millis) const;
 
   const FeedRequest request_;
   const Principal principal_;

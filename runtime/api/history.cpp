@@ -2,6 +2,7 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/record/author_json.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -49,7 +50,7 @@ Result<Response> history_response(const record::StateReader& view, const History
   const record::TimeState times = record::read_time_state(view);
   const auto visit = [&](const record::Record& record) {
     if (!page.take_row()) return false;
-    append_version(page.begin_item(), record, times.time_of(record));
+    append_version(page.begin_item(), with_name(view, record), times.time_of(record));
     last = record.revision;
     return true;
   };

@@ -234,6 +234,8 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
                  asked_.is_replay
                      ? integration::replay_letter(*view, name)
                      : integration::discard_letter(*view, name, call_->principal.name, time));
+      if (batch.command.actions.size() + change.actions.size() > integration::commit_actions_max)
+        break;
       change.checks.front().condition.version_is = stored->version;
       record::append(batch.command, std::move(change));
       ++batch.letters;
@@ -249,6 +251,7 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
       return {};
     }
     TRY_ASSIGN(batch.command.author, author_of(*call_));
+    batch.command.author = stored_author(*call_, batch.command.author);
     batch.command.operation = call_->backend().make_operation_id();
     call_->backend().submit(
         std::move(batch.command), call_->deadline,

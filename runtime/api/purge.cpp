@@ -2,6 +2,7 @@
 // request has the digest of what the client has archived, and deletes the page if it is the same.
 #include "runtime/api/purge.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include <fmt/format.h>
@@ -20,7 +21,9 @@
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/record/author.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/region/status.hpp"
 #include "runtime/tls/digest.hpp"
 #include "runtime/upgrade/releases.hpp"
 
@@ -48,18 +51,15 @@ Result<void> check_may_remove(const Call& call, const record::StateReader& view)
   return {};
 }
 
-// A page is planned again when its request is repeated, so it takes no idempotency key.
-void commit_page(const CallPtr& call, record::Command command, const Value& page, const char* what,
-                 const std::string& target) {
-  const std::string body = json::to_text(page);
-  if (command.actions.empty()) return call->answer(http::json_response(200, body));
-  Write write;
-  write.command = std::move(command);
-  write.command.operation = call->backend().make_operation_id();
-  submit(
-      call, std::move(write),
-      [body](const record::Outcome&, const std::string&) { return http::json_response(200, body); },
-      audited(call, what, target));
+// A peer that has not seen the purge could change the record, and thereby bring all of it back.
+Result<void> check_peer_follows(const Call& call, const record::StateReader& view) {
+  const region::Status status = region::status_of(view, sys::millis_of(call.context->clock.wall()));
+  if (!status.pairing.is_paired() || !region::peer_exists(status.pairing) ||
+      status.link == region::LinkState::up)
+    return {};
+  return fail(Errc::conflict, "cannot purge while the link to region " + status.pairing.peer_name +
+                                  " is not up, because a write there could bring a record back. "
+                                  "Run `mainstay region status`");
 }
 
 // Calls `Serve` with the request's fields, once this node shows all committed writes.
@@ -126,6 +126,7 @@ Result<integration::PurgePage> purge_page_in(const Call& call, const record::Sta
     return fail(Errc::conflict, "cannot purge '" + selection.collection +
                                     "', because the entries of a ledger are permanent");
   TRY(check_may_remove(call, view));
+  if (!selection.only_counts) TRY(check_peer_follows(call, view));
   if (!selection.key.empty() && !view.find_record(selection.collection, selection.key))
     return fail(Errc::not_found, fmt::format("collection '{}' has no record '{}'",
                                              selection.collection, selection.key));
@@ -204,21 +205,35 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
   TRY_ASSIGN(const std::string after, short_text_in(members, "after", limits::kib));
   if (after.size() - (after.find('/') + 1) > limits::record_key_bytes_max) return foreign_cursor();
   TRY_ASSIGN(const bool is_dry_run, members.flag("dry_run"));
+  TRY_ASSIGN(const bool ends_history, members.flag("history"));
   TRY(members.finish());
+  if (ends_history && call->backend().cluster().cluster_version < record::erasure_version)
+    return fail(Errc::conflict,
+                "erasing a record's history needs cluster version 5. Run `mainstay upgrade "
+                "finalize` first");
   TRY_ASSIGN(auto view, call->backend().view());
-  if (!is_dry_run) TRY(check_may_remove(*call, *view));
   TRY_ASSIGN(const Bytes caller, author_of(*call));
   if (!is_dry_run && author_has(caller, wanted))
     return fail(Errc::invalid_argument,
                 "your name or note contains the text, so the erasure would store it again. Use "
                 "another token or note");
-  integration::ErasePage page = integration::plan_erase(*view, wanted, after);
+  integration::ErasePage page =
+      integration::plan_erase(*view, wanted, after, ends_history && !is_dry_run);
+  // Each region has its own audit log, so a standby may erase from it.
+  const auto is_audit = [](const record::Action& action) {
+    return action.collection == record::system_collection::audit;
+  };
+  const bool may_have_work = !page.command.actions.empty() || !after.empty() || !page.next.empty();
+  const bool is_local = placement::region_role(*view).is_standby && may_have_work &&
+                        std::ranges::all_of(page.command.actions, is_audit);
+  if (!is_dry_run && !is_local) TRY(check_may_remove(*call, *view));
   if (is_dry_run) page.command = {};
   json::Array matches;
   for (const auto& match : page.matches) {
     matches.push_back(Value::object({{"collection", Value::string(match.collection)},
                                      {"key", Value::string(match.key)},
                                      {"erased", Value::boolean(match.is_erased)}}));
+    if (match.is_in_history) matches.back().set("in_history", Value::boolean(true));
     if (const auto stored = view->find_record(match.collection, match.key);
         stored && author_has(stored->author, wanted))
       matches.back().set("in_author", Value::boolean(true));
@@ -265,7 +280,21 @@ void show_shrink_age(const CallPtr& call) {
 
 }  // namespace
 
+void commit_page(const CallPtr& call, record::Command command, const Value& page, const char* what,
+                 const std::string& target) {
+  const std::string body = json::to_text(page);
+  if (command.actions.empty()) return call->answer(http::json_response(200, body));
+  Write write;
+  write.command = std::move(command);
+  write.command.operation = call->backend().make_operation_id();
+  submit(
+      call, std::move(write),
+      [body](const record::Outcome&, const std::string&) { return http::json_response(200, body); },
+      audited(call, what, target));
+}
+
 void add_purge_routes(Routes& routes) {
+  add_actor_deletion_routes(routes);
   routes.add(http::Method::post, "/v1/collections/{collection}/purge", serve_page<serve_purge>);
   routes.add(http::Method::post, "/v1/erase", serve_page<serve_erase>);
   routes.add(http::Method::get, "/v1/adapters/{adapter}/shrink", show_shrink_age);

@@ -5,6 +5,7 @@
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/api/undone_turns.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/record/by_time.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -20,6 +21,7 @@ struct RecordRestore {
   std::string collection, key;
   RecordMoment moment;
   record::Condition condition;
+  bool is_state_only = false;
 };
 
 Result<record::Condition> restore_condition_of(const http::Request& request) {
@@ -41,6 +43,7 @@ Result<RecordRestore> record_restore_of(const http::Request& request, std::strin
   TRY_ASSIGN(Members members, Members::of(body, Place{wrong_at}));
   TRY_ASSIGN(const auto revision, members.optional_number("revision", 1, UINT64_MAX));
   TRY_ASSIGN(const auto at, members.optional_text("at"));
+  TRY_ASSIGN(restore.is_state_only, members.flag("state_only"));
   TRY(members.finish());
   if (!revision && !at) return members.place().wrong(R"(requires the field "revision" or "at")");
   TRY_ASSIGN(restore.moment, record_moment_of(revision, at ? &*at : nullptr));
@@ -98,6 +101,10 @@ Result<PlannedChange> plan_record_restore(const Call& call, const record::StateR
                                {{"adapter", Value::string(exporter->name)}},
                                "adapter " + exporter->name +
                                    " exports this collection, so it may send the restored value"});
+  if (const std::string objection =
+          objection_to_restore(view, restore.collection, restore.key, target.revision);
+      !is_same && !objection.empty())
+    plan.warnings.push_back({"actor_effects", {}, objection});
   plan.more = {{"action", action},
                {"current", current ? restore_version_value(view, *current) : Value{}},
                {"target", restore_version_value(view, target)}};
@@ -114,6 +121,14 @@ void restore_record(const CallPtr& call) {
                                const std::string&) -> Result<Write> {
         TRY_ASSIGN(record::Record target, live_record_at(call->backend(), view, asked.collection,
                                                          asked.key, asked.moment));
+        if (const auto current = view.find_record(asked.collection, asked.key);
+            !asked.is_state_only && current && !have_equal_values(*current, target))
+          if (const std::string objection =
+                  objection_to_restore(view, asked.collection, asked.key, target.revision);
+              !objection.empty())
+            return fail(Errc::conflict, objection +
+                                            ". To restore the state alone, add --state-only to the "
+                                            "command, or set the API field 'state_only'");
         Write write;
         write.command = record::single(
             {record::ActionKind::put, asked.collection, asked.key, std::move(target.value)},

@@ -12,6 +12,7 @@
 #include "runtime/api/times.hpp"
 #include "runtime/api/writing.hpp"
 #include "runtime/record/author_json.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
@@ -116,6 +117,7 @@ Response value_response(const record::Record& record, const ReadRequest& read,
 // Whether it is there: a view would have to wait for a commit.
 bool answer_newest(const Call& call, const ReadRequest& read, const Result<record::Lookup>& found) {
   if (!found || !found->record || found->record->tombstone) return false;
+  if (!record::person_key(found->record->author).empty()) return false;  // The name needs a view.
   Response response = value_response(*found->record, read, call.instance());
   response.headers.emplace_back(session_header, session_of(found->revision));
   call.answer(std::move(response));
@@ -129,7 +131,7 @@ void answer_patiently(const Call& call, const ReadRequest& read) {
   read_view(call, [&](const record::StateReader& view) -> Result<Response> {
     TRY_ASSIGN(const record::Record record,
                live_record_at(call.backend(), view, read.collection, read.key, read.moment));
-    return value_response(record, read, call.instance());
+    return value_response(with_name(view, record), read, call.instance());
   });
 }
 
@@ -222,7 +224,8 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
   const auto add = [&](std::string_view key, const record::Record& record) {
     const bool matches = list.filter.matches(record.value.view());
     if (matches && !list.only_count)
-      return append_record(page.begin_item(), key, record, list.authors);
+      return append_record(page.begin_item(), key, list.authors ? with_name(view, record) : record,
+                           list.authors);
     if (matches) page.begin_item() += "{}";
     unlisted_bytes += record.value.size();
     if (unlisted_bytes >= page_bytes_max) page.end_early();
@@ -239,7 +242,7 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
                         last = key;
                         if (record.tombstone != list.deleted) return true;
                         if (list.deleted)
-                          append_deletion(page.begin_item(), key, record, times);
+                          append_deletion(page.begin_item(), key, with_name(view, record), times);
                         else
                           add(key, record);
                         return true;

@@ -36,13 +36,16 @@ Value service_value(const std::string& name, const placement::Health& health,
 placement::Health with_orphaned_mail(const record::StateReader& view, const std::string& name,
                                      placement::Health health) {
   if (health.cause != "not defined") return health;
-  cluster::mail::scan(
-      view, name, cluster::mail::queue_prefix(cluster::mail::Lane::message), [&health](auto, auto) {
-        health.detail =
-            "messages wait for this kind of actor, but no node defines it. Deploy it again";
-        health.progress.stuck = health.detail;
-        return false;
-      });
+  for (const auto lane : {cluster::mail::Lane::timer, cluster::mail::Lane::message})
+    cluster::mail::scan(view, name, cluster::mail::queue_prefix(lane), [&](auto, auto) {
+      health.detail =
+          std::string{lane == cluster::mail::Lane::timer ? "timers" : "messages"} +
+          " wait for this kind of actor, but no node defines it. Deploy it again. If it "
+          "is retired, see `mainstay actor delete " +
+          name + " --dry-run`";
+      health.progress.stuck = health.detail;
+      return false;
+    });
   return health;
 }
 
@@ -103,6 +106,7 @@ void add_placement(Value& object, const placement::Health& health) {
     record::set_if_any(nodes.back(), "state", host.candidate.state);
     record::set_if_any(nodes.back(), "detail", host.candidate.detail);
     record::set_if_any(nodes.back(), "declines", host.candidate.declines);
+    add_content(nodes.back(), host.candidate.content);
     add_progress(nodes.back(), host.candidate.progress);
   }
   object.set("candidates", Value::array(std::move(nodes)));
@@ -120,6 +124,8 @@ void add_service_routes(Routes& routes) {
              [](const CallPtr& call) { set_paused(call, services, false); });
   routes.add(Method::post, "/v1/services/{service}/move",
              [](const CallPtr& call) { move_placed(call, services); });
+  routes.add(Method::post, "/v1/services/{service}/forget",
+             [](const CallPtr& call) { forget_placed(call, services); });
   add_service_letter_routes(routes);
 }
 

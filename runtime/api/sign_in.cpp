@@ -7,6 +7,7 @@
 
 #include "runtime/api/admission.hpp"
 #include "runtime/api/audit.hpp"
+#include "runtime/api/author.hpp"
 #include "runtime/api/body.hpp"
 #include "runtime/api/origin.hpp"
 #include "runtime/api/render.hpp"
@@ -121,10 +122,12 @@ void open_session(const Call& asked, const oidc::Attempt& attempt, const oidc::P
   record::Command command = made.write.command;
   command.operation = "sign-in-" + tls::hmac_sha256_hex(attempt.verifier, "operation");
   command.request_hash = request_hash({"sign-in", made.record.hash});
-  call->backend().submit(
-      std::move(command), call->deadline, [call, made](const Result<record::Outcome>& outcome) {
-        call->responder.post([call, made, outcome] { answer_session(call, made, outcome); });
-      });
+  list_person(call, [call, made, command] {
+    call->backend().submit(
+        command, call->deadline, [call, made](const Result<record::Outcome>& outcome) {
+          call->responder.post([call, made, outcome] { answer_session(call, made, outcome); });
+        });
+  });
 }
 
 // A step responds unless it returns an error. `provider` is null if single sign-on is not set up.

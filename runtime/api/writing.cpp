@@ -201,10 +201,12 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
         });
   };
   const WriteSize size = write_size_of(*call);
-  if (size == WriteSize::small && call->backend().submit_briefly(command, call->deadline, done))
+  if (size == WriteSize::small && !call->principal.is_person &&
+      call->backend().submit_briefly(command, call->deadline, done))
     return;
   call->responder.post([call, size, command = std::move(command),
                         done = std::move(done)]() mutable {
+    command.author = stored_author(*call, command.author);
     call->backend().submit_for_client(size, std::move(command), call->deadline, std::move(done));
   });
 }

@@ -3,7 +3,7 @@ include(GNUInstallDirs)
 # The adapters, for the daemon that runs them and for the tool that tries their files.
 mainstay_library(daemon_adapters
   SOURCES adapter_kinds.cpp adapters.cpp definition_files.cpp file_trial.cpp libraries.cpp settings_checks.cpp mapping_trial.cpp
-          sample_tester.cpp
+          sample_tester.cpp content_hash.cpp
   DEPENDS mainstay_base mainstay_integration mainstay_sys
   PRIVATE_DEPENDS
     mainstay_actors_adapters_edi
@@ -19,10 +19,10 @@ mainstay_library(daemon_adapters
 
 mainstay_library(daemon
   SOURCES allocator.cpp check_files.cpp daemon.cpp load_report.cpp monitor.cpp process_meter.cpp request_meter.cpp
-          server_meter.cpp services.cpp signals.cpp threads.cpp child_processes.cpp alerting.cpp
+          server_meter.cpp services.cpp signals.cpp threads.cpp child_processes.cpp alerting.cpp programs.cpp
   DEPENDS mainstay_config mainstay_events mainstay_http mainstay_metrics mainstay_sys
   PRIVATE_DEPENDS mainstay_actors_node mainstay_actors_service_host mainstay_actors_services mainstay_api
-                  mainstay_daemon_adapters mainstay_integration mainstay_tls mainstay_alerts mainstay_oidc)
+                  mainstay_daemon_adapters mainstay_integration mainstay_tls mainstay_alerts mainstay_oidc mainstay_actor_engine)
 if(MAINSTAY_SANITIZE)
   set_source_files_properties(threads.cpp PROPERTIES COMPILE_DEFINITIONS MAINSTAY_SANITIZED)
 endif()

@@ -4,10 +4,12 @@
 
 #include <dlfcn.h>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/config/toml.hpp"
 #include "runtime/daemon/adapter_kinds.hpp"
+#include "runtime/daemon/content_hash.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"
 #include "runtime/sys/file.hpp"
 
@@ -173,9 +175,17 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
   TRY_ASSIGN(
       AdapterDefinition definition,
       read_definition(file, source, [this](const std::string& name) { return files_.read(name); }));
+  std::map<std::string, std::string> named = source.mappings;
+  for (const json::Value& guide : json::items_at(definition.settings, "guides"))
+    if (definition.kind == "edi" && guide.is(json::Type::string))
+      named[guide.text()] =
+          files_.read((sys::Path{definition.directory} / guide.text()).string()).value_or("");
+  const auto hash = [&] {
+    return content_hash(source.table, named, loader_.version_of(library_of(definition)));
+  };
   // What is known already is kept, so that it goes on as it runs.
   const auto known = find_definition(*now_, definition.name);
-  if (known && known->hash == definition.hash) {
+  if (known && known->hash == definition.hash && known->content_hash == hash()) {
     into.usable.push_back(known);
     return {};
   }
@@ -186,6 +196,7 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
                        [definition, kinds = into.kinds] { return try_out(definition, *kinds); });
   });
   if (!good) return fail(good.error().code, file + ": " + good.error().message);
+  definition.content_hash = hash();
   if (known) log_info("adapter", "{}: reloaded the changed definition", definition.name);
   json::Value visible = shown_source(source, definition.hash);
   const std::lock_guard guard{mutex_};

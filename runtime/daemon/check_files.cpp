@@ -1,12 +1,14 @@
 #include "runtime/daemon/check_files.hpp"
 
 #include <cerrno>
+#include <cstdlib>
 
 #include <unistd.h>
 
 #include "runtime/alerts/definition.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/daemon/adapters.hpp"
+#include "runtime/daemon/programs.hpp"
 #include "runtime/daemon/services.hpp"
 #include "runtime/oidc/settings.hpp"
 #include "runtime/sys/clock.hpp"
@@ -36,6 +38,13 @@ bool access_is_denied(const std::string& path, int access) {
   return ::eaccess(path.c_str(), access) != 0 && errno == EACCES;
 }
 
+// A running node has another release check its files before it switches to that release. A broken
+// program is no worse there, and must not block an upgrade or a rollback.
+bool is_asked_by_node(const config::Config& config) {
+  const auto holder = sys::read_file(sys::Path{config.data_directory} / "lock", limits::kib);
+  return holder && std::strtol(holder->c_str(), nullptr, 10) == ::getppid();
+}
+
 }  // namespace
 
 std::vector<std::string> check_files(const config::Config& config) {
@@ -62,8 +71,11 @@ std::vector<std::string> check_files(const config::Config& config) {
   const auto services =
       ServiceFiles::open(config.services_directory, sys::system_clock(), nullptr, libraries);
   note(services);
-  if (services)
-    for (const auto& [name, mistake] : (*services)->look()->mistakes) problems.push_back(mistake);
+  if (!services) return problems;
+  const service_host::DefinitionsPtr definitions = (*services)->look();
+  for (const auto& [name, mistake] : definitions->mistakes) problems.push_back(mistake);
+  for (const auto& definition : definitions->usable)
+    if (definition->runs_actors() && !is_asked_by_node(config)) note(check_program(*definition));
   return problems;
 }
 

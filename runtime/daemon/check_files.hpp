@@ -9,7 +9,7 @@
 namespace mainstay::daemon {
 
 // What is wrong with the certificates and keys, and with the definitions of adapters and services:
-// a line each.
+// a line each. It starts each actor's program once.
 std::vector<std::string> check_files(const config::Config& config);
 
 // The same as the node's user sees it, if root runs the check. Also checks that the node can read

@@ -26,6 +26,7 @@
 #include "runtime/daemon/load_report.hpp"
 #include "runtime/daemon/monitor.hpp"
 #include "runtime/daemon/process_meter.hpp"
+#include "runtime/daemon/programs.hpp"
 #include "runtime/daemon/request_meter.hpp"
 #include "runtime/daemon/sample_tester.hpp"
 #include "runtime/daemon/server_meter.hpp"
@@ -306,12 +307,13 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
   }
   Monitor monitor{node.backend(), metrics, node.clock()};
   api::ApiOptions routes = api_options(config, metrics, monitor, adapters);
-  alerts::Notifier notifier{notifier_parts(config, node.backend(), node.clock(), routes)};
+  oidc::Client sign_in{config.services_directory, node.clock()};
+  alerts::Notifier notifier{
+      notifier_parts(config, node.backend(), node.clock(), routes, metrics.registry, sign_in)};
   SampleTester samples;
   routes.test_sample = std::bind_front(&SampleTester::start, &samples);
   routes.call_actor = node.actor_caller();
   routes.test_alerts = [&notifier](const auto& done) { notifier.test(done); };
-  oidc::Client sign_in{config.services_directory, node.clock()};
   http::Router router;
   api::add_routes(router, node.backend(), node.clock(), routes,
                   config.auth_enabled ? &sign_in : nullptr);
@@ -415,7 +417,8 @@ int run(const config::Config& config, const Surroundings& around) {
     parts.drain = ask_to_drain;
     parts.end_drain = ask_to_end_drain;
     parts.adapters = [&files = **adapters] { return files.look(); };
-    parts.services = [&files = **services] { return files.look(); };
+    parts.services = with_checked_programs([&files = **services] { return files.look(); },
+                                           config.data_directory);
     parts.adapter_crashes = &adapter_crashes;
     parts.service_crashes = &service_crashes;
     parts.measure = [&server_meter](metrics::NodeMetrics& into) {

@@ -77,24 +77,38 @@ Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
   const sys::Path own = path.parent_path() / release_ / path.filename();
   const sys::Path& file = std::filesystem::exists(own, ignored) ? own : path;
   auto loaded = load_and_keep(file, accept);
-  if (loaded || loaded.error().code != Errc::wrong_version) return loaded;
+  if (loaded) {
+    loaded_[path] = *loaded;
+    return {};
+  }
+  if (loaded.error().code != Errc::wrong_version) return Failure{loaded.error()};
   if (release_.empty()) return fail(Errc::unsupported, loaded.error().message);
-  if (!load_kept(file, accept))
+  const auto kept = load_kept(file, accept);
+  if (!kept)
     return fail(Errc::unsupported,
                 fmt::format("{}, and install it as '{}'", loaded.error().message, own.string()));
   log_warn("mainstayd",
            "library '{}' was built for another release. The node uses the copy that release {} "
            "last accepted",
            file.string(), release_);
+  loaded_[path] = *kept;
   return {};
 }
 
-Result<void> Libraries::load_and_keep(const sys::Path& file, const Accept& accept) {
+std::string Libraries::version_of(const sys::Path& path) const {
+  const auto copy = loaded_.find(path);
+  return copy == loaded_.end() || copy->second.empty() ? "" : copy->second + "@" + release_;
+}
+
+Result<std::string> Libraries::load_and_keep(const sys::Path& file, const Accept& accept) {
   std::error_code ignored;
   const std::string content = keeps_ && !std::filesystem::is_empty(file, ignored)
                                   ? sys::read_file(file, copied_bytes_max).value_or("")
                                   : "";
-  if (content.empty()) return offer_to(accept, open_library(file.string()));
+  if (content.empty()) {
+    TRY(offer_to(accept, open_library(file.string())));
+    return std::string{};
+  }
   const sys::Path copy = copies_of(file) / fmt::format("{:016x}.so", xxh3_128(content)[0]);
   if (const auto known = rejected_.find(copy); known != rejected_.end())
     return Failure{known->second};
@@ -109,23 +123,24 @@ Result<void> Libraries::load_and_keep(const sys::Path& file, const Accept& accep
     if (sys::read_file(copy.parent_path() / accepted_name, limits::kib).value_or("") !=
         copy.filename().string())
       std::filesystem::remove(copy, ignored);
-    return accepted;
+    return Failure{accepted.error()};
   }
   if (kept) kept = keep_only(copy);
   if (!kept)
     log_warn("mainstayd", "cannot keep a copy of library '{}' for a rollback: {}", file.string(),
              to_string(kept.error()));
-  return {};
+  return copy.filename().string();
 }
 
-Result<void> Libraries::load_kept(const sys::Path& file, const Accept& accept) const {
-  TRY_ASSIGN(const std::string name, sys::read_file(copies_of(file) / accepted_name, limits::kib));
+Result<std::string> Libraries::load_kept(const sys::Path& file, const Accept& accept) const {
+  TRY_ASSIGN(std::string name, sys::read_file(copies_of(file) / accepted_name, limits::kib));
   // If root checks the configuration, it must not run code that the node's user could have written.
   const sys::Path data_directory = root_.parent_path().parent_path();
   if (struct ::stat status{}; !keeps_ && ::getuid() == 0 &&
                               (::stat(data_directory.c_str(), &status) != 0 || status.st_uid != 0))
     return fail(Errc::forbidden, "the data directory belongs to another user");
-  return offer_to(accept, open_library((copies_of(file) / name).string()));
+  TRY(offer_to(accept, open_library((copies_of(file) / name).string())));
+  return name;
 }
 
 }  // namespace mainstay::daemon

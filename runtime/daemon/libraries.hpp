@@ -34,16 +34,20 @@ class Libraries {
 
   // Errors: io_error, and those of `accept`.
   Result<void> load(const sys::Path& path, const Accept& accept);
+  // "COPY@RELEASE" for a library that was loaded from this path, or "" if it has no copy.
+  std::string version_of(const sys::Path& path) const;
 
  private:
   sys::Path copies_of(const sys::Path& file) const;
-  Result<void> load_and_keep(const sys::Path& file, const Accept& accept);
-  Result<void> load_kept(const sys::Path& file, const Accept& accept) const;
+  // Both return the name of the copy, or "".
+  Result<std::string> load_and_keep(const sys::Path& file, const Accept& accept);
+  Result<std::string> load_kept(const sys::Path& file, const Accept& accept) const;
 
   sys::Path root_;
   std::string release_;
   bool keeps_ = false;
   std::map<sys::Path, Error> rejected_;  // By the path of the copy, which names the content.
+  std::map<sys::Path, std::string> loaded_;
 };
 
 }  // namespace mainstay::daemon

@@ -9,6 +9,7 @@
 
 #include "actors/services/services.hpp"
 #include "runtime/config/toml.hpp"
+#include "runtime/daemon/content_hash.hpp"
 
 namespace mainstay::daemon {
 
@@ -111,6 +112,9 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
       return {};
     };
     TRY(sys::load_contained(crashes_, definition.name, load));
+    definition.content = [hash = content_hash(table, {}, loader_.version_of(library))] {
+      return placement::Content{hash};
+    };
     into.usable.push_back(std::make_shared<const service_host::Definition>(std::move(definition)));
     return {};
   }();

@@ -64,7 +64,10 @@ void definitions_differ(const Evidence& evidence, Found& found) {
       std::string& nodes = nodes_of[hash];
       nodes += (nodes.empty() ? "" : ", ") + std::to_string(node);
     }
-    if (nodes_of.size() < 2) continue;
+    const auto differs = [&nodes_of](const auto& one) {
+      return placement::hashes_differ(one.first, nodes_of.begin()->first);
+    };
+    if (std::ranges::none_of(nodes_of, differs)) continue;
     std::string text;
     for (const auto& [hash, nodes] : nodes_of)
       text += fmt::format("{}definition hash {} is on {} {}", text.empty() ? "" : "; ", hash,

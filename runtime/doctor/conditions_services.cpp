@@ -66,6 +66,61 @@ void service_writes_rejected(const Evidence& evidence, Found& found) {
                 {{"service", service.name}, {"detail", service.last_rejection}});
 }
 
+// The row of a node that is down or was removed says nothing about its files today.
+std::map<std::uint64_t, placement::Content> current_contents(const Evidence& evidence,
+                                                             const ServiceSeen& service) {
+  auto contents = service.content_at;
+  if (const ClusterView* view = newest_view(evidence))
+    std::erase_if(contents, [&](const auto& one) {
+      const MemberView* member = member_of(*view, NodeId{one.first});
+      return member == nullptr || !is_up(evidence, *member);
+    });
+  return contents;
+}
+
+void program_cannot_start(const Evidence& evidence, Found& found) {
+  for (const ServiceSeen& service : evidence.services) {
+    std::vector<std::uint64_t> nodes;
+    placement::Content worst;
+    for (const auto& [node, content] : current_contents(evidence, service)) {
+      if (content.problem.empty()) continue;
+      nodes.push_back(node);
+      if (!worst.cannot_start) worst = content;
+    }
+    if (nodes.empty()) continue;
+    found.add("service " + service.name,
+              fmt::format("the installed program cannot start on {} {}{}: {}",
+                          nodes.size() == 1 ? "node" : "nodes", fmt::join(nodes, ", "),
+                          worst.cannot_start ? "" : ", so the previous one runs", worst.problem),
+              "deploy a corrected program or the previous files, then check: mainstay actor list",
+              {{"service", service.name},
+               {"nodes", nodes},
+               {"count", nodes.size()},
+               {"detail", worst.problem}});
+  }
+}
+
+// If the same files fail on only some nodes, the failure is the finding.
+void service_code_differs(const Evidence& evidence, Found& found) {
+  for (const ServiceSeen& service : evidence.services) {
+    const auto contents = current_contents(evidence, service);
+    std::vector<std::string> hashes;
+    bool differs = false;
+    for (const auto& [node, one] : contents) {
+      if (!one.hash.empty()) hashes.push_back(fmt::format("node {} has {}", node, one.hash));
+      for (const auto& [other_node, other] : contents)
+        differs = differs || (placement::hashes_differ(one.hash, other.hash) &&
+                              (one.installed.empty() || one.installed != other.installed));
+    }
+    if (differs)
+      found.add("service " + service.name,
+                fmt::format("the hashes differ: {}", fmt::join(hashes, ", ")),
+                "deploy the same definition and code on every node. A node loads a replaced "
+                "library only when it restarts",
+                {{"service", service.name}});
+  }
+}
+
 constexpr std::array service_table{
     Condition{"service-quarantined", Severity::critical,
               "a service is stopped on all nodes because its code crashed a node",
@@ -74,6 +129,14 @@ constexpr std::array service_table{
               "an adapter is stopped on all nodes because its code crashed a node",
               "messages and outbound operations wait until you resume the adapter",
               adapter_quarantined},
+    Condition{"program-cannot-start", Severity::warning,
+              "the installed program of a kind of actors cannot start on a node",
+              "the node runs the previous program. If it has none, it cannot run the kind",
+              program_cannot_start},
+    Condition{"service-code-differs", Severity::warning,
+              "the nodes have different code or settings for a service or a kind of actors",
+              "the results depend on the node, and a failover can bring old code back",
+              service_code_differs},
     Condition{"service-stuck", Severity::warning, "a service is running but makes no progress",
               "the service does not process later changes, and these changes expire from the "
               "change feed after the retention window",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "runtime/placement/pause.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/placement/shards.hpp"
@@ -80,10 +81,13 @@ std::map<std::string, Health> health_of(const record::StateReader& view, const T
     for (const auto& [name, mistake] : node->mistakes) all[name].mistakes[node->node] = mistake;
     return true;
   });
-  // The row of a removed shard stays only for its epoch.
+  // The row of a removed shard, or of something that an operator has forgotten, stays only for its
+  // epoch.
   std::erase_if(all, [](const auto& one) {
-    return one.second.hosts.empty() && one.second.mistakes.empty() && one.second.placed.node == 0 &&
-           definition_name(one.first) != one.first;
+    const Placement& placed = one.second.placed;
+    return one.second.hosts.empty() && one.second.mistakes.empty() && placed.node == 0 &&
+           (definition_name(one.first) != one.first ||
+            (placed.epoch != 0 && placed.paused_by != by_restore));
   });
   const RegionRole role = region_role(view);
   for (auto& [name, health] : all)

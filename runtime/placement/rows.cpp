@@ -1,5 +1,6 @@
 #include "runtime/placement/rows.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "runtime/record/rows.hpp"
@@ -21,6 +22,7 @@ Value candidate_value(const Candidate& candidate) {
   add_progress(value, candidate.progress);
   record::set_if_any(value, "zone", candidate.zone);
   record::set_if_any(value, "declines", candidate.declines);
+  add_content(value, candidate.content);
   return value;
 }
 
@@ -35,10 +37,31 @@ Candidate candidate_of(const std::string& name, const Value& value) {
           {in.number("lag_seconds"), in.text("stuck"), in.number("rejected_writes"),
            in.text("last_rejection")},
           in.text("zone"),
-          in.text("declines")};
+          in.text("declines"),
+          content_of(value)};
 }
 
 }  // namespace
+
+void add_content(Value& object, const Content& content) {
+  record::set_if_any(object, "content_hash", content.hash);
+  record::set_if_any(object, "installed_hash", content.installed);
+  record::set_if_any(object, "problem", content.problem);
+  if (content.cannot_start) object.set("cannot_start", Value::boolean(true));
+}
+
+Content content_of(const Value& object) {
+  RowReader in{object, "a candidate"};
+  return {in.text("content_hash"), in.text("installed_hash"), in.text("problem"),
+          in.boolean("cannot_start")};
+}
+
+bool hashes_differ(std::string_view one, std::string_view other) {
+  const auto release_of = [](std::string_view hash) {
+    return hash.substr(std::min(hash.find('@'), hash.size()));
+  };
+  return !one.empty() && !other.empty() && one != other && release_of(one) == release_of(other);
+}
 
 void add_progress(Value& object, const Progress& progress) {
   if (progress.lag_seconds != 0) object.set("lag_seconds", Value::number(progress.lag_seconds));

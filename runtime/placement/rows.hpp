@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "runtime/base/json.hpp"
@@ -50,6 +51,22 @@ struct Progress {
   bool operator==(const Progress&) const = default;
 };
 
+// Which code and definition a node has. The hashes leave out secrets and site addresses.
+struct Content {
+  std::string hash = {};       // Of what the node runs or would run. It is "" if that is unknown.
+  std::string installed = {};  // Of an actor's files, even if they have failed their check.
+  std::string problem = {};    // Why they have failed it.
+  bool cannot_start = false;   // No earlier version starts either.
+
+  bool operator==(const Content&) const = default;
+};
+// Adds the fields that are set to an object.
+void add_content(json::Value& object, const Content& content);
+Content content_of(const json::Value& object);
+// An unknown hash differs from none. A library is built for one release, so its hash ends with
+// "@RELEASE", and is compared only within that release.
+bool hashes_differ(std::string_view one, std::string_view other);
+
 // A thing that a node could run.
 struct Candidate {
   std::string name;
@@ -63,6 +80,7 @@ struct Candidate {
   std::string zone = {};  // The zone that its definition prefers, or "".
   // Why it should run on another node if there is one, or "".
   std::string declines = {};
+  Content content = {};
 
   bool operator==(const Candidate&) const = default;
 };

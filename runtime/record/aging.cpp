@@ -4,12 +4,16 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/expiry_pace.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/history_period.hpp"
 #include "runtime/record/refusal_note.hpp"
 #include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/retention.hpp"
+#include "runtime/record/rows.hpp"
 #include "runtime/record/state_hash.hpp"
+#include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
 #include "runtime/record/version_ranges.hpp"
 
@@ -53,6 +57,7 @@ class Budget {
       : left_{MUTANT(expiry_without_bound) ? SIZE_MAX
                                            : std::max(step_rows(context), 2 * context.rows_added)} {
   }
+  explicit Budget(std::size_t rows) : left_{rows} {}
   bool is_spent() const { return left_ == 0; }
   void take(std::size_t rows) { left_ -= std::min(left_, rows); }
 
@@ -123,8 +128,10 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
 // which must not go as long as the versions that it covers are there.
 void age_change(ApplyContext& context, Budget& budget, const Commit& commit, const Change& change) {
   const Place& place = context.collections.find(change.collection);
-  const std::uint64_t history_ms =
-      place.declaration() == nullptr ? 0 : place.declaration()->history_ms;
+  std::uint64_t history_ms = place.declaration() == nullptr ? 0 : place.declaration()->history_ms;
+  if (context.options.version >= fence_marks_version &&
+      is_fence_mark(change.collection, change.key))
+    history_ms = context.long_window_ms();
   const std::uint64_t due = time_state_of(context).time_of(commit) + history_ms;
   const auto later = [&](Expiry::Kind kind, Revision revision) {
     context.state.put_expiry({due, kind, change.collection, change.key, revision});
@@ -142,12 +149,25 @@ void age_change(ApplyContext& context, Budget& budget, const Commit& commit, con
     forget_tombstone(context, change.collection, change.key, commit.revision);
 }
 
+// What exceeds the budget stays until the next erasure, which finds it again.
+void forget_erased_history(ApplyContext& context, const Commit& commit, const Change& change) {
+  const auto row = find_value(context.state, change.collection, change.key).value_or(json::Value{});
+  const std::string collection = text_of(row, "collection"), key = text_of(row, "key");
+  if (!check_collection_name(collection) || !check_record_key(key)) return;
+  const auto kept = record_at(context.state, collection, key, commit.revision);
+  Budget budget{10'000};  // Only a new cluster version may change this number.
+  if (kept && *kept) forget_history(context, budget, collection, key, {(*kept)->revision - 1});
+}
+
 void age_commit(ApplyContext& context, Budget& budget, const Commit& commit) {
   context.subtract_hash(hash_of(commit));
   const auto row = context.state.find_operation(commit.operation);
   if (row && row->outcome.revision == commit.revision)
     forget_operation(context, commit.operation, *row);
   for (const Change& change : commit.changes) age_change(context, budget, commit, change);
+  for (const Change& change : commit.changes)
+    if (change.collection == erasures_collection && context.options.version >= erasure_version)
+      forget_erased_history(context, commit, change);
   context.counters.floor = commit.revision;
 }
 

@@ -1,7 +1,5 @@
 #include "runtime/region/receiver.hpp"
 
-#include <algorithm>
-#include <iterator>
 #include <vector>
 
 #include <fmt/format.h>
@@ -10,6 +8,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/placement/rows.hpp"
+#include "runtime/placement/shards.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -26,8 +25,12 @@ void add_duties(const record::StateReader& view, const placement::Tables& tables
     const std::uint64_t assigned = one.everywhere ? 0 : json::number_at(placed, "node");
     if (!placement::runs_in_both_regions(one.kind) && !json::flag_at(placed, "paused") &&
         (assigned == 0 || assigned == node.node))
-      duties.insert(fmt::format("{} {}", tables.one, one.name));
+      duties.emplace(fmt::format("{} {}", tables.one, one.name), one.content);
   }
+}
+
+bool is_further_shard(const std::string& duty) {
+  return placement::definition_name(duty) != duty;
 }
 
 }  // namespace
@@ -56,11 +59,36 @@ std::optional<Fault> check_receiver(const record::StateReader& view, const recor
   Duties needed = duties_of(view);
   if (move.to == pairing.self) needed.swap(*offered);
   std::vector<std::string> missing;
-  std::ranges::set_difference(needed, *offered, std::back_inserter(missing));
+  for (const auto& [name, content] : needed) {
+    // The number of shards is part of the hash, and a differing hash blocks nothing.
+    if (is_further_shard(name)) continue;
+    const auto offer = offered->find(name);
+    if (offer == offered->end())
+      missing.push_back(name);
+    else if (move.is_planned && offer->second.cannot_start && !content.cannot_start)
+      missing.push_back(fmt::format("{} ({})", name, offer->second.problem));
+  }
   if (missing.empty()) return std::nullopt;
   return Fault{
       Cause::definitions_missing,
       fmt::format("region {} cannot run {}", pairing.name_of(move.to), fmt::join(missing, ", "))};
+}
+
+std::vector<std::string> differences_from_peer(const record::StateReader& view,
+                                               const record::Pairing& pairing) {
+  const Duties others = read_report(view, pairing).peer_duties.value_or(Duties{});
+  std::vector<std::string> differences;
+  for (const auto& [name, own] : duties_of(view)) {
+    if (is_further_shard(name) || !others.contains(name)) continue;
+    const placement::Content& other = others.at(name);
+    if (other.cannot_start && !own.cannot_start)
+      differences.push_back(
+          fmt::format("{} cannot start in region {} ({})", name, pairing.peer_name, other.problem));
+    else if (placement::hashes_differ(own.hash, other.hash))
+      differences.push_back(fmt::format("{} has the hash {} here and {} in region {}", name,
+                                        own.hash, other.hash, pairing.peer_name));
+  }
+  return differences;
 }
 
 }  // namespace mainstay::region

@@ -4,6 +4,8 @@
 
 #include <functional>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "runtime/region/rows.hpp"
 
@@ -21,10 +23,16 @@ struct Move {
   record::RegionNumber to = 0;
   bool has_default_home = true;     // so the adapters and services move too
   bool is_receiver_current = true;  // it has been receiving the writes of the other region
+  // A take-over goes ahead despite a program that cannot start, because the other work can.
+  bool is_planned = false;
 };
 // Why the homes must not move, if there is a reason. The duties are compared only if the peer has
 // reported its own.
 std::optional<Fault> check_receiver(const record::StateReader& view, const record::Pairing& pairing,
                                     const Move& move);
+
+// Describes each duty whose code differs in the peer, or cannot start there.
+std::vector<std::string> differences_from_peer(const record::StateReader& view,
+                                               const record::Pairing& pairing);
 
 }  // namespace mainstay::region

@@ -14,7 +14,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -46,16 +46,27 @@ struct Launch {
   volatile int error = 0;
 };
 
+// If root acts as the node's user, the child must not be able to become root again. The C library's
+// functions would also change the parent's threads.
+bool keep_only_effective_user() {
+  const ::uid_t user = ::geteuid();
+  const ::gid_t group = ::getegid();
+  return user == ::getuid() || (::syscall(SYS_setresgid, group, group, group) == 0 &&
+                                ::syscall(SYS_setresuid, user, user, user) == 0);
+}
+
 [[noreturn, gnu::noinline]] void become_child(Launch& launch) {
   for (int number = 1; number < NSIG; ++number) ::signal(number, SIG_DFL);
   ::sigset_t none;
   sigemptyset(&none);
   ::setpgid(0, 0);
+  const bool has_user = keep_only_effective_user();
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   // The copies cannot collide with the numbers that they are about to get.
   const int socket = ::fcntl(launch.socket, F_DUPFD, child_descriptor + 1);
   const int output = ::fcntl(launch.output, F_DUPFD, child_descriptor + 1);
-  if (::getppid() == launch.parent && ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO) >= 0 &&
+  if (has_user && ::getppid() == launch.parent &&
+      ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO) >= 0 &&
       ::dup2(output, STDOUT_FILENO) >= 0 && ::dup2(output, STDERR_FILENO) >= 0 &&
       ::dup2(socket, child_descriptor) >= 0 && ::chdir(launch.directory) == 0) {
     if (::close_range(child_descriptor + 1, ~0U, 0) != 0)
@@ -124,17 +135,6 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(Options options) {
   if (auto score = File::open(fmt::format("/proc/{}/oom_score_adj", child->id_), File::Mode::write))
     static_cast<void>(score->write_at(0, "1000"));
   return child;
-}
-
-std::string ChildProcess::fingerprint(const Options& options) {
-  std::string text;
-  for (const std::string& word : options.words) {
-    struct ::stat file {};
-    if (::stat((Path{options.directory} / word).c_str(), &file) == 0 && S_ISREG(file.st_mode))
-      text += fmt::format("{} {} {}.{};", file.st_ino, file.st_size, file.st_ctim.tv_sec,
-                          file.st_ctim.tv_nsec);
-  }
-  return text;
 }
 
 ChildProcess::~ChildProcess() {

@@ -29,8 +29,6 @@ class ChildProcess {
 
   // Errors: io_error, not_found.
   static Result<std::unique_ptr<ChildProcess>> start(Options options);
-  // A text that changes whenever a file among the words does.
-  static std::string fingerprint(const Options& options);
 
   ChildProcess() = default;
   ~ChildProcess();

@@ -154,7 +154,9 @@ Parser sign_in_parser() {
     script = input;
     if (!oidc::authorization_url(settings, attempt, {})) return false;
     script = input;
-    const auto person = oidc::redeem_code(settings, attempt, callback, stopped_clock, {});
+    bool is_redeemed = false;
+    const auto person =
+        oidc::redeem_code(settings, attempt, callback, stopped_clock, {}, is_redeemed);
     return person && person->rights;
   };
   return {"OIDC sign-in",
@@ -190,7 +192,8 @@ bool feed_worker_lines(const std::string& input) {
   settings.follow.push_back({"orders", "", "changed", "deleted"});
   settings.turn_within = Millis{3'600'000};
   actor::Worker worker{"order", settings, scratch().string(), [](LogLevel, std::string_view) {}};
-  return worker.tend() && worker.run({}, [](const json::Value&) { return json::Value{}; });
+  return worker.tend({{"program"}}) &&
+         worker.run({}, [](const json::Value&) { return json::Value{}; });
 }
 
 constexpr std::uint64_t journal_file_bytes = 2 * store::SealedFile::sector_bytes;
@@ -373,11 +376,6 @@ using Child = sys::ChildProcess;
 Result<std::unique_ptr<Child>> child_start(Child::Options) asm(WRAP_CHILD_START);
 Result<std::unique_ptr<Child>> child_start(Child::Options) {
   return std::make_unique<Child>();
-}
-
-std::string child_fingerprint(const Child::Options&) asm(WRAP_CHILD_FINGERPRINT);
-std::string child_fingerprint(const Child::Options&) {
-  return {};
 }
 
 Result<void> child_send(Child*, std::string, MonotonicTime) asm(WRAP_CHILD_SEND);

@@ -1,9 +1,12 @@
 #include "runtime/tool/actor/actor_commands.hpp"
 
+#include <map>
+
 #include <fmt/format.h>
 
 #include "runtime/base/percent.hpp"
 #include "runtime/cluster/mail.hpp"
+#include "runtime/placement/shards.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {
@@ -12,6 +15,7 @@ namespace {
 
 // A kind or method that was just deployed appears within this time.
 constexpr Millis deployed_within{3'000}, deployed_look_every{250};
+constexpr int deletion_attempts_max = 10;
 
 struct ActorOptions {
   std::string kind, key, method, body, file, operation;
@@ -84,10 +88,92 @@ Result<int> show_actor(Run& run, const ActorOptions& options) {
   return print(run, actor, table);
 }
 
+// One row for each node that has the kind's files. `shards` counts the shards by node.
+void add_kind_rows(const json::Value& service, std::map<std::uint64_t, int>& shards,
+                   json::Array& rows) {
+  using json::Value;
+  std::map<std::uint64_t, Value> nodes;
+  for (const Value& one : items_at(service, "candidates")) nodes[number_at(one, "node")] = one;
+  for (const Value& one : items_at(service, "mistakes"))
+    nodes.try_emplace(number_at(one, "node"), one)
+        .first->second.set("problem", text(text_of(one, "mistake")));
+  if (nodes.empty()) nodes[0] = Value::object();
+  for (const auto& [node, one] : nodes) {
+    Value& row =
+        rows.emplace_back(Value::object({{"kind", text(text_of(service, "service"))},
+                                         {"node", node == 0 ? Value{} : number(node)},
+                                         {"state", text(text_of(service, "state"))},
+                                         {"shards", Value::number(node == 0 ? 0 : shards[node])}}));
+    for (const char* name : {"installed_hash", "content_hash", "problem"})
+      if (const Value* field = one.find(name)) row.set(name, *field);
+  }
+}
+
+Result<int> list_actor_kinds(Run& run) {
+  json::Array kinds, rows;
+  std::map<std::string, std::map<std::uint64_t, int>> shards;
+  TRY(each_item(run, "/v1/services", "services", "", [&](const json::Value& service) {
+    const std::string name = text_of(service, "service"), kind = text_of(service, "kind");
+    ++shards[placement::definition_name(name)][number_at(service, "node")];
+    if (placement::definition_name(name) == name && (kind == placement::actor_kind || kind.empty()))
+      kinds.push_back(service);
+    return true;
+  }));
+  for (const json::Value& service : kinds) {
+    const std::string name = text_of(service, "service");
+    // Without a valid definition, only its mail shows that a service is a kind of actors.
+    if (!text_of(service, "kind").empty() || run.get("/v1/actors/" + percent_encode(name) + "/-"))
+      add_kind_rows(service, shards[name], rows);
+  }
+  return print_rows(run, rows,
+                    {{"KIND", "kind"},
+                     {"NODE", "node"},
+                     {"STATE", "state"},
+                     {"SHARDS", "shards"},
+                     {"INSTALLED", "installed_hash"},
+                     {"RUNNING", "content_hash"},
+                     {"PROBLEM", "problem"}});
+}
+
+// A page is rejected if a turn has changed its rows meanwhile.
+Result<json::Value> delete_actor_page(Run& run, const std::string& target) {
+  for (int attempts = 1;; ++attempts) {
+    const auto reply = send_write(run, {http::Method::remove, target});
+    if (reply) return object_of(*reply);
+    if (reply.error().code != Errc::precondition_failed) return Failure{reply.error()};
+    if (attempts == deletion_attempts_max)
+      return fail(Errc::conflict,
+                  "the actor keeps changing. Pause its kind with `mainstay service pause`, and "
+                  "repeat the command");
+  }
+}
+
+Result<int> delete_actors(Run& run, const ActorOptions& options, bool is_one) {
+  TRY(cluster::mail::check_kind(options.kind));
+  std::string target = "/v1/actors/" + options.kind;
+  if (is_one) {
+    TRY_ASSIGN(target, actor_target(options, ""));
+  }
+  TRY_ASSIGN(const json::Value counts,
+             delete_actor_page(run, target + (is_one ? "&" : "?") + "dry_run=true"));
+  std::string after;
+  for (bool has_more = !run.plan; has_more;) {
+    TRY_ASSIGN(const json::Value page, delete_actor_page(run, target + after));
+    if (page.find("after") != nullptr) after = "?after=" + percent_encode(text_of(page, "after"));
+    has_more = flag_at(page, "more");
+  }
+  return print(run, counts,
+               fmt::format("{} {}, {}, {} and {}", run.plan ? "would delete" : "deleted",
+                           count_text(number_at(counts, "states"), "state"),
+                           count_text(number_at(counts, "timers"), "timer"),
+                           count_text(number_at(counts, "messages"), "message"),
+                           count_text(number_at(counts, "dead_letters"), "dead letter")));
+}
+
 }  // namespace
 
 void add_actor_commands(CLI::App& app, Run& run) {
-  CLI::App* actor = add_group(app, "actor", "Create, call and inspect durable actors.");
+  CLI::App* actor = add_group(app, "actor", "Create, call, inspect and delete durable actors.");
   add_actor_new_command(*actor, run);
   const auto options = std::make_shared<ActorOptions>();
   const auto addressed = [&](const char* name, const char* help) {
@@ -110,6 +196,18 @@ void add_actor_commands(CLI::App& app, Run& run) {
   show->add_option("--call", options->operation,
                    "Show only the result of the call or message with this idempotency key.");
   on(run, show, [&run, options] { return show_actor(run, *options); });
+  on(run,
+     actor->add_subcommand(
+         "list", "List the kinds of actors, with the installed and the running code on each node."),
+     [&run] { return list_actor_kinds(run); });
+  CLI::App* remove = actor->add_subcommand(
+      "delete", "Delete the state, timers, messages and dead letters of an actor or a kind.");
+  remove->add_option("kind", options->kind, "Kind of the actor.")->required();
+  const CLI::Option* key = remove->add_option(
+      "key", options->key,
+      "Key of the actor. Omit it to delete a kind whose definition you have removed.");
+  add_plan(run, remove);
+  on(run, remove, [&run, options, key] { return delete_actors(run, *options, key->count() != 0); });
 }
 
 }  // namespace mainstay::tool

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -167,9 +168,29 @@ Result<int> run_purge(Run& run, const PurgeOptions& options) {
                   " cannot be purged yet. Resolve the causes, and repeat the command");
 }
 
-Result<int> run_erase(Run& run, const std::string& wanted) {
+std::string erase_advice(const json::Value& match, bool ends_history) {
+  const std::string collection = text_of(match, "collection");
+  if (flag_at(match, "in_history"))
+    return ends_history
+               ? "Old versions now expire after the retention window. Repeat the command then"
+               : "To drop all old versions of the listed records, add --history";
+  if (collection == "hub-people" || collection == "_tokens")
+    return "To erase a person who has signed in, give the whole name or account";
+  if (collection == "_audit")
+    return "The audit log loses only a person's whole name or account. Other text expires after "
+           "400 days";
+  if (collection.starts_with("hub-mail-"))
+    return "Discard an actor's waiting mail, or run `mainstay actor delete KIND KEY`. The keys of "
+           "calls expire after the retention window";
+  return "Change or purge your own records, resolve pending operations, dead letters and "
+         "conflicts, and repeat the command";
+}
+
+Result<int> run_erase(Run& run, const std::string& wanted, bool ends_history) {
   json::Value request = json::Value::object({{"text", text(wanted)}});
   if (run.plan) request.set("dry_run", json::Value::boolean(true));
+  if (ends_history) request.set("history", json::Value::boolean(true));
+  std::set<std::string> advice;
   const char* erased = run.plan ? "would be erased" : "erased";
   std::uint64_t found = 0, left = 0;
   for (bool has_more = true; has_more;) {
@@ -179,19 +200,19 @@ Result<int> run_erase(Run& run, const std::string& wanted) {
     for (const json::Value& match : items_at(page, "matches")) {
       ++found;
       left += flag_at(match, "erased") ? 0 : 1;
+      if (!flag_at(match, "erased")) advice.insert(erase_advice(match, ends_history));
       print(run, match,
-            fmt::format("{} {}: {}{}", text_of(match, "collection"),
+            fmt::format("{} {}: {}{}{}", text_of(match, "collection"),
                         on_one_line(text_of(match, "key")),
                         flag_at(match, "erased") ? erased : "remains",
-                        flag_at(match, "in_author") ? " (in the author or note)" : ""));
+                        flag_at(match, "in_author") ? " (in the author or note)" : "",
+                        flag_at(match, "in_history") ? " (in the history)" : ""));
     }
     has_more = turn_page(page, request);
   }
   if (left != 0 && !run.plan)
-    return fail(Errc::conflict,
-                "the text remains in " + count_text(left, "record") +
-                    ". Change or purge your own records, resolve pending operations, dead letters "
-                    "and conflicts, and repeat the command");
+    return fail(Errc::conflict, fmt::format("the text remains in {}. {}",
+                                            count_text(left, "record"), fmt::join(advice, ". ")));
   if (run.json || (run.plan && found != 0)) return 0;
   return print(run, {}, "no current record contains the text");
 }
@@ -245,8 +266,12 @@ void add_purge_commands(CLI::App& app, Run& run) {
   CLI::App* erase = app.add_subcommand(
       "erase", "Find a text in all records, and erase the hub's copies that contain it.");
   erase->add_option("phrase", *wanted, "Text to find, such as a phone number.")->required();
+  const auto ends_history = std::make_shared<bool>(false);
+  erase->add_flag("--history", *ends_history,
+                  "If only old versions of a record have the text, drop all its old versions after "
+                  "the retention window.");
   add_plan(run, erase);
-  on(run, erase, [&run, wanted] { return run_erase(run, *wanted); });
+  on(run, erase, [&run, wanted, ends_history] { return run_erase(run, *wanted, *ends_history); });
 
   const auto adapter = std::make_shared<std::string>(), after = std::make_shared<std::string>();
   CLI::App* shrink = app.get_subcommand("flow")->add_subcommand(

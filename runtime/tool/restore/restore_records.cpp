@@ -4,10 +4,13 @@
 #include <ostream>
 
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
+#include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/restore/restore_history.hpp"
 #include "runtime/tool/restore/restore_scratch.hpp"
@@ -25,6 +28,7 @@ struct RecordsOptions {
   RestoreSource source;
   std::string collection, key, scratch, operation;
   std::uint64_t revision = 0;
+  bool is_state_only = false;
 };
 
 // A record that was otherwise.
@@ -123,6 +127,39 @@ Result<backup::Moment> wanted_moment(const Run& run, const RecordsOptions& optio
   return fail(Errc::invalid_argument, "a restore point is required. Use --at, --before or --entry");
 }
 
+// --- states of actors ---
+
+// Returns the body with which a node checks the restore of an actor's state. It is null if no check
+// is needed, and empty if the cluster no longer has the restore point.
+Result<json::Value> actor_check_of(Run& run, const RecordsOptions& options) {
+  if (options.is_state_only || !cluster::mail::check_kind(options.collection)) return json::Value{};
+  const auto kind = run.get("/v1/actors/" + options.collection + "/-");
+  if (!kind && kind.error().code == Errc::not_found) return json::Value{};
+  TRY(kind);
+  if (options.revision != 0) return json::Value::object({{"revision", number(options.revision)}});
+  TRY_ASSIGN(const backup::Moment moment, wanted_moment(run, options));
+  if (moment.at) return json::Value::object({{"at", text(mainstay::time_text(*moment.at))}});
+  const auto revision = revision_at(run, moment);
+  if (!revision && revision.error().code != Errc::compacted) return Failure{revision.error()};
+  return revision ? json::Value::object({{"revision", number(*revision)}}) : json::Value::object();
+}
+
+Result<void> check_undone_turns(Run& run, const std::string& kind, const std::string& key,
+                                const json::Value& check) {
+  if (check.is(json::Type::null)) return {};
+  if (!check.members().empty()) {
+    const auto plan =
+        post_json(run, record_target(kind, key) + "/restore?dry_run=true", json::to_text(check));
+    if (plan) return {};
+    if (plan.error().code != Errc::compacted && plan.error().code != Errc::not_found)
+      return Failure{plan.error()};
+  }
+  return fail(
+      Errc::conflict,
+      "the cluster cannot tell whether the later turns of the actor " + kind + "/" + key +
+          " had timers, messages or ledger entries. To restore the state alone, add --state-only");
+}
+
 // --- one record ---
 
 Result<std::optional<json::Value>> value_in_backup(const Run& run, const RecordsOptions& options) {
@@ -177,6 +214,8 @@ Result<int> restore_record(Run& run, const RecordsOptions& options) {
     result.set("changed", json::Value::boolean(false));
     return print(run, result, name + " is as it was at " + when + ": nothing is changed");
   }
+  TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
+  TRY(check_undone_turns(run, options.collection, options.key, check));
   if (run.plan)
     return tell_plan(run, (returning->version == 0 ? "create " + name + " as "
                                                    : "replace " + name + ", which is at version " +
@@ -326,6 +365,9 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
                     " is a ledger and cannot be restored, because its entries are never changed or "
                     "deleted. Post a correcting entry instead");
   TRY_ASSIGN(const Past past, past_of(run, options, moment));
+  TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
+  for (const auto& [key, then] : past.others)
+    TRY(check_undone_turns(run, options.collection, key, check));
   WriteBack back{run, options.collection};
   json::Array rows;
   std::uint64_t count = 0;
@@ -364,6 +406,9 @@ void add_records_source(CLI::App* command, RecordsOptions& options) {
           "uses the latest backup before the restore point.");
   add_cluster(command, options.source);
   add_accept_loss(command, options.source);
+  command->add_flag("--state-only", options.is_state_only,
+                    "Restore an actor's state even if its later turns had timers, messages or "
+                    "ledger entries. Those stay as they are.");
   command->get_option("--from")->needs("--identity");
   for (const char* option : {"--identity", "--backup", "--cluster", "--history"})
     command->get_option(option)->needs("--from");

@@ -11,4 +11,5 @@ mainstay_test(api_test
           flow_picture_test.cpp letter_groups_test.cpp planned_change_test.cpp record_restore_test.cpp recovery_test.cpp origin_test.cpp
           thread_backlog_test.cpp purge_test.cpp
   DEPENDS mainstay_api mainstay_rapidcheck Boost::json)
+mainstay_test(removal_test SOURCES actor_deletion_test.cpp erasure_test.cpp DEPENDS mainstay_api Boost::json)
 mainstay_test(questions_test SOURCES questions_test.cpp preview_warnings_test.cpp DEPENDS mainstay_api Boost::json)

@@ -9,6 +9,9 @@ add_library(no_adapter MODULE no_adapter.cpp)
 target_compile_definitions(daemon_test PRIVATE LINE_PRINTER="$<TARGET_FILE:line_printer>" NO_ADAPTER="$<TARGET_FILE:no_adapter>"
                                                MAINSTAY_RELEASE="${PROJECT_VERSION}")
 add_dependencies(daemon_test line_printer no_adapter)
+mainstay_test(checked_program_test
+  SOURCES checked_program_test.cpp content_hash_test.cpp
+  DEPENDS mainstay_actor_engine mainstay_config mainstay_daemon_adapters)
 mainstay_test(sample_files_test SOURCES sample_files_test.cpp DEPENDS mainstay_daemon mainstay_daemon_adapters mainstay_integration)
 mainstay_test(windows_files_test
   SOURCES windows_files_test.cpp

@@ -21,11 +21,13 @@ class ReceiverTest : public LinkedRegions {
     region.must(record::declaration("", collection));
     region.must(record::single(record::put_action(collection, key, row)));
   }
-  void define(TestRegion& region, const placement::Tables& tables, const char* kind) {
+  void define(TestRegion& region, const placement::Tables& tables, const char* kind,
+              const placement::Content& content = {}) {
     placement::Node node;
     node.node = 1;
     node.boot = "b";
     node.candidates.push_back({"shop", kind, "hash", false, "", ""});
+    node.candidates.back().content = content;
     put_row(region, tables.nodes, "1", to_value(tables, node));
     run(5);
   }
@@ -52,6 +54,31 @@ TEST_F(ReceiverTest, NothingMovesToARegionThatLacksADefinition) {
   EXPECT_TRUE(at_south.acts());
 }
 
+TEST_F(ReceiverTest, ADifferentHashIsReportedInBothRegionsAndBlocksNothing) {
+  define(north, placement::adapters, "file", {"new"});
+  for (const std::string hash : {"new", "", "old@0.9.0", "old"}) {
+    define(south, placement::adapters, "file", {hash});
+    for (const Site* site : {&at_north, &at_south})
+      EXPECT_EQ(std::ranges::count(problems_of(site->status()), "region-code-differs"),
+                hash == "old" ? 1 : 0)
+          << hash;
+    EXPECT_FALSE(hand_over().refusal);
+  }
+  at_north.is_down = true;
+  run(60);
+  EXPECT_TRUE(at_south.acts());
+}
+
+TEST_F(ReceiverTest, AProgramThatCannotStartStopsAHandOverButNoTakeOver) {
+  define(north, placement::services, "actor", {"new"});
+  define(south, placement::services, "actor", {"", "new", "no module", true});
+  EXPECT_THAT(problems_of(at_north.status()), testing::Contains("region-code-differs"));
+  EXPECT_THAT(hand_over().refusal.value().error.message, testing::HasSubstr("shop (no module)"));
+  at_north.is_down = true;
+  run(60);
+  EXPECT_TRUE(at_south.acts());
+}
+
 TEST_F(ReceiverTest, PausedAdaptersAndServicesOfOneRegionAreNotNeeded) {
   define(north, placement::adapters, "file");
   define(north, placement::services, "backup");
@@ -61,7 +88,7 @@ TEST_F(ReceiverTest, PausedAdaptersAndServicesOfOneRegionAreNotNeeded) {
 
 TEST_F(ReceiverTest, DefinitionsOfDeadNodesAndOfTheBackupDoNotCount) {
   define(north, placement::adapters, "file");
-  EXPECT_THAT(duties_of(north.state), ElementsAre("adapter shop"));
+  EXPECT_THAT(duties_of(north.state), ElementsAre(testing::Key("adapter shop")));
   EXPECT_THAT(duties_of(north.state, [](std::uint64_t) { return false; }), ElementsAre());
   north.must(record::remove_region());
   north.must(record::pair_regions("north", "south"));

@@ -10,10 +10,13 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/record/author.hpp"
+#include "runtime/record/declaration.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::integration {
@@ -136,51 +139,172 @@ std::optional<Value> without_copy(const record::StateReader& view, const std::st
   return row;
 }
 
+// A person is named "ACCOUNT" or "NAME (ACCOUNT)". A mere part of either could fit many people.
+bool is_whole_name(const std::string& given, const std::string& wanted) {
+  const std::string name = searchable(given);
+  return name == wanted || name.starts_with(wanted + " (") || name.ends_with(" (" + wanted + ")");
+}
+
+class Eraser {
+ public:
+  Eraser(const record::StateReader& view, std::string wanted, bool ends_history)
+      : view_{view}, wanted_{std::move(wanted)}, ends_history_{ends_history} {}
+
+  void scan(const std::string& collection, std::string_view after) {
+    collection_ = collection;
+    const auto declared = view_.find_record(record::system_collection::collections, collection);
+    const auto declaration = record::parse_declaration(declared ? declared->value.view() : "");
+    const bool keeps_history = declaration && declaration->history_ms != 0;
+    view_.scan_records(collection, "", after,
+                       [&](std::string_view key, const record::Record& stored) {
+                         key_ = key;
+                         if ((stored.tombstone || !erase_current(stored)) && keeps_history)
+                           erase_history(stored);
+                         bytes_ += stored.value.size();
+                         if (++rows_ == erase_scanned_max || bytes_ > erase_read_bytes_max ||
+                             page.matches.size() == erase_matches_max)
+                           page.next = fmt::format("{}/{}", collection, key);
+                         return page.next.empty();
+                       });
+  }
+
+  ErasePage page;
+
+ private:
+  bool has(std::string_view text) const { return mentions(text, wanted_); }
+  bool is_in_value(const record::Record& version) const {
+    return has(version.value.view()) &&
+           has_in_values(json::parse(version.value.view()).value_or(Value{}), wanted_);
+  }
+  // These two and the functions that call them return whether the text is then gone.
+  bool put(const Value& row) {
+    record::append(page.command, record::guarded_put(view_, collection_, key_, row));
+    return !has(key_) && !has_in_values(row, wanted_);
+  }
+  bool remove() {
+    record::append(page.command, record::guarded_remove(view_, collection_, key_));
+    return true;
+  }
+
+  // Returns whether the record has the text.
+  bool erase_current(const record::Record& stored) {
+    const bool is_in_author = has_in_author(stored, wanted_);
+    if (!is_in_author && !has(key_) && !is_in_value(stored)) return false;
+    const Value row = json::parse(stored.value.view()).value_or(Value{});
+    const bool is_token = collection_ == record::system_collection::tokens;
+    if (is_token && (row.find("subject") == nullptr || !has(text_of(row, "name")))) return false;
+    bool is_erased = false;
+    if (is_token || collection_ == record::people_collection)
+      is_erased = is_whole_name(text_of(row, "name"), wanted_) && remove();
+    else if (collection_ == record::system_collection::audit)
+      is_erased = erase_audit_entry(row);
+    else if (collection_.starts_with(cluster::mail::collection_of("")))
+      is_erased = erase_receipt(stored);
+    else
+      is_erased = erase_copy(row, is_in_author);
+    page.matches.push_back({collection_, key_, is_erased});
+    return true;
+  }
+
+  // Returns whether the person had discarded this dead letter, or explained this discrepancy.
+  bool erase_operator(Value& row) const {
+    const bool is_letter = collection_ == hub::letters;
+    const char* field = is_letter ? "detail" : "explained_by";
+    const std::string lead = is_letter ? "discarded by " : "", said = text_of(row, field);
+    if ((!is_letter && collection_ != hub::discrepancies) || !said.starts_with(lead) ||
+        !is_whole_name(said.substr(lead.size()), wanted_))
+      return false;
+    row.set(field, Value::string(lead + "(erased)"));
+    return true;
+  }
+
+  bool erase_copy(Value row, bool is_in_author) {
+    if (erase_operator(row) && !has_in_values(row, wanted_)) return put(row);
+    const auto rest = without_copy(view_, collection_, row);
+    if (!rest) return false;
+    const bool is_erased = !has(key_) && !has_in_values(*rest, wanted_);
+    if ((has(key_) || has_in_values(row, wanted_)) && (is_erased || has_in_copy(row, wanted_)))
+      put(*rest);
+    // Any new version replaces the author, but an unshrunk operation would count as a delivery.
+    else if (is_in_author)
+      put(collection_ == hub::effects ? *rest : row);
+    return is_erased;
+  }
+
+  // The entry keeps its action, its time and the ID of its token.
+  bool erase_audit_entry(Value row) {
+    const std::string id = text_of(row, "token"), who = text_of(row, "who");
+    const auto token =
+        id.empty() ? std::nullopt : find_value(view_, record::system_collection::tokens, id);
+    const bool is_application =
+        token ? token->find("subject") == nullptr : who == "bootstrap" || who == "anybody";
+    if (is_application || !is_whole_name(who, wanted_)) return false;
+    for (const char* name : {"who", "from"}) row.set(name, Value::string("(erased)"));
+    if (text_of(row, "what") == "sign in") row.set("target", Value::string(id));
+    return put(row);
+  }
+
+  // Until it expires, a receipt must still keep its call from running again.
+  bool erase_receipt(const record::Record& stored) {
+    const cluster::mail::Row before = cluster::mail::row_of(key_, stored.value.view());
+    if (!before.is(cluster::mail::Lane::receipt)) return false;
+    if (stored.revision <= view_.counters().floor) return remove();
+    cluster::mail::Row row = before;
+    if (has(row.body)) row.body = "null";
+    if (has(row.caller)) row.caller.clear();
+    if (row.error && has(row.error->message)) row.error->message = "the reason was erased";
+    if (to_text(row) == to_text(before) && !has_in_author(stored, wanted_)) return false;
+    // Receipts expire in the order of their last change.
+    row.queue = receipt_of(row, "", view_.counters().stamp.millis).queue;
+    return put(json::parse(to_text(row)).value_or(Value{}));
+  }
+
+  void erase_history(const record::Record& current) {
+    bool is_found = false;
+    view_.scan_history(collection_, key_, current.revision, [&](const record::Record& version) {
+      bytes_ += version.value.size();
+      is_found = is_in_value(version) || has_in_author(version, wanted_);
+      return !is_found;
+    });
+    if (!is_found) return;
+    page.matches.push_back({collection_, key_, false, true});
+    if (ends_history_)
+      page.command.actions.push_back(
+          put_action(record::erasures_collection, hex_of(xxh3_128(collection_ + "/" + key_)),
+                     Value::object({{"collection", Value::string(collection_)},
+                                    {"key", Value::string(key_)}})));
+  }
+
+  const record::StateReader& view_;
+  const std::string wanted_;
+  const bool ends_history_;
+  std::string collection_, key_;  // Of the record that is being looked at.
+  std::size_t rows_ = 0, bytes_ = 0;
+};
+
 }  // namespace
 
-ErasePage plan_erase(const record::StateReader& view, std::string_view text,
-                     std::string_view after) {
-  const std::string wanted = searchable(text);
-  const auto has_text = [&wanted](std::string_view stored) { return mentions(stored, wanted); };
+ErasePage plan_erase(const record::StateReader& view, std::string_view text, std::string_view after,
+                     bool ends_history) {
+  // A declaration needs a commit of its own. The cursor "/" lies before all collections.
+  if (ends_history && !view.find_collection(record::erasures_collection))
+    return {{},
+            record::declare_rows(record::erasures_collection,
+                                 R"({"description":"Records whose history ends early"})"),
+            std::string{after.empty() ? "/" : after}};
   std::set<std::string> collections{record::system_collection::conflicts,
-                                    record::system_collection::audit};
+                                    record::system_collection::audit,
+                                    record::system_collection::tokens};
   view.scan_collections([&collections](std::string_view name, const record::Collection&) {
     if (!name.starts_with('_')) collections.emplace(name);
     return true;
   });
-  ErasePage page;
-  std::size_t rows = 0, bytes = 0;
+  Eraser eraser{view, searchable(text), ends_history};
   const std::string_view first = after.substr(0, after.find('/'));
-  for (const std::string& collection : collections) {
-    if (collection < first || !page.next.empty()) continue;
-    const auto visit = [&](std::string_view key, const record::Record& stored) {
-      const bool is_in_author = has_in_author(stored, wanted);
-      if (!stored.tombstone && (is_in_author || has_text(key) || has_text(stored.value.view()))) {
-        const Value row = json::parse(stored.value.view()).value_or(Value{});
-        const auto rest = without_copy(view, collection, row);
-        const bool is_erased = rest && !has_text(key) && !has_in_values(*rest, wanted);
-        const bool matches = has_text(key) || has_in_values(row, wanted);
-        if (matches || is_in_author)
-          page.matches.push_back({collection, std::string{key}, is_erased});
-        if (matches && rest && (is_erased || has_in_copy(row, wanted)))
-          record::append(page.command,
-                         record::guarded_put(view, collection, std::string{key}, *rest));
-        // Any new version replaces the author, but an unshrunk operation would count as a delivery.
-        else if (is_in_author && rest)
-          record::append(page.command,
-                         record::guarded_put(view, collection, std::string{key},
-                                             collection == hub::effects ? *rest : row));
-      }
-      bytes += stored.value.size();
-      if (++rows == erase_scanned_max || bytes > erase_read_bytes_max ||
-          page.matches.size() == erase_matches_max)
-        page.next = fmt::format("{}/{}", collection, key);
-      return page.next.empty();
-    };
-    view.scan_records(collection, "", collection == first ? after.substr(after.find('/') + 1) : "",
-                      visit);
-  }
-  return page;
+  for (const std::string& collection : collections)
+    if (collection >= first && eraser.page.next.empty())
+      eraser.scan(collection, collection == first ? after.substr(after.find('/') + 1) : "");
+  return std::move(eraser.page);
 }
 
 }  // namespace mainstay::integration

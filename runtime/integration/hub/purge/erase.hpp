@@ -1,5 +1,6 @@
 // Searches all collections for a text, such as a phone number, and removes it from the hub's
-// finished operations, closed dead letters and resolved discrepancies. Pure.
+// finished operations, closed dead letters and resolved discrepancies, and from the receipts of
+// actors. The whole name or account of a person also erases that person as an author. Pure.
 #pragma once
 
 #include <string>
@@ -13,7 +14,8 @@ namespace mainstay::integration {
 struct ErasePage {
   struct Match {
     std::string collection, key;
-    bool is_erased = false;  // The record no longer has the text after the command.
+    bool is_erased = false;      // The record no longer has the text after the command.
+    bool is_in_history = false;  // Only old versions have it, which outlast the retention window.
   };
   std::vector<Match> matches;
   record::Command command;
@@ -21,7 +23,8 @@ struct ErasePage {
 };
 
 // The search ignores the case of ASCII letters and the escapes of JSON. REQUIRES: `text` is UTF-8.
-ErasePage plan_erase(const record::StateReader& view, std::string_view text,
-                     std::string_view after);
+// With `ends_history`, the old versions of such records expire after the retention window.
+ErasePage plan_erase(const record::StateReader& view, std::string_view text, std::string_view after,
+                     bool ends_history = false);
 
 }  // namespace mainstay::integration

@@ -12,10 +12,12 @@
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/purge/actor_mail.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/author_json.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/time_state.hpp"
 
 namespace mainstay::integration {
@@ -71,15 +73,19 @@ class PurgePlanner {
   PurgePage plan() && {
     page_.next = selection_.after;
     if (!selection_.only_counts || selection_.after.empty()) continue_with_rest();
-    view_.scan_records(selection_.collection, selection_.key, selection_.after,
-                       [this](std::string_view key, const record::Record& stored) {
-                         if (!selection_.key.empty() && key != selection_.key) return false;
-                         if (is_full() || ++read_ > purge_scanned_max) return page_.is_last = false;
-                         page_.next = key;
-                         if (!stored.tombstone)
-                           consider({selection_.collection, page_.next, stored});
-                         return true;
-                       });
+    view_.scan_records(
+        selection_.collection, selection_.key, selection_.after,
+        [this](std::string_view key, const record::Record& stored) {
+          if (!selection_.key.empty() && key != selection_.key) return false;
+          if (is_full() || ++read_ > purge_scanned_max) return page_.is_last = false;
+          ActorMail::Removal mail = mail_.remove(std::string{key});
+          if (page_.command.actions.size() + mail.command.actions.size() > purge_actions_max)
+            return page_.is_last = false;
+          page_.next = key;
+          if (!stored.tombstone)
+            consider({selection_.collection, page_.next, stored}, std::move(mail));
+          return true;
+        });
     page_.is_last = page_.is_last && !is_full();
     if (page_.is_last || selection_.only_counts)
       page_.refused.insert(page_.refused.end(), waiting_facts_.begin(), waiting_facts_.end());
@@ -88,7 +94,8 @@ class PurgePlanner {
 
  private:
   bool is_full() const {
-    return page_.command.actions.size() >= purge_actions_max || bytes_ >= purge_bytes_max;
+    return is_closed_ || page_.command.actions.size() >= purge_actions_max ||
+           bytes_ >= purge_bytes_max;
   }
   bool is_old(const RecordVersion& version) const {
     return WallTime{Millis{times_.time_of(version.record)}} < selection_.before;
@@ -165,7 +172,7 @@ class PurgePlanner {
     return goes_on;
   }
 
-  void consider(const RecordVersion& version) {
+  void consider(const RecordVersion& version, ActorMail::Removal mail) {
     ++page_.scanned;
     if (!is_old(version)) return;
     if (selection_.where && !selection_.where(version.record.value.view())) return;
@@ -176,6 +183,8 @@ class PurgePlanner {
     const auto original = original_with(version);
     const std::string number = by_ != nullptr ? text_of(version.value(), by_) : "";
     std::string reason = obstacle_to(version, number);
+    if (!mail.is_complete)
+      reason = "it has too much mail for one commit. Use `mainstay actor delete`";
     bool has_facts = false;
     const auto is_ready = [&](const RecordVersion& fact) {
       ++read_;
@@ -201,6 +210,7 @@ class PurgePlanner {
       return;
     }
     take(version);
+    take_mail(std::move(mail));
     if (original) take(*original);
     if (!take_facts(number, UINT64_MAX))
       page_.command.actions.push_back(put_action(
@@ -240,13 +250,20 @@ class PurgePlanner {
         });
   }
 
+  void take_mail(ActorMail::Removal mail) {
+    if (selection_.only_counts) return;
+    bytes_ += mail.bytes;
+    is_closed_ = mail.affects_others;
+    record::append(page_.command, std::move(mail.command));
+  }
+
   void take(const RecordVersion& version) {
     if (!going_.emplace(version.collection, version.key).second) return;
     PurgePage::Part& part = page_.parts[version.collection];
     ++part.records;
     if (selection_.only_counts) return;
     std::string author;
-    record::append_author(author, version.record);
+    record::append_author(author, with_name(view_, version.record));
     // Earlier releases import a line correctly only if it has these four fields.
     std::string revision = std::to_string(version.record.revision);
     if (!author.empty())
@@ -268,6 +285,8 @@ class PurgePlanner {
   const PurgeSelection& selection_;
   const record::TimeState times_;
   const char* by_ = nullptr;  // Null if the collection has no facts.
+  ActorMail mail_{view_, selection_.collection};
+  bool is_closed_ = false;
   PurgePage page_;
   std::set<std::pair<std::string, std::string>> going_;
   std::vector<std::pair<std::string, std::string>> waiting_facts_;  // Every page finds them again.

@@ -1,0 +1,208 @@
+#include "runtime/actor/checked_program.hpp"
+
+#include <algorithm>
+#include <system_error>
+#include <utility>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/sys/clock.hpp"
+#include "runtime/sys/file_stamp.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+// Listing a large program takes at most a twentieth of the time, within these bounds.
+constexpr Millis look_pause_min{250}, look_pause_max{5'000};
+// The cause of a failure may lie outside the files, as with a package that the host lacks.
+constexpr Millis check_again_min{5'000}, check_again_max{60'000};
+// A deployment that was killed leaves its mark behind.
+constexpr Millis deployment_max{600'000};
+constexpr const char* deployment_mark = ".deploying";
+
+Settings settings_in(const json::Value& definition) {
+  const json::Value* table = definition.find("settings");
+  return table == nullptr ? Settings{} : parse_settings(*table).value_or(Settings{});
+}
+
+}  // namespace
+
+CheckedProgram::CheckedProgram(Options options)
+    : options_{std::move(options)},
+      kind_{options_.file.stem().string()},
+      directory_{options_.file.parent_path()} {
+  const auto row =
+      json::parse(sys::read_file(options_.kept / "passed", 4 * limits::mib).value_or(""));
+  if (const json::Value* definition = row ? row->find("definition") : nullptr)
+    passed_ = Version{*definition, text_of(*row, "files"), text_of(*row, "hash")};
+}
+
+std::shared_ptr<const CheckedProgram::Current> CheckedProgram::current() const {
+  const std::lock_guard guard{mutex_};
+  return current_;
+}
+
+void CheckedProgram::publish(Current next) {
+  const std::lock_guard guard{mutex_};
+  current_ = std::make_shared<const Current>(std::move(next));
+}
+
+ProgramFiles CheckedProgram::list() const {
+  return list_program(directory_, settings_in(installed_.table).program);
+}
+
+bool CheckedProgram::is_being_deployed() const {
+  std::error_code error;
+  const auto since = std::filesystem::last_write_time(directory_ / deployment_mark, error);
+  return !error && std::chrono::abs(std::chrono::file_clock::now() - since) < deployment_max;
+}
+
+Millis CheckedProgram::look(const std::stop_token& stop) {
+  const MonotonicTime began = sys::monotonic_now();
+  const std::string stamp = sys::file_stamp(options_.file);
+  const bool is_redefined = std::exchange(definition_stamp_, stamp) != stamp;
+  if (is_redefined || installed_.hash.empty())
+    installed_ = options_.read_definition().value_or(installed_);
+  if (installed_.hash.empty()) return look_pause_min;
+  ProgramFiles files = list();
+  for (const std::string& name : generated_) files.erase(name);
+  const bool has_changed = files != seen_;
+  seen_ = std::move(files);
+  const Millis pause = std::clamp(std::chrono::ceil<Millis>(20 * (sys::monotonic_now() - began)),
+                                  look_pause_min, look_pause_max);
+  const bool is_first = current()->definition.is(json::Type::null);
+  if (!is_first && (is_redefined || has_changed || is_being_deployed())) {
+    needs_check_ = true;
+    retry_after_ = Millis{0};
+    if (has_changed && passed_) {
+      Current next = *current();
+      next.launch.command = command_of_copy();
+      publish(std::move(next));
+    }
+  } else if (needs_check_ && began - checked_at_ >= retry_after_) {
+    check(stop);
+  }
+  return pause;
+}
+
+Result<void> CheckedProgram::try_out(const json::Value& definition,
+                                     std::vector<std::string> command,
+                                     const std::stop_token& stop) const {
+  if (command.empty()) return fail(Errc::invalid_argument, "the definition is invalid");
+  Settings settings = settings_in(definition);
+  settings.program = std::move(command);
+  const auto log = [this](LogLevel level, std::string_view text) {
+    if (level != LogLevel::info && retry_after_ == Millis{0}) log_at(level, kind_, "{}", text);
+  };
+  return Worker{kind_, std::move(settings), directory_.string(), log}.try_out(
+      [&stop] { return !stop.stop_requested(); });
+}
+
+void CheckedProgram::check(const std::stop_token& stop) {
+  const ProgramFiles before = list();
+  const std::string files_hash = hash_program(seen_);
+  const Version version{installed_.table, files_hash,
+                        hex_of(xxh3_128(installed_.hash + files_hash)).substr(0, 16)};
+  const auto started = try_out(version.definition, settings_in(version.definition).program, stop);
+  if (stop.stop_requested()) return;
+  auto kept = started ? stage(version) : Result<void>{};
+  if (!has_stayed_unchanged(before)) return;
+  if (started) {
+    if (kept) kept = keep(version);
+    if (!kept) log_warn(kind_, "cannot keep a copy of the program: {}", kept.error().message);
+    accept(version);
+  } else {
+    reject(version, started.error().message, stop);
+  }
+  checked_at_ = sys::monotonic_now();
+  // Without this file, a deployment only waits longer.
+  if (sys::make_directory(options_.kept))
+    static_cast<void>(
+        sys::write_file_durably(options_.kept / "checked", current()->content.problem));
+}
+
+// A program that writes code under ever new names must still start, so the third check counts.
+bool CheckedProgram::has_stayed_unchanged(const ProgramFiles& before) {
+  const std::set<std::string> changed = changed_files(before, list());
+  const bool is_expected = changed == generated_;
+  generated_ = changed;
+  std::erase_if(generated_, [this](const std::string& name) { return !disturbed_.contains(name); });
+  disturbed_ = changed;
+  if (!is_expected && ++disturbances_ < 3) return false;
+  disturbances_ = 0;
+  return true;
+}
+
+Result<void> CheckedProgram::stage(const Version& version) const {
+  TRY(sys::make_directory(options_.kept));
+  std::error_code ignored;
+  // The definition may contain secrets.
+  std::filesystem::permissions(options_.kept, std::filesystem::perms::owner_all, ignored);
+  if (std::filesystem::exists(options_.kept / version.files_hash, ignored)) return {};
+  TRY(sys::remove_durably(options_.kept / "new"));
+  return copy_program(seen_, options_.kept / "new");
+}
+
+Result<void> CheckedProgram::keep(const Version& version) const {
+  using json::Value;
+  const sys::Path copy = options_.kept / version.files_hash;
+  std::error_code error;
+  if (!std::filesystem::exists(copy, error)) TRY(sys::rename_durably(options_.kept / "new", copy));
+  TRY(sys::write_file_durably(
+      options_.kept / "passed",
+      json::to_text(Value::object({{"hash", Value::string(version.hash)},
+                                   {"files", Value::string(version.files_hash)},
+                                   {"definition", version.definition}}))));
+  for (std::filesystem::directory_iterator at{options_.kept, error}, end; !error && at != end;
+       at.increment(error))
+    if (at->is_directory(error) && at->path() != copy) TRY(sys::remove_durably(at->path()));
+  return {};
+}
+
+std::vector<std::string> CheckedProgram::command_of_copy() const {
+  return prepare_copy(directory_, seen_, options_.kept / passed_->files_hash,
+                      settings_in(passed_->definition).program);
+}
+
+void CheckedProgram::accept(const Version& version) {
+  const Launch before = current()->launch;
+  Launch launch{settings_in(version.definition).program, version.hash, before.serial};
+  if (seen_ != accepted_ || launch.command != before.command) ++launch.serial;
+  publish({version.definition, std::move(launch), {version.hash, version.hash}});
+  passed_ = version;
+  accepted_ = seen_;
+  needs_check_ = has_switched_to_copy_ = false;
+  retry_after_ = Millis{0};
+}
+
+void CheckedProgram::reject(const Version& version, const std::string& problem,
+                            const std::stop_token& stop) {
+  const auto before = current();
+  Current next{version.definition,
+               {settings_in(version.definition).program, "", before->launch.serial},
+               {"", version.hash, problem, true}};
+  if (passed_) {
+    next.definition = passed_->definition;
+    next.launch.command = command_of_copy();
+    next.launch.hash = passed_->hash;
+    next.content.cannot_start = !try_out(next.definition, next.launch.command, stop);
+  }
+  if (stop.stop_requested()) return;
+  const bool has_copy = !next.content.cannot_start;
+  if (has_copy) next.content.hash = next.launch.hash;
+  // A running worker has loaded the file that fails, but it could still import another new one.
+  if (has_copy && changed_files(accepted_, seen_).size() > 1 &&
+      !std::exchange(has_switched_to_copy_, true))
+    ++next.launch.serial;
+  if (next.content != before->content)
+    log_error(kind_, "{}: {}",
+              has_copy ? "the changed program cannot start, so the previous one keeps running"
+                       : "the program cannot start on this node",
+              problem);
+  retry_after_ = std::clamp(2 * retry_after_, check_again_min, check_again_max);
+  publish(std::move(next));
+}
+
+}  // namespace mainstay::actor

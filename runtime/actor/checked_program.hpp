@@ -1,0 +1,88 @@
+// Decides which version of a kind's program and definition this node runs.
+//
+// Each installed version is started once as a check. If it passes, the node keeps a copy, and
+// workers run the installed files, because a program may rely on their location. While other files
+// are installed that have not passed, workers start from the copy, also after a restart.
+//
+//   KEPT/passed    the hashes and the definition of the last version that passed
+//   KEPT/HASH/     its files
+//   KEPT/checked   the problem that the last check found, for the deployment script
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <stop_token>
+#include <string>
+
+#include "runtime/actor/program_files.hpp"
+#include "runtime/actor/worker.hpp"
+#include "runtime/placement/rows.hpp"
+
+namespace mainstay::actor {
+
+// One thread calls look(). Any thread may call current().
+class CheckedProgram {
+ public:
+  struct Definition {
+    json::Value table;
+    std::string hash;  // Without secrets and site addresses.
+  };
+  struct Options {
+    sys::Path file;  // The absolute path of the definition.
+    sys::Path kept;
+    std::function<Result<Definition>()> read_definition;
+  };
+  struct Current {
+    json::Value definition;  // It is null until the first check has ended.
+    Launch launch;
+    placement::Content content;
+  };
+
+  explicit CheckedProgram(Options options);
+
+  // Checks the files if they have changed and then stayed the same since the last call. That can
+  // take a minute. Returns how long to wait before the next call.
+  Millis look(const std::stop_token& stop = {});
+  std::shared_ptr<const Current> current() const;
+
+ private:
+  struct Version {
+    json::Value definition;
+    std::string files_hash, hash;
+  };
+
+  ProgramFiles list() const;
+  bool is_being_deployed() const;
+  void check(const std::stop_token& stop);
+  Result<void> try_out(const json::Value& definition, std::vector<std::string> command,
+                       const std::stop_token& stop) const;
+  bool has_stayed_unchanged(const ProgramFiles& before);
+  Result<void> stage(const Version& version) const;
+  Result<void> keep(const Version& version) const;
+  std::vector<std::string> command_of_copy() const;
+  void accept(const Version& version);
+  void reject(const Version& version, const std::string& problem, const std::stop_token& stop);
+  void publish(Current next);
+
+  const Options options_;
+  const std::string kind_;
+  const sys::Path directory_;
+  std::string definition_stamp_;
+  Definition installed_;  // The last valid one.
+  std::optional<Version> passed_;
+  ProgramFiles seen_, accepted_;
+  // The files that changed during the last check, and those that did so twice in a row. The program
+  // itself writes the latter.
+  std::set<std::string> disturbed_, generated_;
+  int disturbances_ = 0;
+  bool needs_check_ = true, has_switched_to_copy_ = false;
+  Millis retry_after_{0};
+  MonotonicTime checked_at_;
+  mutable std::mutex mutex_;
+  std::shared_ptr<const Current> current_ = std::make_shared<const Current>();
+};
+
+}  // namespace mainstay::actor

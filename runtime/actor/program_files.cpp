@@ -1,0 +1,181 @@
+#include "runtime/actor/program_files.hpp"
+
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <system_error>
+
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/sys/file_stamp.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t program_directories_max = 10'000;
+constexpr std::uintmax_t program_data_bytes_max = 16 * limits::mib;
+
+std::vector<fs::directory_entry> entries_of(const sys::Path& directory) {
+  std::vector<fs::directory_entry> entries;
+  std::error_code error;
+  for (fs::directory_iterator at{directory, error}, end; !error && at != end; at.increment(error))
+    entries.push_back(*at);
+  std::ranges::sort(entries);
+  return entries;
+}
+
+// Returns "" for a path outside the directory.
+std::string name_within(const sys::Path& directory, const sys::Path& path) {
+  const sys::Path name =
+      (directory / path).lexically_normal().lexically_relative(directory.lexically_normal());
+  return name.empty() || *name.begin() == ".." ? "" : name.string();
+}
+
+bool is_code_file(const std::string& name) {
+  constexpr std::array endings{".py", ".pyc", ".pyz", ".whl", ".egg", ".so", ".sh"};
+  return std::ranges::any_of(endings, [&name](const char* end) { return name.ends_with(end); }) ||
+         name.find(".so.") != std::string::npos;
+}
+
+// Each kind hashes its own definition. Credentials and leftovers of editors may differ by host.
+bool is_installed_data(const fs::directory_entry& entry) {
+  const std::string name = lower(entry.path().filename().string());
+  for (const char* part : {".toml", ".new", ".bak", "~", ".env", ".key", ".pem", ".crt", "token",
+                           "secret", "password", "credential"})
+    if (name.find(part) != std::string::npos) return false;
+  std::error_code error;
+  return entry.file_size(error) <= program_data_bytes_max && sys::is_protected(entry.path());
+}
+
+// The host's packages may differ between nodes.
+bool is_interpreter(const sys::Path& program) {
+  return program.filename().string().starts_with("python") || program.filename() == "sh" ||
+         program.filename() == "bash" || program.filename() == "env";
+}
+
+void add_program_file(ProgramFiles& files, const std::string& name, const sys::Path& path) {
+  if (std::string stamp = sys::file_stamp(path); !stamp.empty())
+    files[name] = {path, std::move(stamp)};
+}
+
+// Outside the definition's directory, where `prefix` is "/", only code counts.
+void add_program_tree(ProgramFiles& files, const sys::Path& root, const std::string& prefix) {
+  std::deque<std::pair<sys::Path, std::string>> open{{root, prefix}};
+  std::set<sys::Path> visited;
+  for (; !open.empty() && visited.size() < program_directories_max; open.pop_front()) {
+    const auto& [directory, lead] = open.front();
+    std::error_code error;
+    if (!visited.insert(fs::canonical(directory, error)).second) continue;
+    const bool takes_data = prefix.empty() && sys::is_protected(directory);
+    for (const fs::directory_entry& entry : entries_of(directory)) {
+      const std::string name = entry.path().filename().string();
+      if (name.starts_with('.') || name == "__pycache__") continue;
+      if (!entry.is_directory(error)) {
+        if (is_code_file(name) || (takes_data && is_installed_data(entry)))
+          add_program_file(files, lead + name, entry.path());
+      } else if (!fs::exists(entry.path() / "pyvenv.cfg", error)) {
+        open.emplace_back(entry.path(), lead + name + "/");
+      }
+    }
+  }
+}
+
+Result<Hash128> hash_program_file(const sys::Path& path) {
+  TRY_ASSIGN(const sys::File file, sys::File::open(path, sys::File::Mode::read));
+  Hash128Stream hash;
+  for (std::uint64_t at = 0;;) {
+    TRY_ASSIGN(std::string piece, file.read_at(at, 64 * limits::kib));
+    if (piece.empty()) return hash.digest();
+    at += piece.size();
+    if (path.extension() == ".py") std::erase(piece, '\r');
+    hash.update(piece);
+  }
+}
+
+void link_other_files(const sys::Path& directory, const ProgramFiles& installed,
+                      const sys::Path& copy, const sys::Path& below) {
+  for (const fs::directory_entry& entry : entries_of(directory / below)) {
+    const sys::Path name = below / entry.path().filename();
+    const auto inner = installed.lower_bound(name.string() + "/");
+    const bool is_program =
+        installed.contains(name.string()) ||
+        (inner != installed.end() && inner->first.starts_with(name.string() + "/"));
+    std::error_code ignored;
+    if (fs::is_directory(fs::symlink_status(copy / name, ignored)))
+      link_other_files(directory, installed, copy, name);
+    else if (!is_program && name.filename() != "__pycache__")
+      fs::create_symlink(entry.path(), copy / name, ignored);
+  }
+}
+
+}  // namespace
+
+ProgramFiles list_program(const sys::Path& directory, const std::vector<std::string>& command) {
+  ProgramFiles files;
+  add_program_tree(files, directory, "");
+  for (const std::string& word : command) {
+    if (&word == command.data() && command.size() > 1 && is_interpreter(word)) continue;
+    const sys::Path path = directory / word;
+    const std::string name = name_within(directory, word);
+    add_program_file(files, name.empty() ? "/" + path.filename().string() : name, path);
+    // Python imports from the directory that really holds the script.
+    std::error_code error;
+    const sys::Path real = fs::canonical(path, error);
+    if (real.extension() == ".py" && name_within(fs::canonical(directory, error), real).empty())
+      add_program_tree(files, real.parent_path(), "/");
+  }
+  return files;
+}
+
+std::set<std::string> changed_files(const ProgramFiles& before, const ProgramFiles& after) {
+  std::set<std::string> names;
+  for (const auto& [name, file] : before)
+    if (!after.contains(name) || after.at(name) != file) names.insert(name);
+  for (const auto& [name, file] : after)
+    if (!before.contains(name)) names.insert(name);
+  return names;
+}
+
+std::string hash_program(const ProgramFiles& files) {
+  Hash128Stream all;
+  for (const auto& [name, file] : files)
+    if (const auto hash = hash_program_file(file.path)) all.update(name + '\0' + hex_of(*hash));
+  return hex_of(all.digest());
+}
+
+Result<void> copy_program(const ProgramFiles& files, const sys::Path& copy) {
+  TRY(sys::make_directory(copy));
+  std::set<sys::Path> directories;
+  for (const auto& [name, file] : files) {
+    if (name.starts_with('/') || !sys::File::open(file.path, sys::File::Mode::read)) continue;
+    const sys::Path target = copy / name;
+    if (directories.insert(target.parent_path()).second)
+      TRY(sys::make_directory(target.parent_path()));
+    if (std::error_code error; !fs::copy_file(file.path, target, error))
+      return Failure{sys::system_error("write", target, error.value())};
+    TRY_ASSIGN(sys::File written, sys::File::open(target, sys::File::Mode::read));
+    TRY(written.sync());
+  }
+  for (const sys::Path& directory : directories) TRY(sys::sync_directory(directory));
+  return {};
+}
+
+std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramFiles& installed,
+                                      const sys::Path& copy, std::vector<std::string> command) {
+  link_other_files(directory, installed, copy, {});
+  for (std::string& word : command) {
+    const std::string name = name_within(directory, word);
+    std::error_code ignored;
+    if (!name.empty() && (fs::is_regular_file(copy / name, ignored) ||
+                          fs::exists(copy / name / "__main__.py", ignored)))
+      word = (copy / name).string();
+  }
+  return command;
+}
+
+}  // namespace mainstay::actor

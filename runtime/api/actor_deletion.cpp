@@ -1,0 +1,194 @@
+// Deletes one actor or a whole kind. Each request makes one commit, so a client repeats it.
+#include <fmt/format.h>
+
+#include "runtime/api/body.hpp"
+#include "runtime/api/planned_change.hpp"
+#include "runtime/api/purge.hpp"
+#include "runtime/api/reading.hpp"
+#include "runtime/api/request_parts.hpp"
+#include "runtime/api/services.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/integration/hub/purge/actor_mail.hpp"
+#include "runtime/placement/quarantine.hpp"
+#include "runtime/placement/shards.hpp"
+#include "runtime/placement/shared_pause.hpp"
+#include "runtime/record/regions/pairing.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::api {
+
+namespace {
+
+namespace mail = cluster::mail;
+
+constexpr std::size_t deleted_states_max = 240;
+
+struct ActorDeletion {
+  std::string kind;
+  std::string key = {};    // It is empty for the whole kind.
+  std::string after = {};  // The states up to this key are deleted.
+  bool is_standby = false;
+  bool has_more = true;
+};
+
+Result<ActorDeletion> actor_deletion_of(const http::Request& request) {
+  ActorDeletion deletion{request.captures.at(0)};
+  const bool is_one = request.captures.size() > 1;
+  TRY(check_query(request, {"dry_run", is_one ? "key" : "after"}));
+  TRY(check_no_body(request));
+  TRY(mail::check_kind(deletion.kind));
+  if (const std::string* after = request.parameter("after")) deletion.after = *after;
+  if (deletion.after.size() > limits::record_key_bytes_max) return foreign_cursor();
+  if (!is_one) return deletion;
+  const std::string* key = request.parameter("key");
+  if (key != nullptr && request.captures[1] != "-")
+    return fail(Errc::invalid_argument, "the parameter 'key' requires '-' as the key in the path");
+  deletion.key = key != nullptr ? *key : request.captures[1];
+  TRY(mail::check_key(deletion.key));
+  return deletion;
+}
+
+Result<void> check_actor_deletion(const Call& call, const record::StateReader& view,
+                                  const ActorDeletion& deletion) {
+  if (!view.find_collection(mail::collection_of(deletion.kind)))
+    return fail(Errc::not_found,
+                "there is no actor kind '" + deletion.kind + "'. Check `mainstay actor list`");
+  if (!deletion.key.empty() && deletion.is_standby)
+    return fail(Errc::wrong_region, "only the primary region can delete an actor");
+  if (!deletion.key.empty()) return {};
+  const placement::Health health = services_in(view)[deletion.kind];
+  const ClusterView cluster = call.backend().cluster();
+  for (const MemberView& member : cluster.members)
+    if (health.hosts.contains(member.id.value) || health.mistakes.contains(member.id.value))
+      return fail(Errc::conflict,
+                  fmt::format("node {0} still defines the kind '{1}'. To delete all its actors, "
+                              "first remove actors/{1}.toml from every node",
+                              member.id.value, deletion.kind));
+  return {};
+}
+
+// A collection that could not hold the kind's states only shares its name.
+std::uint64_t count_actor_states(const record::StateReader& view, const ActorDeletion& deletion) {
+  const auto declared =
+      record::find_value(view, record::system_collection::collections, deletion.kind);
+  if (!declared || text_of(*declared, "conflict") != "home_region" ||
+      text_of(*declared, "kind") == "ledger")
+    return 0;
+  if (!deletion.key.empty()) return record::find_value(view, deletion.kind, deletion.key) ? 1 : 0;
+  return view.find_collection(deletion.kind).value_or(record::Collection{}).live;
+}
+
+json::Value deletion_counts(const record::StateReader& view, const ActorDeletion& deletion) {
+  using json::Value;
+  Value counts = Value::object(
+      {{"states", Value::number(deletion.is_standby ? 0 : count_actor_states(view, deletion))}});
+  for (const auto& [field, lane] : {std::pair{"timers", mail::Lane::timer},
+                                    {"messages", mail::Lane::message},
+                                    {"dead_letters", mail::Lane::dead}}) {
+    std::uint64_t count = 0;
+    if (!deletion.is_standby)
+      mail::scan(
+          view, deletion.kind, queue_prefix(lane), [&](std::string_view, std::string_view name) {
+            count += deletion.key.empty() || mail::address_of(name).key == deletion.key ? 1 : 0;
+            return true;
+          });
+    counts.set(field, Value::number(count));
+  }
+  return counts;
+}
+
+record::Command delete_one_actor(const record::StateReader& view, ActorDeletion& deletion) {
+  auto removal = integration::ActorMail{view, deletion.kind}.remove(deletion.key);
+  deletion.has_more = !removal.is_complete;
+  if (removal.is_complete && count_actor_states(view, deletion) != 0)
+    record::append(removal.command, record::guarded_remove(view, deletion.kind, deletion.key));
+  return std::move(removal.command);
+}
+
+record::Command delete_actor_states(const record::StateReader& view, ActorDeletion& deletion) {
+  record::Command command;
+  if (count_actor_states(view, deletion) == 0) return command;
+  view.scan_records(
+      deletion.kind, "", deletion.after, [&](std::string_view key, const record::Record& state) {
+        if (!state.tombstone)
+          record::append(command, record::guarded_remove(view, deletion.kind, std::string{key}));
+        return command.actions.size() < deleted_states_max;
+      });
+  if (!command.actions.empty()) deletion.after = command.actions.back().key;
+  return command;
+}
+
+// A shard's row stays for its epoch, which fences a runner that is still stopping.
+record::Command forget_actor_shards(const record::StateReader& view,
+                                    const ActorDeletion& deletion) {
+  const placement::Tables& tables = placement::services;
+  record::Command command;
+  const auto remove = [&](const char* collection, const std::string& key) {
+    if (record::find_value(view, collection, key))
+      record::append(command, record::guarded_remove(view, collection, key));
+  };
+  remove("hub-service-positions", deletion.kind);
+  if (!deletion.is_standby) remove("hub-follows", deletion.kind);
+  for (std::uint32_t shard = 0; shard < placement::shards_max; ++shard) {
+    placement::Placement row;
+    row.name = placement::shard_name(deletion.kind, shard);
+    if (!deletion.is_standby) remove(placement::shared_pauses, "service/" + row.name);
+    const placement::Placement before = placement::find_placement(view, tables, row.name);
+    if (before.node == 0 && (!before.paused || deletion.is_standby)) continue;
+    row.epoch = before.epoch + 1;
+    row.releases = before.releases;
+    record::append(command,
+                   record::guarded_put(view, tables.placed, row.name, to_value(tables, row)));
+  }
+  return command;
+}
+
+// Placements are local, so a standby has only the first step. A pair cannot delete a collection.
+record::Command delete_actor_kind(const record::StateReader& view, ActorDeletion& deletion) {
+  record::Command command = forget_actor_shards(view, deletion);
+  deletion.has_more = !deletion.is_standby;
+  if (deletion.is_standby) return command;
+  if (command.actions.empty()) command = delete_actor_states(view, deletion);
+  if (command.actions.empty())
+    command = integration::ActorMail{view, deletion.kind}.remove_all().command;
+  deletion.has_more = !command.actions.empty();
+  if (deletion.has_more || record::read_pairing(view).is_paired()) return command;
+  return record::single({record::ActionKind::undeclare,
+                         record::system_collection::collections,
+                         mail::collection_of(deletion.kind),
+                         {}});
+}
+
+Result<void> serve_actor_deletion(const CallPtr& call) {
+  using json::Value;
+  TRY_ASSIGN(ActorDeletion deletion, actor_deletion_of(call->request));
+  TRY_ASSIGN(const bool is_dry_run, asks_for_plan(call->request));
+  TRY_ASSIGN(auto view, call->backend().view());
+  deletion.is_standby = placement::region_role(*view).is_standby;
+  TRY(check_actor_deletion(*call, *view, deletion));
+  if (is_dry_run) {
+    call->answer(http::json_response(200, json::to_text(deletion_counts(*view, deletion))));
+    return {};
+  }
+  record::Command command =
+      (deletion.key.empty() ? delete_actor_kind : delete_one_actor)(*view, deletion);
+  view.reset();
+  Value page = Value::object({{"more", Value::boolean(deletion.has_more)}});
+  record::set_if_any(page, "after", deletion.after);
+  commit_page(call, std::move(command), page, "delete actor",
+              deletion.kind + (deletion.key.empty() ? "" : "/" + deletion.key));
+  return {};
+}
+
+}  // namespace
+
+void add_actor_deletion_routes(Routes& routes) {
+  for (const char* path : {"/v1/actors/{kind}", "/v1/actors/{kind}/{key}"})
+    routes.add(http::Method::remove, path, [](const CallPtr& call) {
+      when_shown(call, {ReadLevel::linearizable, 0}, [call] {
+        if (const auto served = serve_actor_deletion(call); !served) call->refuse(served.error());
+      });
+    });
+}
+
+}  // namespace mainstay::api

@@ -1,0 +1,72 @@
+#include "runtime/api/undone_turns.hpp"
+
+#include <set>
+
+#include <fmt/format.h>
+
+#include "runtime/api/reading.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/record/author.hpp"
+#include "runtime/record/state_machine.hpp"
+
+namespace mainstay::api {
+
+namespace {
+
+namespace mail = cluster::mail;
+
+// A commit of release 0.7 can hold the turns of several actors. Its postings count for all of them.
+void add_turn_effects(const record::StateReader& view, const record::Commit& commit,
+                      const std::string& actor, std::set<std::string>& effects) {
+  for (const record::Change& change : commit.changes) {
+    if (!change.collection.starts_with(mail::collection_of(""))) {
+      if (ledger_in(view, change.collection)) effects.insert("ledger entries");
+    } else if (change.kind == record::ChangeKind::put && change.key.starts_with('m')) {
+      const auto row = record::record_at(view, change.collection, change.key, commit.revision);
+      if (row && *row && mail::row_of(change.key, (*row)->value.view()).sender == actor)
+        effects.insert("messages");
+    }
+  }
+}
+
+}  // namespace
+
+std::string objection_to_restore(const record::StateReader& view, const std::string& kind,
+                                 const std::string& key, record::Revision target) {
+  const auto current = view.find_record(kind, key);
+  if (!current || !mail::check_kind(kind) || !mail::check_key(key) ||
+      !view.find_collection(mail::collection_of(kind)))
+    return {};
+  const std::string actor = kind + "/" + key;
+  std::set<std::string> effects;
+  record::Revision first = UINT64_MAX;
+  bool is_unknown = false;
+  const auto undo = [&](const record::Record& version) {
+    if (version.revision <= target) return false;
+    first = version.revision;
+    const auto author = record::decode_author(version.author.view());
+    if (author && author->kind != record::AuthorKind::actor) return true;
+    is_unknown = version.revision <= view.counters().floor;
+    if (is_unknown) return false;
+    view.scan_commits(version.revision - 1, [&](const record::Commit& commit) {
+      add_turn_effects(view, commit, actor, effects);
+      return false;
+    });
+    return true;
+  };
+  if (undo(*current)) view.scan_history(kind, key, current->revision, undo);
+  // A timer that has fired or was cancelled is still there as a tombstone.
+  view.scan_records(mail::collection_of(kind), mail::timer_name(key, ""), "",
+                    [&](std::string_view, const record::Record& timer) {
+                      if (timer.revision >= first) effects.insert("timers");
+                      return timer.revision < first;
+                    });
+  if (!effects.empty())
+    return fmt::format("the later turns of the actor {} had {}, which a restore does not undo",
+                       actor, fmt::join(effects, " and "));
+  if (!is_unknown) return {};
+  return "the cluster no longer knows whether the later turns of the actor " + actor +
+         " had timers, messages or ledger entries";
+}
+
+}  // namespace mainstay::api

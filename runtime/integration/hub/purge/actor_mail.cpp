@@ -1,0 +1,91 @@
+#include "runtime/integration/hub/purge/actor_mail.hpp"
+
+#include <utility>
+
+#include "runtime/base/limits.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::integration {
+
+namespace mail = cluster::mail;
+
+namespace {
+
+constexpr std::size_t mail_actions_max = 220;
+constexpr std::size_t mail_bytes_max = 256 * limits::kib;
+
+}  // namespace
+
+ActorMail::ActorMail(const record::StateReader& view, std::string kind)
+    : view_{view},
+      kind_{std::move(kind)},
+      is_kind_{mail::check_kind(kind_) && view.find_collection(mail::collection_of(kind_))} {}
+
+void ActorMail::read_queues() {
+  if (std::exchange(has_read_queues_, true)) return;
+  for (const std::string& kind : mail::stored_kinds(view_)) {
+    const auto note = [&](std::string_view, std::string_view name) {
+      const auto row = mail::find(view_, kind, std::string{name});
+      if (!row || name.starts_with('t')) return true;
+      const std::string receiver{kind == kind_ ? mail::address_of(name).key : ""};
+      if (!receiver.empty()) queued_[receiver].push_back({kind, row->name});
+      if (row->reply_to.empty() || !row->sender.starts_with(kind_ + "/")) return true;
+      if (const std::string sender = row->sender.substr(kind_.size() + 1); sender != receiver)
+        queued_[sender].push_back({kind, row->name});
+      return true;
+    };
+    for (const mail::Lane lane : {mail::Lane::message, mail::Lane::dead})
+      mail::scan(view_, kind, queue_prefix(lane), note);
+  }
+}
+
+bool ActorMail::add(Removal& removal, const Place& place, const std::string& key) const {
+  auto row = mail::find(view_, place.kind, place.name);
+  if (!row) return true;
+  if (removal.command.actions.size() >= mail_actions_max || removal.bytes >= mail_bytes_max)
+    return removal.is_complete = false;
+  removal.affects_others = removal.affects_others || !row->reply_to.empty();
+  if (key.empty() ? row->sender.starts_with(kind_ + "/") : row->sender == kind_ + "/" + key)
+    row->reply_to.clear();
+  record::Command command;
+  if (place.kind == kind_ && (key.empty() || mail::address_of(place.name).key == key)) {
+    if (key.empty()) row->hash.clear();
+    row->error = Error{Errc::conflict, "an operator has deleted the actor"};
+    command = mail::discard(view_, kind_, *row);
+  } else {
+    command = record::guarded_put(view_, mail::collection_of(place.kind), place.name,
+                                  json::parse(to_text(*row)).value_or(json::Value{}));
+  }
+  for (const record::Action& action : command.actions) removal.bytes += action.value.size();
+  record::append(removal.command, std::move(command));
+  return true;
+}
+
+ActorMail::Removal ActorMail::remove(const std::string& key) {
+  Removal removal;
+  if (!is_kind_ || !mail::check_key(key)) return removal;
+  view_.scan_records(mail::collection_of(kind_), mail::timer_name(key, ""), "",
+                     [&](std::string_view name, const record::Record& row) {
+                       return row.tombstone || add(removal, {kind_, std::string{name}}, key);
+                     });
+  read_queues();
+  for (const Place& place : queued_[key])
+    if (!add(removal, place, key)) break;
+  return removal;
+}
+
+ActorMail::Removal ActorMail::remove_all() {
+  Removal removal;
+  mail::scan(view_, kind_, "", [&](std::string_view, std::string_view name) {
+    return add(removal, {kind_, std::string{name}}, "");
+  });
+  if (!removal.is_complete) return removal;
+  read_queues();
+  for (const auto& [key, places] : queued_)
+    for (const Place& place : places)
+      if (place.kind != kind_ && !add(removal, place, "")) return removal;
+  return removal;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,47 @@
+// Removes the mail that would bring a purged or deleted actor back: its timers, messages and dead
+// letters, and the answers that it has asked for. Receipts stay, so that a retry does not run
+// again. Pure.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "runtime/record/state.hpp"
+
+namespace mainstay::integration {
+
+class ActorMail {
+ public:
+  // A command that leaves room for a few more actions.
+  struct Removal {
+    record::Command command;
+    std::size_t bytes = 0;
+    bool is_complete = true;
+    // It changes the mail of other actors, so it must not share a command with their removals.
+    bool affects_others = false;
+  };
+
+  // The view must outlive this object. `kind` may be any collection.
+  ActorMail(const record::StateReader& view, std::string kind);
+
+  Removal remove(const std::string& key);
+  // For all actors of the kind. It also removes the receipts.
+  Removal remove_all();
+
+ private:
+  struct Place {
+    std::string kind, name;
+  };
+  void read_queues();
+  // An empty key stands for all actors. Returns false if the removal is full.
+  bool add(Removal& removal, const Place& place, const std::string& key) const;
+
+  const record::StateReader& view_;
+  const std::string kind_;
+  const bool is_kind_;
+  bool has_read_queues_ = false;
+  std::map<std::string, std::vector<Place>> queued_;  // By the key of the actor that they concern.
+};
+
+}  // namespace mainstay::integration

@@ -1,0 +1,113 @@
+"""The code of durable actors on a real node: checks, copies, findings, and the end of a kind."""
+import argparse
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import unittest
+
+from tests.system.lab import scratch
+from tests.system.lab.cases import run_tests
+from tests.system.lab.cluster import Cluster
+from tests.system.lab.process import wait_until
+
+OPTIONS = argparse.Namespace(build="build/check")
+PROGRAM = """
+import threading
+from mainstay_actor import Kind, serve
+for _ in range(64):
+    threading.Thread(target=threading.Event().wait, daemon=True).start()
+kind = Kind("pricing")
+kind.on(lambda turn: [100, turn.settings["unit"]], "price")
+kind.on(lambda turn: turn.state.update(note=turn.body), "note")
+kind.on(lambda turn: turn.state.update(held=True) or turn.set_timer("price", 3600), "hold")
+kind.on(lambda turn: 1 / 0, "fail")
+serve(kind)
+"""
+
+
+class CodeTest(unittest.TestCase):
+    def setUp(self):
+        self.place = pathlib.Path(scratch.make("actor-code")).resolve()
+        self.addCleanup(scratch.remove, self.place)
+        self.actors = self.place / "services/actors"
+        self.actors.mkdir(parents=True)
+        shutil.copy("clients/actor/python/mainstay_actor.py", self.actors)
+        self.install(PROGRAM, "EUR")
+        self.cluster = Cluster(self.place / "cluster", 1, OPTIONS.build, {"services.directory": str(self.actors.parent)})
+        self.addCleanup(self.cluster.stop)
+        self.cluster.start()
+        self.tool = self.cluster.run_tool
+        self.wait_price(100, "EUR")
+
+    def install(self, program, unit):
+        (self.actors / "pricing.py").write_text(program)
+        (self.actors / "pricing.toml").write_text(
+            f'shards = 2\n[settings]\nprogram = ["{sys.executable}", "pricing.py"]\nturn_within = "20s"\nvalues.unit = "{unit}"\n')
+
+    def wait_price(self, price, unit):
+        wait_until(lambda: self.tool("actor", "call", "pricing", "A", "price", check=False).stdout == f'[{price},"{unit}"]\n', 60,
+                   f"the price is {price} {unit}")
+
+    def findings(self):
+        return self.tool("doctor", "--json", check=False).stdout
+
+    def check_config(self, *more):
+        return subprocess.run([f"{OPTIONS.build}/bin/mainstayd", "--config", self.cluster.node_directory(1) / "mainstayd.toml",
+                               "--check-config", *more], capture_output=True, text=True)
+
+    def test_a_broken_update_is_reported_and_the_old_version_survives_a_restart(self):
+        self.assertEqual(self.check_config().returncode, 0)
+        self.install("import absent", "USD")
+        self.assertRegex(self.check_config().stderr, "pricing.toml: .*No module named 'absent'")
+        # During an upgrade, the check is a child of the process that holds the lock.
+        (self.place / "lock").write_text(f"{os.getpid()}\n")
+        self.assertEqual(self.check_config("--data-directory", self.place).returncode, 0)
+        wait_until(lambda: "program-cannot-start" in self.findings(), 60, "the finding")
+        row = json.loads(self.tool("actor", "list", "--json"))
+        self.assertNotEqual(row["installed_hash"], row["content_hash"])
+        self.cluster.kill(1)
+        self.cluster.start()
+        self.wait_price(100, "EUR")
+        self.install(PROGRAM.replace("100", "120"), "USD")
+        self.wait_price(120, "USD")
+        wait_until(lambda: "program-cannot-start" not in self.findings(), 60, "the finding ends")
+
+    def test_a_removed_kind_reports_its_timers_until_it_is_deleted(self):
+        for key in "AB":
+            self.tool("actor", "call", "pricing", key, "hold")
+        self.assertIn("deleted 1 state, 1 timer,", self.tool("actor", "delete", "pricing", "A"))
+        self.assertIn("still defines", self.tool("actor", "delete", "pricing", check=False).stderr)
+        (self.actors / "pricing.toml").unlink()
+        wait_until(lambda: "timers wait" in self.findings(), 60, "the finding")
+        self.assertIn("not defined", self.tool("actor", "list"))
+        self.assertNotEqual(self.tool("actor", "delete", "pricing", "", check=False).returncode, 0)
+        self.assertIn("would delete 1 state", self.tool("actor", "delete", "pricing", "--dry-run"))
+        self.assertIn("deleted 1 state", self.tool("actor", "delete", "pricing"))
+        self.assertNotIn("pricing", self.tool("service", "list") + self.findings())
+        self.assertEqual(list(self.place.rglob("programs/*")), [])
+        self.install(PROGRAM, "CNY")
+        self.wait_price(100, "CNY")
+
+    def test_a_restore_that_would_leave_a_timer_needs_the_override(self):
+        self.tool("actor", "call", "pricing", "A", "note", "1")
+        self.tool("put", "pricing", "other", "{}", "--operation", "mark")
+        self.tool("actor", "call", "pricing", "A", "note", "2")
+        record = ("restore", "record", "pricing", "A", "--before", "mark")
+        self.assertIn("restored", self.tool(*record))
+        self.tool("actor", "call", "pricing", "A", "hold")
+        for command in (record, ("restore", "collection", "pricing", "--before", "mark")):
+            self.assertRegex(self.tool(*command, check=False).stderr, "had timers, .*--state-only")
+        self.assertIn("restored", self.tool(*record, "--state-only"))
+
+    def test_a_traceback_is_one_warning(self):
+        self.tool("actor", "call", "pricing", "A", "fail", check=False)
+        lines = wait_until(lambda: [line for log in self.place.rglob("*.log") for line in log.read_text().splitlines()
+                                    if "Traceback" in line], 60, "the traceback")
+        self.assertRegex(lines[0], "(?i)warn.*pricing.py.*ZeroDivisionError")
+
+
+if __name__ == "__main__":
+    run_tests(OPTIONS)

@@ -1,0 +1,142 @@
+// The commands that must treat an actor as more than its record.
+#include <gmock/gmock.h>
+
+#include "runtime/cluster/mail.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/tls/digest.hpp"
+#include "tests/unit/api/hub_rows.hpp"
+
+namespace mainstay::api {
+namespace {
+
+namespace mail = cluster::mail;
+using http::Method;
+using testing::HasSubstr;
+
+class ActorDeletionTest : public testing::Test, protected ApiFixture {
+ protected:
+  ActorDeletionTest() {
+    backend.cluster_view.cluster_version = 5;
+    backend.declare("order", R"({"conflict":"home_region"})");
+    backend.declare("notes");
+    backend.declare("stock", R"({"kind":"ledger","ledger":{"dimensions":["at"]}})");
+    for (const char* kind : {"order", "credit"})
+      backend.declare(mail::collection_of(kind), mail::declaration);
+  }
+
+  static record::Action stored(const char* kind, const mail::Row& row) {
+    return {record::ActionKind::put, mail::collection_of(kind), row.name, Bytes{to_text(row)}};
+  }
+  static record::Action timer(const std::string& key, const std::string& name = "expire") {
+    return stored("order", {mail::timer_name(key, name), mail::timer_queue(key, 1)});
+  }
+  static record::Action request(const char* kind, const char* key, const char* sender) {
+    return stored(kind, {.name = mail::message_name(key, sender),
+                         .queue = mail::message_queue(key, {}),
+                         .sender = sender,
+                         .reply_to = "done"});
+  }
+  static record::Action receipt(const char* reply) {
+    return stored("order",
+                  mail::receipt_of({.name = mail::call_name("A", "1"), .hash = "h"}, reply, 1));
+  }
+  record::Revision turn(const std::string& key, std::vector<record::Action> effects = {}) {
+    record::Command command;
+    command.operation = backend.make_operation_id();
+    command.author = Bytes{mail::caller_for("order")};
+    command.actions = std::move(effects);
+    command.actions.push_back(
+        record::put_action("order", key, json::Value::string(command.operation)));
+    const record::Outcome outcome = backend.apply(std::move(command));
+    EXPECT_FALSE(outcome.refused) << outcome.detail;
+    return outcome.revision;
+  }
+  std::uint64_t live(const char* collection) {
+    return backend.state->find_collection(collection).value().live;
+  }
+  void remove(const std::string& target) {
+    for (int pages = 0; body_of(ask(Method::remove, target)).at("more").as_bool(); ++pages)
+      ASSERT_LT(pages, 9);
+  }
+  void purge_all() {
+    const std::string target = "/v1/collections/order/purge";
+    for (int pages = 0; pages < 9; ++pages) {
+      std::string body = R"({"before":"2099-01-01T00:00:00Z")";
+      const auto parts = items_of(ask(Method::post, target, body + "}"), "parts");
+      if (parts.empty()) return;
+      body += R"(,"archived":")" + tls::sha256_hex(parts.at(0).at("lines").as_string().c_str());
+      ASSERT_EQ(text_of(ask(Method::post, target, body + "\"}"), "detail"), "");
+    }
+  }
+  std::string objection(record::Revision revision, const std::string& more = "") {
+    return text_of(ask(Method::post, "/v1/collections/order/records/A/restore?dry_run=true",
+                       R"({"revision":)" + std::to_string(revision) + more + "}"),
+                   "detail");
+  }
+};
+
+TEST_F(ActorDeletionTest, AnActorLosesItsMailButKeepsItsReceipts) {
+  turn("A", {receipt("1"), request("credit", "C", "order/A"), request("order", "A", "credit/D"),
+             request("order", "A", "order/A")});
+  for (int number = 0; number < 300; ++number) turn("A", {timer("A", std::to_string(number))});
+  turn("AB", {timer("AB")});
+  EXPECT_EQ(body_of(ask(Method::remove, "/v1/actors/order/A?dry_run=true")).at("timers"), 300);
+  remove("/v1/actors/order/A");
+  EXPECT_EQ(live("order"), 1);
+  EXPECT_EQ(live("hub-mail-order"), 2);
+  EXPECT_TRUE(mail::find(*backend.state, "order", mail::call_name("A", "1")));
+  EXPECT_EQ(
+      mail::find(*backend.state, "credit", mail::message_name("C", "order/A")).value().reply_to,
+      "");
+  EXPECT_THAT(std::string{ask(Method::get, "/v1/actors/credit/D").body.view()},
+              HasSubstr("has deleted the actor"));
+}
+
+TEST_F(ActorDeletionTest, AKindGoesCompletelyButAPlainCollectionIsNoKind) {
+  for (int key = 0; key < 300; ++key) turn(std::to_string(key), {timer(std::to_string(key))});
+  turn("A", {receipt("1"), request("order", "B", "order/A")});
+  remove("/v1/actors/order");
+  EXPECT_EQ(live("order"), 0);
+  EXPECT_FALSE(backend.state->find_collection("hub-mail-order"));
+  EXPECT_EQ(ask(Method::remove, "/v1/actors/notes").status, 404);
+}
+
+TEST_F(ActorDeletionTest, APurgeLeavesNothingThatRevivesAnActor) {
+  for (int key = 0; key < 200; ++key) turn(std::to_string(key), {timer(std::to_string(key))});
+  turn("A", {request("order", "B", "order/A")});
+  turn("B", {request("order", "A", "order/B")});
+  purge_all();
+  EXPECT_EQ(live("order"), 0);
+  EXPECT_EQ(live("hub-mail-order"), 0);
+}
+
+TEST_F(ActorDeletionTest, ARestoreIsRefusedOnlyForTimersMessagesAndPostings) {
+  const auto entry = json::parse(R"({"quantity":"1","from":{"at":"X"},"to":{"at":"Y"}})").value();
+  for (const auto& [effect, name] :
+       {std::pair{timer("A"), "had timers,"},
+        {request("credit", "C", "order/A"), "had messages,"},
+        {record::post_action("stock", "E", entry), "had ledger entries,"}}) {
+    const record::Revision before = turn("A");
+    turn("A", {receipt("1"), record::put_action("notes", "n", entry)});
+    turn("B", {timer("B")});
+    EXPECT_EQ(objection(before), "");
+    turn("A", {effect});
+    turn("A");
+    EXPECT_THAT(objection(before), HasSubstr(name));
+    EXPECT_EQ(objection(before, R"(,"state_only":true)"), "");
+  }
+}
+
+TEST_F(ActorDeletionTest, AnErasedReceiptStillStandsForItsCall) {
+  turn("A", {receipt(R"({"phone":"5550100"})")});
+  EXPECT_EQ(items_of(ask(Method::post, "/v1/erase", R"({"text":"5550100"})"), "matches")
+                .at(0)
+                .at("erased"),
+            true);
+  const mail::Row row = mail::find(*backend.state, "order", mail::call_name("A", "1")).value();
+  EXPECT_EQ(row.body, "null");
+  EXPECT_EQ(row.hash, "h");
+}
+
+}  // namespace
+}  // namespace mainstay::api

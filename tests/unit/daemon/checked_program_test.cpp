@@ -1,0 +1,123 @@
+#include "runtime/actor/checked_program.hpp"
+
+#include <fstream>
+
+#include <gmock/gmock.h>
+
+namespace mainstay::actor {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class CheckedProgramTest : public testing::Test {
+ protected:
+  CheckedProgramTest() {
+    std::string name = testing::TempDir() + "program-XXXXXX";
+    root = mkdtemp(name.data());
+    define("main.sh");
+    write("main.sh", greeting);
+    restart();
+    first = settle();
+  }
+  ~CheckedProgramTest() override { std::filesystem::remove_all(root); }
+
+  void write(const std::string& name, const std::string& text) const {
+    const sys::Path file = root / "actors" / name;
+    std::filesystem::create_directories(file.parent_path());
+    std::ofstream{root / "next"} << text;
+    std::filesystem::rename(root / "next", file);
+  }
+  void define(const std::string& script) {
+    definition = R"({"settings":{"program":["sh",")" + script + R"("]}})";
+    write("kind.toml", definition);
+  }
+  void restart() {
+    const auto read = [this] {
+      return CheckedProgram::Definition{json::parse(definition).value(), definition};
+    };
+    program.emplace(CheckedProgram::Options{root / "actors/kind.toml", root / "kept", read});
+  }
+  CheckedProgram::Current settle() {
+    for (int looks = 0; looks < 8; ++looks) program->look();
+    return *program->current();
+  }
+
+  const std::string greeting = R"(echo '{"protocol":1,"methods":["a"]}' >&3; read line <&3)";
+  sys::Path root;
+  std::string definition;
+  std::optional<CheckedProgram> program;
+  CheckedProgram::Current first;
+};
+
+TEST_F(CheckedProgramTest, ABrokenUpdateLeavesTheCopyRunningAlsoAfterARestart) {
+  define("other.sh");
+  write("other.sh", "echo planted; exit 1");
+  std::filesystem::remove(root / "actors/main.sh");
+  for (int starts = 0; starts < 2; ++starts, restart()) {
+    const auto now = settle();
+    EXPECT_EQ(now.definition, first.definition);
+    EXPECT_EQ(now.content.hash, first.content.hash);
+    EXPECT_NE(now.content.installed, first.content.hash);
+    EXPECT_THAT(now.content.problem, HasSubstr("planted"));
+    EXPECT_THAT(now.launch.command, ElementsAre("sh", HasSubstr("/kept/")));
+  }
+  std::filesystem::remove_all(root / "kept");
+  restart();
+  EXPECT_TRUE(settle().content.cannot_start);
+}
+
+TEST_F(CheckedProgramTest, ARollbackGivesTheEarlierHash) {
+  write("main.sh", "exit 1");
+  EXPECT_EQ(settle().launch.serial, first.launch.serial);
+  write("main.sh", greeting);
+  EXPECT_EQ(settle().content, first.content);
+  EXPECT_THAT(settle().launch.command, ElementsAre("sh", "main.sh"));
+}
+
+TEST_F(CheckedProgramTest, NothingSwitchesDuringADeployment) {
+  write(".deploying", "");
+  write("vendor/rates.py", "VAT = 13\n");
+  EXPECT_EQ(settle().launch.serial, first.launch.serial);
+  EXPECT_THAT(settle().launch.command, ElementsAre("sh", HasSubstr("/kept/")));
+  std::filesystem::remove(root / "actors/.deploying");
+  const auto next = settle();
+  EXPECT_NE(next.launch.serial, first.launch.serial);
+  EXPECT_NE(next.content.hash, first.content.hash);
+  write("vendor/rates.py", "VAT = 13\r\n");
+  EXPECT_EQ(settle().content, next.content);
+}
+
+TEST_F(CheckedProgramTest, FilesOfWorkersAreNeitherHashedNorCopied) {
+  write("main.sh", "echo $$ >>started.log; echo $$ >>generated.py; " + greeting);
+  const auto before = settle();
+  EXPECT_NE(before.content.hash, first.content.hash);
+  write("labels/1.json", "{}");
+  EXPECT_EQ(settle().launch.serial, before.launch.serial);
+  restart();
+  EXPECT_EQ(settle().content, before.content);
+  std::set<std::string> kept;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator{root / "kept"})
+    if (entry.is_regular_file() && !entry.is_symlink()) kept.insert(entry.path().filename());
+  EXPECT_THAT(kept, ElementsAre("checked", "main.sh", "passed"));
+}
+
+TEST_F(CheckedProgramTest, TheCopyFindsDataBesideItselfAndInTheWorkingDirectory) {
+  write("data/rates.json", "{}");
+  write("main.sh",
+        R"sh(cat data/rates.json "$(dirname "$0")/data/rates.json" || exit; )sh" + greeting);
+  const std::string hash = settle().content.installed;
+  write("main.sh", "exit 1");
+  EXPECT_EQ(settle().content.hash, hash);
+}
+
+TEST_F(CheckedProgramTest, TheModulesOfAScriptElsewhereAreWatched) {
+  write("../app/main.py", greeting);
+  define((root / "app/main.py").string());
+  const auto before = settle();
+  write("../app/rates.py", "");
+  EXPECT_NE(settle().launch.serial, before.launch.serial);
+}
+
+}  // namespace
+}  // namespace mainstay::actor
