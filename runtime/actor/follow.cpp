@@ -12,6 +12,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/mail.hpp"
+#include "runtime/record/erasure.hpp"
 #include "runtime/record/ranges.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
@@ -118,10 +119,11 @@ class Following::Page {
   }
 
   // A region that returns after a take-over may have routed its last changes itself. Its messages
-  // arrive after those changes.
+  // arrive after those changes, and are at least one lease older than its clock.
   bool must_wait(const record::Record& version) const {
     return is_foreign(version) && pairing_.awaits_return() &&
            version.revision > pairing_.taken_at &&
+           pairing_.position_millis + pairing_.times.lease_ms <= pairing_.peer_clock_millis &&
            !pairing_.is_peer_silent(view_.counters().stamp.millis) &&
            !MUTANT(actor_late_change_routed_at_once);
   }
@@ -193,7 +195,7 @@ class Following::Page {
                   .sender = sender,
                   .sent_millis = millis,
                   .is_initial = is_initial,
-                  .caller = std::string{version.author.view()}};
+                  .caller = std::string{record::with_name(view_, version).author.view()}};
     if (row.body.size() > mail::body_bytes_max) row.body = "null";
     if (!row.name.empty()) put(row);
   }
@@ -210,8 +212,11 @@ class Following::Page {
     if (is_initial || MUTANT(actor_change_named_by_stamp)) return named(stamp);
     std::string name = named(commit_at(version.revision).operation);
     // A handled message leaves a tombstone, which lasts longer than its change.
-    if (!names_.contains(name) && !view_.find_record(collection_, name)) return name;
-    if (is_foreign(version) || version.revision <= position_.overlap) return {};
+    const auto known = view_.find_record(collection_, name);
+    if (!known && !names_.contains(name)) return name;
+    const bool is_older =
+        known && known->stamp.millis + record::peer_clock_ahead_ms_max < version.stamp.millis;
+    if (!is_older && (is_foreign(version) || version.revision <= position_.overlap)) return {};
     return named(stamp);  // The client has used the key again after the retention window.
   }
 

@@ -121,7 +121,9 @@ TEST_F(FollowTest, LateChangesAreRoutedUnlessTheLostRegionHasDoneSo) {
     follow(south);
     pull(south, north, 1);
   }
-  exchange();
+  // North never hears of the take-over, as after a one-way cut.
+  north.must(record::region_heartbeat());
+  pull(south, north);
   follow(south);
   EXPECT_THAT(got, ElementsAre("put 1", "put 2"));
 }
