@@ -2071,6 +2071,25 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/services/{service}/forget:
+    parameters:
+      - $ref: "#/components/parameters/service"
+    post:
+      operationId: forgetService
+      summary: Forget a removed service
+      description: Confirms that the service was removed on purpose, so that it is no longer listed or reported. No node may still define it.
+      tags: [services]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200": {$ref: "#/components/responses/WrittenOrPlan"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/services/{service}/move:
     parameters:
       - $ref: "#/components/parameters/service"
@@ -2394,6 +2413,25 @@ paths:
       operationId: trustAdapter
       summary: End the verification of an adapter after a restore or a take-over
       description: The adapter then sends new outbound operations without first checking whether the external system already has them.
+      tags: [flows]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      responses:
+        "200": {$ref: "#/components/responses/WrittenOrPlan"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/adapters/{adapter}/forget:
+    parameters:
+      - $ref: "#/components/parameters/adapter"
+    post:
+      operationId: forgetAdapter
+      summary: Forget a removed adapter
+      description: Confirms that the adapter was removed on purpose, so that it is no longer listed or reported. No node may still define it.
       tags: [flows]
       x-role: operator
       parameters:

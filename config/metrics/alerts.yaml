@@ -772,6 +772,20 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} cannot use its arbiter, so take-over is not automatic. Run `mainstay region status` to see the reason.
           runbook: docs/runbooks.md#mainstayregionarbiterdown
+      # Every finding of the doctor. A drain and a mix of releases are normal for an hour.
+      - alert: MainstayFinding
+        expr: |-
+          max by (job, code, severity, subject) (
+            mainstay_finding{severity=~"critical|warning", code!~"version-mix|forgotten-drain"}
+            or mainstay_finding{code=~"version-mix|forgotten-drain"} and mainstay_finding offset 1h
+          )
+        for: 5m
+        labels: {severity: "{{ $labels.severity }}"}
+        annotations:
+          summary: >-
+            Cluster {{ $labels.job }} reports {{ $labels.code }} for {{ $labels.subject }}. Run `mainstay doctor --strict` to see the
+            evidence and the fix.
+          runbook: docs/runbooks.md#mainstayfinding
 
   # The requests that count toward the error budget, and those of them that failed (cause "error") or took more than a second ("slow").
   # Clients move away from a node that is draining or restarting, so the failures on such a node do not count.

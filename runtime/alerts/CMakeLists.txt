@@ -7,5 +7,6 @@ add_custom_command(OUTPUT ${table} COMMAND Python3::Interpreter -B ${embed} ${wo
 
 mainstay_library(alerts
   SOURCES definition.cpp delivery.cpp disk_trend.cpp formats.cpp message.cpp notifier.cpp tracker.cpp ${table}
-  DEPENDS mainstay_base mainstay_doctor mainstay_sys
+          causes.cpp finding_gauges.cpp memory.cpp
+  DEPENDS mainstay_base mainstay_doctor mainstay_metrics mainstay_sys
   PRIVATE_DEPENDS mainstay_config mainstay_files mainstay_tls PkgConfig::CURL)

@@ -7,6 +7,7 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/files/curl_handle.hpp"
+#include "runtime/sys/file.hpp"
 
 namespace mainstay::alerts {
 
@@ -21,6 +22,7 @@ int abort_if_stopped(void* stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
 struct SmtpResponses {
   std::string first_rejection;
   std::vector<int> codes;
+  files::CurlHandle* curl = nullptr;  // It is set during the transfer.
 };
 
 // Each recipient has one response, and 354 follows the last of them.
@@ -37,9 +39,11 @@ std::vector<std::string> deferred_among(const std::vector<std::string>& recipien
 // server answers EHLO with 500 or 502, after which libcurl uses HELO.
 std::size_t keep_response(char* data, std::size_t size, std::size_t count, void* kept) {
   const std::string_view line{data, size * count};
-  auto& [rejection, codes] = *static_cast<SmtpResponses*>(kept);
+  auto& [rejection, codes, curl] = *static_cast<SmtpResponses*>(kept);
   const int code = digits_at(line, 0, 3);
   if (line.size() > 3 && line[3] != '-') codes.push_back(code);
+  if (code == 354 && curl != nullptr)
+    curl->set(CURLOPT_SERVER_RESPONSE_TIMEOUT, static_cast<long>(mail_time_max.count() / 1'000));
   if (rejection.empty() && code >= 400 && code != 500 && code != 502)
     rejection = trimmed(line, " \r\n");
   return line.size();
@@ -55,17 +59,28 @@ void prepare(files::CurlHandle& curl, const Channel& channel, const std::stop_to
   curl.receive(limits::mib);
 }
 
-Delivery send_mail(const Channel& channel, const Message& message, const std::stop_token& stop) {
+std::string mail_url(const Channel& channel) {
+  const std::string host = sys::read_file("/proc/sys/kernel/hostname", 256).value_or("");
+  return channel.url + "/" + greeting_name(host, channel.from);
+}
+
+Delivery submit_mail(const Channel& channel, const Message& message, const std::stop_token& stop,
+                     const char* mechanisms, bool& is_login_denied) {
   const std::string mail = mail_of(channel, message);
   SmtpResponses responses;  // The handle still writes here when it closes its connection.
   files::CurlHandle curl;
   prepare(curl, channel, stop);
-  curl.set(CURLOPT_URL, channel.url.c_str());
+  curl.set(CURLOPT_URL, mail_url(channel).c_str());
+  curl.set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(delivery_time_max.count()));
+  curl.set(
+      CURLOPT_TIMEOUT_MS,
+      static_cast<long>((message.notices.empty() ? test_mail_time_max : mail_time_max).count()));
   curl.set(CURLOPT_PROXY, "");
-  // This also limits the wait for the response to QUIT.
+  // This also limits the wait for the response to QUIT. keep_response() extends it for the mail.
   curl.set(CURLOPT_SERVER_RESPONSE_TIMEOUT, static_cast<long>(delivery_time_max.count() / 1'000));
   if (channel.requires_tls) curl.set(CURLOPT_USE_SSL, static_cast<long>(CURLUSESSL_ALL));
   if (!channel.user.empty()) {
+    curl.set(CURLOPT_LOGIN_OPTIONS, mechanisms);
     curl.set(CURLOPT_USERNAME, channel.user.c_str());
     curl.set(CURLOPT_PASSWORD, channel.secret.c_str());
   }
@@ -76,7 +91,10 @@ Delivery send_mail(const Channel& channel, const Message& message, const std::st
   curl.set(CURLOPT_HEADERFUNCTION, &keep_response);
   curl.set(CURLOPT_HEADERDATA, static_cast<void*>(&responses));
   curl.send(mail);
+  responses.curl = &curl;
   const auto done = curl.perform();
+  responses.curl = nullptr;
+  is_login_denied = done.code == CURLE_LOGIN_DENIED;
   const std::string& rejection = responses.first_rejection;
   if (done.code == CURLE_OK)
     return {true, rejection.empty() ? "" : "the mail server rejected a recipient: " + rejection,
@@ -85,6 +103,17 @@ Delivery send_mail(const Channel& channel, const Message& message, const std::st
   if (done.code == CURLE_USE_SSL_FAILED)
     return {false, "the mail server offers no STARTTLS. To send without it, set tls = \"none\""};
   return {false, done.why};
+}
+
+// libcurl would try only the strongest mechanism on offer, which often cannot work with a password.
+// A password always travels over TLS, so the plain mechanisms come first.
+Delivery send_mail(const Channel& channel, const Message& message, const std::stop_token& stop) {
+  bool is_denied = false;
+  Delivery plain = submit_mail(channel, message, stop, "AUTH=PLAIN;AUTH=LOGIN", is_denied);
+  if (!is_denied) return plain;
+  Delivery hashed =
+      submit_mail(channel, message, stop, "AUTH=DIGEST-MD5;AUTH=CRAM-MD5;AUTH=NTLM", is_denied);
+  return is_denied ? plain : hashed;
 }
 
 Delivery send_request(const Channel& channel, const Message& message, const std::stop_token& stop) {
@@ -108,6 +137,12 @@ Delivery send_request(const Channel& channel, const Message& message, const std:
 }
 
 }  // namespace
+
+std::string greeting_name(std::string host, const std::string& sender) {
+  std::erase_if(host, [](char c) { return !is_alphanumeric(c) && c != '-' && c != '.'; });
+  if (host.find('.') != std::string::npos) return host;
+  return (host.empty() ? "mainstay" : host) + "." + sender.substr(sender.find('@') + 1);
+}
 
 Delivery deliver(const Channel& channel, const Message& message, const std::stop_token& stop) {
   Delivery result =

@@ -11,6 +11,10 @@
 namespace mainstay::alerts {
 
 inline constexpr Millis delivery_time_max{20'000};
+// A server may check a mail for this long before it confirms it (RFC 5321, 4.5.3.2.6). A sender
+// that gives up earlier sends copies.
+inline constexpr Millis mail_time_max{600'000};
+inline constexpr Millis test_mail_time_max{60'000};
 
 // If a mail server rejects only some recipients, the message is delivered and there is a problem.
 struct Delivery {
@@ -19,7 +23,10 @@ struct Delivery {
   std::vector<std::string> deferred = {};  // The rejected recipients that may accept it later.
 };
 
-// Blocks for at most `delivery_time_max`, or for about a second after a stop request. Any thread.
+// The name for EHLO. Strict servers need a domain, so a host without one takes the sender's.
+std::string greeting_name(std::string host, const std::string& sender);
+
+// Blocks for at most the times above, or for about a second after a stop request. Any thread.
 Delivery deliver(const Channel& channel, const Message& message, const std::stop_token& stop);
 
 }  // namespace mainstay::alerts

@@ -62,10 +62,10 @@ const ChineseFinding* translation_of(const doctor::Problem& problem, bool chines
 
 std::string headline_of(const Notice& notice, bool chinese) {
   const char* label = chinese ? "警告：" : "WARNING: ";
-  if (notice.problem.severity == doctor::Severity::critical)
-    label = chinese ? "严重：" : "CRITICAL: ";
+  const bool critical = notice.problem.severity == doctor::Severity::critical;
+  if (critical) label = chinese ? "严重：" : "CRITICAL: ";
   if (notice.status == Notice::Status::reminder)
-    label = chinese ? "仍未解决：" : "STILL CRITICAL: ";
+    label = chinese ? "仍未解决：" : critical ? "STILL CRITICAL: " : "STILL OPEN: ";
   if (notice.status == Notice::Status::resolved) label = chinese ? "已解决：" : "RESOLVED: ";
   return label + notice.summary;
 }
@@ -160,7 +160,7 @@ std::string summary_of(const doctor::Problem& problem, bool chinese) {
 }
 
 std::string runbook_link(const Message& message, const doctor::Problem& problem) {
-  std::string runbook = doctor::runbook_of(problem.code);
+  std::string runbook = doctor::runbook_of(problem.code, problem.params);
   if (message.console_url.empty()) return runbook;
   const std::size_t hash = runbook.find('#');
   return message.console_url + "/#/manual/" + sys::Path{runbook.substr(0, hash)}.stem().string() +

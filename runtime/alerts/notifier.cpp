@@ -48,10 +48,16 @@ bool settled_peers_reach_nobody(const Definition& definition,
 
 }  // namespace
 
-Notifier::Notifier(NotifierParts parts) : parts_{std::move(parts)} {}
+Notifier::Notifier(NotifierParts parts)
+    : parts_{std::move(parts)},
+      diagnosed_{parts_.clock->monotonic()},
+      memory_{parts_.saved, parts_.clock->wall()} {
+  save();
+}
 
 void Notifier::stop() {
   stop_.request_stop();
+  save();
   std::future<void> running;  // Its destructor waits, after the mutex is released.
   const std::lock_guard lock{mutex_};
   running = std::move(test_);
@@ -68,7 +74,7 @@ Result<DefinitionPtr> Notifier::reload() {
     log_error("alerts", "cannot load the alert definition: {}", error);
   if (!loaded || (*loaded && definition_ && **loaded == *definition_)) return loaded;
   if (*loaded) log_info("alerts", "loaded the alert definition");
-  if (!definition_) defined_ = diagnosed_ = now;
+  if (!definition_) defined_ = now;
   definition_ = *loaded;
   for (auto& [name, outbox] : outboxes_) outbox.status = {};
   for (Deferred& mail : deferred_) mail.message.notices.clear();
@@ -78,27 +84,53 @@ Result<DefinitionPtr> Notifier::reload() {
 }
 
 void Notifier::read() {
+  save();
   const MonotonicTime now = parts_.clock->monotonic();
   std::unique_lock lock{mutex_};
   if (now >= next_load_) {
     lock.unlock();
     std::ignore = reload();  // The status reports the error.
+    doctor::LocalFaults faults = parts_.faults();
     lock.lock();
+    faults_ = std::move(faults);
   }
-  if (!definition_ || now - diagnosed_ < definition_->check_interval()) return;
-  lock.unlock();
   const bool was_current = parts_.is_current();
+  const bool is_first = was_current && !std::exchange(was_ever_current_, true);
+  if (!is_first && now - diagnosed_ < check_interval()) return;
+  lock.unlock();
   const Reading reading{parts_.diagnose(), now, was_current && parts_.is_current()};
   lock.lock();
   diagnosed_ = now;
-  if (definition_ && now > observed_) observe(reading);
+  if (now > observed_) observe(reading);
+}
+
+void Notifier::save() {
+  const std::lock_guard saving{saving_};
+  std::unique_lock lock{mutex_};
+  std::string text = memory_.text(tracker_.shared(), !stop_.stop_requested());
+  lock.unlock();
+  if (text != saved_ && parts_.save(text)) saved_ = std::move(text);
+}
+
+Millis Notifier::check_interval() const {
+  return definition_ ? definition_->check_interval() : Definition{}.check_interval();
 }
 
 void Notifier::observe(const Reading& reading) {
-  tracker_.observe(reading, *definition_);
+  if (definition_) tracker_.observe(reading, *definition_);
   observed_ = reading.time;
   sees_all_ = reading.is_current && std::ranges::count(reading.diagnosis.unchecked, "failed",
                                                        &doctor::Unchecked::reason) == 0;
+  if (sees_all_) memory_.observe(reading.diagnosis.stopped, reading.diagnosis.time);
+  if (parts_.registry != nullptr) gauges_.show(reading, *parts_.registry);
+}
+
+// A peer that has kept running knows better, because the saved alerts may have ended long ago.
+void Notifier::recall_alerts(const Peers& peers) {
+  if (std::ranges::any_of(peers, [](const auto& peer) { return peer.second.settled; }))
+    memory_.take_sent();
+  else if (notified_ - defined_ >= definition_->delay / 3)
+    tracker_.merge(memory_.take_sent(), *definition_, parts_.clock->wall());
 }
 
 void Notifier::notify() {
@@ -108,11 +140,12 @@ void Notifier::notify() {
   const MonotonicTime now = notified_ = parts_.clock->monotonic();
   if (const std::uint64_t free = survey.own().disk_free_bytes; survey.own().disk_total_bytes != 0)
     disk_.observe(now, free - std::min(free, parts_.disk_reserve_bytes));
-  if (!definition_) return;
-  const Millis interval = definition_->check_interval();
+  const Millis interval = check_interval();
   if (now - diagnosed_ >= interval + lateness_max && now - observed_ >= interval)
     observe({diagnosis_from_memory(survey, parts_.clock->wall()), now, parts_.is_current()});
+  if (!definition_) return;
   const Peers peers = hear_peers(survey);
+  recall_alerts(peers);
   for (const Channel& channel : definition_->channels) serve(channel, peers);
   retry_deferred();
 }
@@ -245,6 +278,8 @@ std::string Notifier::status() const {
   doctor::AlertStatus own;
   own.definition_error = definition_error_;
   own.disk_seconds_left = disk_.seconds_left();
+  own.faults = faults_;
+  memory_.add_to(own, parts_.clock->wall());
   if (definition_) {
     own.definition_hash = definition_->hash;
     own.settled = is_settled();

@@ -1,4 +1,5 @@
-// Sends a node's alerts. It uses neither the log nor the disk, so it works when they do not.
+// Runs the doctor regularly, and sends a node's alerts. It needs neither the log nor the disk, so
+// it works when they do not.
 //
 // All nodes watch the findings, and one node sends to each channel. If its delivery fails, the next
 // node tries. During a partition, each side has a sender.
@@ -15,6 +16,8 @@
 
 #include "runtime/alerts/delivery.hpp"
 #include "runtime/alerts/disk_trend.hpp"
+#include "runtime/alerts/finding_gauges.hpp"
+#include "runtime/alerts/memory.hpp"
 #include "runtime/alerts/tracker.hpp"
 #include "runtime/doctor/alert_status.hpp"
 #include "runtime/sys/clock.hpp"
@@ -26,7 +29,11 @@ struct NotifierParts {
   std::string cluster, console_url;  // The definition may replace them.
   std::uint64_t disk_reserve_bytes = 0;
   const sys::Clock* clock = nullptr;
-  // These two may wait for a disk.
+  metrics::Registry* registry = nullptr;  // It may be null.
+  std::string saved;                      // What the previous process passed to `save`.
+  // These four may wait for a disk. If `save` returns false, it is called again later.
+  std::function<bool(const std::string&)> save = [](const std::string&) { return true; };
+  std::function<doctor::LocalFaults()> faults = [] { return doctor::LocalFaults{}; };
   std::function<Result<DefinitionPtr>()> load;
   std::function<doctor::Diagnosis()> diagnose;
   // The others must not wait.
@@ -39,7 +46,8 @@ struct NotifierParts {
 class Notifier {
  public:
   explicit Notifier(NotifierParts parts);
-  // Aborts the deliveries, and starts no more. The destructor waits for them.
+  // Aborts the deliveries, starts no more, and saves that the node has shut down. The destructor
+  // waits for them.
   void stop();
 
   // Loads the definition and runs the doctor when they are due. It may wait for a disk.
@@ -71,9 +79,12 @@ class Notifier {
   using Peers = std::map<NodeId, doctor::AlertStatus>;
 
   Result<DefinitionPtr> reload();
+  void save();
   Result<json::Value> send_samples();
   Message message_of(const Definition& definition, std::vector<Notice> notices) const;
   // The functions below require the mutex.
+  Millis check_interval() const;
+  void recall_alerts(const Peers& peers);
   void observe(const Reading& reading);
   Peers hear_peers(const doctor::Survey& survey);
   bool is_settled() const;
@@ -85,11 +96,17 @@ class Notifier {
 
   const NotifierParts parts_;
   std::stop_source stop_;
+  std::mutex saving_;  // It guards `saved_`, and is locked before `mutex_`.
+  std::string saved_;
   mutable std::mutex mutex_;  // It guards all that follows, and is never held during I/O.
   DefinitionPtr definition_;
   std::string definition_error_;
   MonotonicTime next_load_, defined_, diagnosed_, observed_, notified_;
   bool sees_all_ = false;  // The last reading was current, and included the records.
+  bool was_ever_current_ = false;
+  Memory memory_;
+  doctor::LocalFaults faults_;
+  FindingGauges gauges_;
   Tracker tracker_;
   DiskTrend disk_;
   std::map<std::string, Outbox> outboxes_;

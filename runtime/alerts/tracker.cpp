@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "runtime/alerts/causes.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/tls/digest.hpp"
@@ -15,6 +16,7 @@ namespace {
 // This bounds the status reports. Further warnings wait until others have ended.
 constexpr std::size_t alerts_max = 500;
 constexpr std::chrono::hours resolved_kept{1};
+constexpr std::chrono::hours growth_wait_max{1};
 
 bool is_critical(const doctor::Problem& problem) {
   return problem.severity == doctor::Severity::critical;
@@ -49,17 +51,44 @@ Millis delay_of(const doctor::Problem& problem, const Definition& definition) {
   return is_critical(problem) ? definition.delay / 2 : definition.delay;
 }
 
-// A node that is catching up would report the past, including the time before it joined.
-bool needs_current_records(const std::string& code) {
-  for (const auto part :
-       {doctor::flow_conditions(), doctor::service_conditions(), doctor::backup_conditions(),
-        doctor::region_conditions(), doctor::token_conditions(), doctor::setup_conditions()})
-    if (std::ranges::count(part, code, &doctor::Condition::name) != 0) return true;
-  return code == "not-a-member";
+Millis reminder_interval(const doctor::Problem& problem, const Definition& definition) {
+  return is_critical(problem) ? definition.repeat
+                              : std::max<Millis>(definition.repeat, std::chrono::days{1});
 }
 
-// A finding also disappears if its evidence is missing, or if a worse one takes its place, as
-// disk-low does for disk-filling.
+// A problem that keeps growing is sent at longer and longer intervals.
+Millis growth_wait(std::uint64_t updates, const Definition& definition) {
+  return std::min<Millis>(definition.delay * (1 << (2 * std::min<std::uint64_t>(updates, 6))),
+                          growth_wait_max);
+}
+
+// A finding about one node says more than its consequence for the cluster. Otherwise, the order is
+// the doctor's, which begins with the nodes.
+void sort_by_urgency(std::vector<Notice>& notices) {
+  const auto order = doctor::catalogue();
+  std::ranges::stable_sort(notices, {}, [&order](const Notice& notice) {
+    const doctor::Problem& problem = notice.problem;
+    return std::tuple{
+        notice.status, problem.severity, problem.subject == "cluster" && !is_critical(problem),
+        std::ranges::find(order, problem.code, &doctor::Condition::name), problem.subject};
+  });
+}
+
+// Of new findings that explain each other, the first stays.
+std::vector<Notice> without_effects(const std::vector<Notice>& notices) {
+  std::vector<Notice> kept;
+  for (const Notice& notice : notices) {
+    const auto is_cause = [&notice](const Notice& other) {
+      return other.status == Notice::Status::firing && explains(other.problem, notice.problem) &&
+             (&other < &notice || !explains(notice.problem, other.problem));
+    };
+    if (notice.status != Notice::Status::firing || std::ranges::none_of(notices, is_cause))
+      kept.push_back(notice);
+  }
+  return kept;
+}
+
+// A finding also disappears if its evidence is missing, or if another one takes its place.
 bool proves_end(const Reading& reading, const doctor::Problem& problem, NodeId node) {
   const bool needs_records =
       std::ranges::count(doctor::cluster_conditions(), problem.code, &doctor::Condition::name) +
@@ -69,14 +98,8 @@ bool proves_end(const Reading& reading, const doctor::Problem& problem, NodeId n
     if (gap.reason == "backup_pending") return problem.code.starts_with("backup-");
     return gap.node ? gap.node == node : needs_records;
   };
-  const auto replaces = [&](const doctor::Problem& other) {
-    // The cluster still tolerates no failure if another node is down now.
-    if (problem.code == "one-failure-from-no-quorum" && other.code == problem.code) return true;
-    return is_critical(other) && other.subject == problem.subject &&
-           other.code.starts_with(problem.code.substr(0, problem.code.find('-')));
-  };
   return reading.is_current && std::ranges::none_of(reading.diagnosis.unchecked, hides) &&
-         std::ranges::none_of(reading.diagnosis.problems, replaces);
+         !conceals(reading.diagnosis, problem);
 }
 
 // The clock may have been set back since.
@@ -139,25 +162,7 @@ void Tracker::observe(const Reading& reading, const Definition& definition) {
     alert.summary = summary_of(problem, definition.chinese);
     alert.node = NodeId{number_at(problem.params, "node")};
   }
-  for (auto& [id, alert] : alerts_) {
-    const bool was_present = std::exchange(alert.present, found.contains(id));
-    if (was_present == alert.present)
-      alert.lasted = std::clamp(alert.lasted + (alert.present ? step : -step), Millis{0},
-                                delay_of(alert.problem, definition));
-    if (alert.present || !proves_end(reading, alert.problem, alert.node))
-      alert.gone_for.reset();
-    else
-      alert.gone_for = alert.gone_for ? *alert.gone_for + step : Millis{0};
-    // The backlog of a dead channel must leave room for new warnings.
-    if (alert.present && alert.lasted >= delay_of(alert.problem, definition) &&
-        alerts_.size() < alerts_max / 2)
-      note_owed(alert.sent, definition);
-    for (const Channel& channel : definition.channels)
-      if (!is_owed(alert.sent, channel.name)) alert.sent.erase(owed_prefix + channel.name);
-    std::erase_if(alert.sent, [&](const auto& entry) {
-      return !is_kept(entry.first, entry.second, definition, reading.diagnosis.time);
-    });
-  }
+  for (auto& [id, alert] : alerts_) advance(alert, found.contains(id), step, reading, definition);
   std::erase_if(alerts_, [&](const auto& entry) {
     const Alert& alert = entry.second;
     return is_ignored(alert.problem.code, definition) ||
@@ -165,45 +170,89 @@ void Tracker::observe(const Reading& reading, const Definition& definition) {
   });
 }
 
+void Tracker::advance(Alert& alert, bool present, Millis step, const Reading& reading,
+                      const Definition& definition) {
+  const Millis delay = delay_of(alert.problem, definition);
+  const WallTime now = reading.diagnosis.time;
+  if (std::exchange(alert.present, present) == present)
+    alert.lasted = std::clamp(alert.lasted + (present ? step : -step), Millis{0}, delay);
+  if (present || !proves_end(reading, alert.problem, alert.node))
+    alert.gone_for.reset();
+  else
+    alert.gone_for = alert.gone_for ? *alert.gone_for + step : Millis{0};
+  if (present || alert.gone_for) alert.resize(present ? extent_of(alert.problem) : 0);
+  // The backlog of a dead channel must leave room for new warnings.
+  if (present && alert.lasted >= delay && alerts_.size() < alerts_max / 2)
+    note_owed(alert.sent, definition);
+  for (const Channel& channel : definition.channels)
+    if (!is_owed(alert.sent, channel.name) || is_explained(alert, channel, definition, now))
+      alert.sent.erase(owed_prefix + channel.name);
+  std::erase_if(alert.sent, [&](const auto& entry) {
+    return !is_kept(entry.first, entry.second, definition, now);
+  });
+}
+
+// After some dead letters were settled, a new one is news even below the number that was sent.
+void Tracker::Alert::resize(std::uint64_t to) {
+  for (auto& [channel, last] : sent)
+    if (!last.extent || (to < extent && to < *last.extent)) last.extent = to;
+  extent = to;
+}
+
+// A cause that has changed its symptom gets no reminder, so the new symptom is sent instead.
+bool Tracker::is_explained(const Alert& alert, const Channel& channel, const Definition& definition,
+                           WallTime now) const {
+  return std::ranges::any_of(alerts_, [&](const auto& entry) {
+    const Alert& cause = entry.second;
+    const auto sent = cause.sent.find(channel.name);
+    return &cause != &alert && sent != cause.sent.end() && !sent->second.resolved &&
+           explains(cause.problem, alert.problem) &&
+           sent->second.receiver == receiver_of(channel) &&
+           (cause.present ||
+            age_of(sent->second.time_ms, now) < reminder_interval(cause.problem, definition));
+  });
+}
+
+std::optional<Tracker::Pending> Tracker::next_notice(const Alert& alert, const Channel& channel,
+                                                     const Definition& definition,
+                                                     WallTime now) const {
+  using Status = Notice::Status;
+  const auto at = alert.sent.find(channel.name);
+  const bool is_open = at != alert.sent.end() && !at->second.resolved;
+  if (alert.gone_for && (is_open || is_owed(alert.sent, channel.name)))
+    return Pending{Status::resolved, *alert.gone_for, definition.delay};
+  if (!alert.present) return std::nullopt;
+  const Millis delay = delay_of(alert.problem, definition);
+  if (!is_open || at->second.receiver != receiver_of(channel)) {
+    if (is_explained(alert, channel, definition, now)) return std::nullopt;
+    return Pending{Status::firing, alert.lasted, delay};
+  }
+  if (alert.lasted < delay) return std::nullopt;
+  const Sent& sent = at->second;
+  const Millis age = age_of(sent.time_ms, now),
+               interval = reminder_interval(alert.problem, definition);
+  if (alert.extent > sent.extent.value_or(alert.extent))
+    return Pending{Status::firing, age, std::min(interval, growth_wait(sent.updates, definition))};
+  return Pending{Status::reminder, age, interval};
+}
+
 std::vector<Notice> Tracker::due(const Channel& channel, const Definition& definition,
                                  WallTime now) const {
   std::vector<Notice> notices;
   bool is_due = false;
-  const std::string receiver = receiver_of(channel);
-  for (const auto& entry : alerts_) {
-    const Alert& alert = entry.second;
-    const auto add = [&](Notice::Status status, Millis waited, Millis wait) {
-      is_due = is_due || waited >= wait;
-      if (waited < wait / 4) return;
-      const doctor::Problem& problem = alert.problem;
-      notices.push_back({status, entry.first, alert.summary,
-                         alert.present
-                             ? problem
-                             : bare_problem(problem.code, is_critical(problem), problem.subject)});
-    };
-    const auto sent = alert.sent.find(channel.name);
-    const Millis delay = delay_of(alert.problem, definition);
-    if (sent == alert.sent.end() || sent->second.resolved) {
-      if (alert.present)
-        add(Notice::Status::firing, alert.lasted, delay);
-      else if (alert.gone_for && is_owed(alert.sent, channel.name))
-        add(Notice::Status::resolved, *alert.gone_for, definition.delay);
-    } else if (alert.gone_for) {
-      add(Notice::Status::resolved, *alert.gone_for, definition.delay);
-    } else if (alert.present && sent->second.receiver != receiver) {
-      add(Notice::Status::firing, alert.lasted, delay);
-    } else if (alert.present && alert.lasted >= delay && is_critical(alert.problem)) {
-      add(Notice::Status::reminder, age_of(sent->second.time_ms, now), definition.repeat);
-    }
+  for (const auto& [id, alert] : alerts_) {
+    const auto next = next_notice(alert, channel, definition, now);
+    if (!next || next->waited < next->wait / 4) continue;
+    is_due = is_due || next->waited >= next->wait;
+    const doctor::Problem& problem = alert.problem;
+    notices.push_back({next->status, id, alert.summary,
+                       alert.present
+                           ? problem
+                           : bare_problem(problem.code, is_critical(problem), problem.subject)});
   }
   if (!is_due) return {};
-  // A finding about one node says more than its consequence for the cluster.
-  std::ranges::sort(notices, {}, [](const Notice& notice) {
-    const doctor::Problem& problem = notice.problem;
-    return std::tuple{notice.status, problem.severity, problem.subject == "cluster", problem.code,
-                      problem.subject};
-  });
-  return notices;
+  sort_by_urgency(notices);
+  return without_effects(notices);
 }
 
 void Tracker::record_sent(const Channel& channel, const std::vector<Notice>& notices,
@@ -216,8 +265,10 @@ void Tracker::record_sent(const Channel& channel, const std::vector<Notice>& not
       alert.summary = notice.summary;
     }
     Sent& sent = alert.sent[channel.name];
+    const bool is_update = !sent.resolved && age_of(sent.time_ms, now) < 2 * growth_wait_max;
     sent = {std::max(sys::millis_of(now), sent.time_ms + 1),
-            notice.status == Notice::Status::resolved, receiver_of(channel)};
+            notice.status == Notice::Status::resolved, receiver_of(channel),
+            extent_of(notice.problem), is_update ? sent.updates + 1 : 0};
   }
 }
 
@@ -233,7 +284,9 @@ json::Value Tracker::shared() const {
       channels.push_back(to_json(doctor::Params{{"channel", channel},
                                                 {"time_ms", sent.time_ms},
                                                 {"resolved", sent.resolved},
-                                                {"receiver", sent.receiver}}));
+                                                {"receiver", sent.receiver},
+                                                {"updates", sent.updates}}));
+      if (sent.extent) channels.back().set("extent", json::Value::number(*sent.extent));
     }
     if (channels.empty()) continue;
     items.push_back(to_json(doctor::Params{{"id", id},
@@ -254,8 +307,9 @@ std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition
     if (is_ignored(text_of(item, "code"), definition)) continue;
     for (const json::Value& entry : items_at(item, "sent")) {
       const std::string channel = text_of(entry, "channel");
-      const Sent sent{number_at(entry, "time_ms"), flag_at(entry, "resolved"),
-                      text_of(entry, "receiver")};
+      Sent sent{number_at(entry, "time_ms"), flag_at(entry, "resolved"), text_of(entry, "receiver"),
+                std::nullopt, number_at(entry, "updates")};
+      if (entry.find("extent") != nullptr) sent.extent = number_at(entry, "extent");
       if (!is_kept(channel, sent, definition, now)) continue;
       const auto [at, is_new] = alerts_.try_emplace(text_of(item, "id"));
       Alert& alert = at->second;

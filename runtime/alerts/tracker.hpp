@@ -41,7 +41,9 @@ class Tracker {
   struct Sent {
     std::uint64_t time_ms = 0;
     bool resolved = false;
-    std::string receiver;  // A hash of the addresses that the channel had then.
+    std::string receiver;                 // A hash of the addresses that the channel had then.
+    std::optional<std::uint64_t> extent;  // The lowest since then. Release 0.7.0 reports none.
+    std::uint64_t updates = 0;            // How many notices came shortly before this one.
   };
   struct Alert {
     doctor::Problem problem;
@@ -51,7 +53,22 @@ class Tracker {
     Millis lasted{};                 // The time present, minus the time absent.
     std::optional<Millis> gone_for;  // It is empty unless the evidence shows that it has ended.
     std::map<std::string, Sent> sent;
+    std::uint64_t extent = UINT64_MAX;  // The last result of extent_of(), once there is one.
+
+    void resize(std::uint64_t to);
   };
+  // A notice that is due when it has waited long enough.
+  struct Pending {
+    Notice::Status status;
+    Millis waited, wait;
+  };
+
+  void advance(Alert& alert, bool present, Millis step, const Reading& reading,
+               const Definition& definition);
+  bool is_explained(const Alert& alert, const Channel& channel, const Definition& definition,
+                    WallTime now) const;
+  std::optional<Pending> next_notice(const Alert& alert, const Channel& channel,
+                                     const Definition& definition, WallTime now) const;
   static bool is_kept(const std::string& channel, const Sent& sent, const Definition& definition,
                       WallTime now);
 

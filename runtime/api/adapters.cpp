@@ -106,6 +106,8 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
     Value told = Value::object();
     record::set_if_any(told, "since", doubt->at);
     record::set_if_any(told, "waits_for", doubt->detail);
+    if (integration::incomplete_recovery(view, adapter))
+      told.set("needs_operator", Value::boolean(true));
     value.set("doubt", std::move(told));
   }
   Value positions = Value::object();
@@ -339,6 +341,8 @@ void add_adapter_routes(Routes& routes) {
              [](const CallPtr& call) { set_paused(call, placement::adapters, false); });
   routes.add(Method::post, "/v1/adapters/{adapter}/move",
              [](const CallPtr& call) { move_placed(call, placement::adapters); });
+  routes.add(Method::post, "/v1/adapters/{adapter}/forget",
+             [](const CallPtr& call) { forget_placed(call, placement::adapters); });
   routes.add(Method::post, "/v1/adapters/{adapter}/trust", trust_adapter);
   routes.add(Method::post, "/v1/adapters/{adapter}/backfill", ask_command<backfill_of>);
   routes.add(Method::post, "/v1/adapters/{adapter}/sweep", ask_command<sweep_of>);

@@ -177,7 +177,8 @@ Result<Write> forgetting(const record::StateReader& view, const std::string& nam
        {backups::states, backups::requests, backups::listings, backups::drills})
     if (record::find_value(view, collection, name))
       write.command.actions.push_back({record::ActionKind::remove, collection, name, {}});
-  if (!write.command.actions.empty()) return write;
+  // Another kind of service may have taken the name, and then keeps its placement.
+  if (!write.command.actions.empty()) return forget_write(view, services, name).value_or(write);
   return fail(Errc::not_found,
               "the cluster has no stored state for a backup or drill service named '" + name + "'");
 }

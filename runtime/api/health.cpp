@@ -73,7 +73,8 @@ void serve_primacy(const CallPtr& call) {
 void serve_sparing(const CallPtr& call) {
   using json::Value;
   const ClusterView view = call->backend().cluster();
-  const cluster::Sparing answer = cluster::can_spare(view, view.self);
+  const cluster::Sparing answer = cluster::unless_certificate_expired(
+      cluster::can_spare(view, view.self), view, call->context->clock.wall());
   Response response = http::json_response(
       answer.ok() ? 200 : 503,
       json::to_text(

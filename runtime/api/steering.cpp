@@ -5,6 +5,9 @@
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/cluster/mail.hpp"
+#include "runtime/placement/pause.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/shards.hpp"
 #include "runtime/placement/shared_pause.hpp"
@@ -59,6 +62,10 @@ Result<std::string> name_without_body(const Call& call, const Tables& tables,
   return placed_name_of(call.request, tables);
 }
 
+bool is_for_services(const Tables& tables) {
+  return std::string_view{tables.placed} == placement::services.placed;
+}
+
 struct MoveRequest {
   std::string name;
   std::uint64_t to = 0;
@@ -106,7 +113,11 @@ Result<std::string> placed_name_of(const http::Request& request, const Tables& t
 
 Result<void> check_placed(const record::StateReader& view, const Tables& tables,
                           const std::string& name) {
-  bool is_known = record::find_value(view, tables.placed, name).has_value();
+  const placement::Placement placed = placement::find_placement(view, tables, name);
+  const bool is_forgotten = placed.node == 0 && placed.epoch != 0 &&
+                            placed.paused_by != placement::by_restore &&
+                            placement::definition_name(name) == name;
+  bool is_known = !is_forgotten && record::find_value(view, tables.placed, name).has_value();
   record::scan_rows(view, tables.nodes, "", [&](std::string_view, const Value& row) {
     for (const char* list : {tables.many, "mistakes"}) {
       const Value* things = row.find(list);
@@ -139,6 +150,57 @@ void set_paused(const CallPtr& call, const Tables& tables, bool paused) {
       {},
       [&tables, name = *name, paused](const record::StateReader& view) {
         return plan_pause(view, tables, name, paused);
+      });
+}
+
+Result<Write> forget_write(const record::StateReader& view, const Tables& tables,
+                           const std::string& name) {
+  namespace backups = cluster::backups;
+  if (placement::defined_in(view, tables).contains(name))
+    return fail(Errc::conflict,
+                std::string{tables.one} + " '" + name +
+                    "' is still defined. First remove its definition file from every node");
+  if (const std::string kind = placement::definition_name(name);
+      is_for_services(tables) && view.find_collection(cluster::mail::collection_of(kind)))
+    return fail(Errc::conflict,
+                "'" + kind +
+                    "' is a kind of actor, whose messages and timers may still wait. To see what "
+                    "deleting it would remove, run `mainstay actor delete " +
+                    kind + " --dry-run`");
+  Write write;
+  if (record::find_value(view, tables.placed, name)) {
+    placement::Placement row = placement::find_placement(view, tables, name);
+    row.node = 0;
+    row.boot.clear();
+    ++row.epoch;
+    write.command = record::guarded_put(view, tables.placed, name, to_value(tables, row));
+  }
+  for (const char* collection :
+       {backups::states, backups::requests, backups::listings, backups::drills})
+    if (is_for_services(tables) && record::find_value(view, collection, name))
+      write.command.actions.push_back({record::ActionKind::remove, collection, name, {}});
+  if (!write.command.actions.empty()) return write;
+  return fail(Errc::not_found,
+              "the cluster knows no " + std::string{tables.one} + " named '" + name + "'");
+}
+
+void forget_placed(const CallPtr& call, const Tables& tables) {
+  std::string wrong_at;
+  const auto name = name_without_body(*call, tables, wrong_at);
+  if (!name) return call->refuse(name.error(), {}, wrong_at);
+  const std::string type = tables.one;
+  change_rows(
+      call, "forget " + type, *name,
+      [&tables, name = *name](const record::StateReader& view, const std::string&) {
+        return forget_write(view, tables, name);
+      },
+      {},
+      [&tables, type, name = *name](const record::StateReader&) {
+        return PlannedChange{
+            tool_command({is_for_services(tables) ? "service" : "flow", "forget", name}),
+            {{"forget_" + type,
+              {{type, Value::string(name)}},
+              "forget the removed " + type + " " + name}}};
       });
 }
 

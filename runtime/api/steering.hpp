@@ -19,6 +19,12 @@ Result<void> check_placed(const record::StateReader& view, const placement::Tabl
 Result<ListRequest> placed_list_of(const Call& call, const placement::Tables& tables);
 
 void set_paused(const CallPtr& call, const placement::Tables& tables, bool paused);
+// Takes a removed adapter or service off its node, which tells the doctor that nobody misses it.
+// Its row stays for the epoch, and its data stays in case the definition returns.
+// Errors: conflict, not_found.
+Result<Write> forget_write(const record::StateReader& view, const placement::Tables& tables,
+                           const std::string& name);
+void forget_placed(const CallPtr& call, const placement::Tables& tables);
 // {"to": <node>}; 0: any.
 void move_placed(const CallPtr& call, const placement::Tables& tables);
 

@@ -87,4 +87,16 @@ Sparing can_spare(const ClusterView& view, NodeId node) {
                          view.members.size());
 }
 
+Sparing unless_certificate_expired(Sparing answer, const ClusterView& view, WallTime now) {
+  if (answer.reason != SpareReason::quorum_remains || !view.takes_part ||
+      view.peer_certificate_expires == 0 ||
+      view.peer_certificate_expires > std::chrono::system_clock::to_time_t(now))
+    return answer;
+  return {
+      SpareReason::quorum_at_risk,
+      fmt::format("the certificate of node {0} has expired, so a stopped node could not rejoin. "
+                  "First run `mainstay certs rotate {0}`, and copy the new files to that node",
+                  view.self.value)};
+}
+
 }  // namespace mainstay::cluster

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "runtime/base/time.hpp"
 #include "runtime/cluster/cluster_view.hpp"
 
 namespace mainstay::cluster {
@@ -41,5 +42,8 @@ Sparing can_spare_non_voter(NodeId node);
 
 // The leader's view can decide for any node. Another node's view can decide only for that node.
 Sparing can_spare(const ClusterView& view, NodeId node);
+
+// Open links outlive a certificate, but no new link can be made with it. `view` is any node's own.
+Sparing unless_certificate_expired(Sparing answer, const ClusterView& view, WallTime now);
 
 }  // namespace mainstay::cluster

@@ -1,14 +1,51 @@
 #include "runtime/daemon/alerting.hpp"
 
+#include <filesystem>
 #include <future>
 
 #include "runtime/alerts/loader.hpp"
 #include "runtime/api/doctor.hpp"
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/sys/file.hpp"
 
 namespace mainstay::daemon {
 
+namespace {
+
+// It does not flush, because a stalled disk must not delay the checks that report it.
+bool replace_without_flush(const sys::Path& path, const std::string& text) {
+  const sys::Path next = path.string() + ".next";
+  auto file = sys::File::open(next, sys::File::Mode::create);
+  if (!file || !file->write_at(0, text)) return false;
+  std::error_code error;
+  std::filesystem::rename(next, path, error);
+  return !error;
+}
+
+// The store keeps the evidence of its last repair only.
+void add_recent_repair(const sys::Path& data, WallTime now, doctor::LocalFaults& faults) {
+  constexpr std::size_t reason_bytes_max = 400;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at{data / "evidence", error}, end; !error && at != end;
+       at.increment(error)) {
+    const sys::Path reason = at->path() / "reason.txt";
+    const auto written = std::filesystem::last_write_time(reason, error);
+    if (error) continue;
+    const WallTime time = std::chrono::floor<Millis>(std::chrono::file_clock::to_sys(written));
+    if (std::chrono::abs(now - time) >= alerts::past_faults_kept) continue;
+    const std::string text =
+        sys::read_file(reason, limits::mib).value_or("the reason is unreadable");
+    faults.repair = alerts::one_line(trimmed(text, "\n"), reason_bytes_max);
+    faults.repair_time_ms = sys::millis_of(time);
+  }
+}
+
+}  // namespace
+
 alerts::NotifierParts notifier_parts(const config::Config& config, api::Backend& backend,
-                                     const sys::Clock& clock, const api::ApiOptions& options) {
+                                     const sys::Clock& clock, const api::ApiOptions& options,
+                                     metrics::Registry& registry, oidc::Client& sign_in) {
   alerts::NotifierParts parts;
   parts.node = NodeId{config.node_id};
   parts.cluster = config.cluster_name;
@@ -17,6 +54,16 @@ alerts::NotifierParts notifier_parts(const config::Config& config, api::Backend&
         (config.api_tls_certificate.empty() ? "http://" : "https://") + config.api_address();
   parts.disk_reserve_bytes = config.storage_free_min;
   parts.clock = &clock;
+  parts.registry = &registry;
+  const sys::Path memory = sys::Path{config.data_directory} / "health.json";
+  parts.saved = sys::read_file(memory, 16 * limits::mib).value_or("");
+  parts.save = [memory](const std::string& text) { return replace_without_flush(memory, text); };
+  parts.faults = [&config, &clock, &sign_in] {
+    doctor::LocalFaults faults;
+    add_recent_repair(config.data_directory, clock.wall(), faults);
+    if (config.auth_enabled) faults.sign_in = sign_in.problem();
+    return faults;
+  };
   parts.load = alerts::definition_loader(config.services_directory);
   parts.diagnose = api::own_doctor(backend, clock, options);
   parts.survey = [&backend, &clock] {

@@ -4,13 +4,15 @@
 #include "runtime/alerts/notifier.hpp"
 #include "runtime/api/api.hpp"
 #include "runtime/config/config.hpp"
+#include "runtime/oidc/client.hpp"
 
 namespace mainstay::daemon {
 
 inline constexpr Millis alert_tick{500};
 
-// `backend` and `clock` must outlive the notifier.
+// All arguments except `options` must outlive the notifier.
 alerts::NotifierParts notifier_parts(const config::Config& config, api::Backend& backend,
-                                     const sys::Clock& clock, const api::ApiOptions& options);
+                                     const sys::Clock& clock, const api::ApiOptions& options,
+                                     metrics::Registry& registry, oidc::Client& sign_in);
 
 }  // namespace mainstay::daemon

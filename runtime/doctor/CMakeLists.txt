@@ -3,5 +3,6 @@ mainstay_library(doctor
           conditions_rollback.cpp conditions_services.cpp conditions_setup.cpp conditions_sight.cpp conditions_time.cpp
           conditions_regions.cpp diagnosis.cpp evidence.cpp findings.cpp runbooks.cpp survey.cpp wording.cpp
           conditions_zones.cpp zones.cpp conditions_tokens.cpp alert_status.cpp conditions_alerts.cpp conditions_overload.cpp
+          conditions_work.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_config mainstay_placement mainstay_upgrade mainstay_wire
   PRIVATE_DEPENDS mainstay_http mainstay_replica mainstay_store fmt::fmt)

@@ -17,13 +17,23 @@ struct ChannelStatus {
   bool sending = false;
 };
 
+// What only the node itself knows. Each text is empty if there is no such fault.
+struct LocalFaults {
+  std::string repair;  // Why the node has discarded its data within the last day.
+  std::uint64_t repair_time_ms = 0;
+  std::string sign_in;  // Why people cannot sign in.
+};
+
 struct AlertStatus {
   std::string definition_hash;  // It is empty if no definition is in use.
   std::string definition_error;
   bool settled = false;  // The node has run for a while, and can check everything.
   std::map<std::string, ChannelStatus> channels;
   std::optional<std::uint64_t> disk_seconds_left;
-  json::Value sent;  // What the channels were told, in the format of alerts::Tracker.
+  json::Value sent;           // What the channels were told, in the format of alerts::Tracker.
+  std::uint64_t crashes = 0;  // Within the last day.
+  std::map<std::string, std::uint64_t> stopped_since_ms;  // By StoppedWork::subject().
+  LocalFaults faults;
 };
 
 std::string encode(const AlertStatus& status);

@@ -9,6 +9,7 @@
 #include "runtime/cluster/backups.hpp"
 #include "runtime/doctor/findings.hpp"
 #include "runtime/http/target.hpp"
+#include "runtime/placement/shards.hpp"
 
 namespace mainstay::doctor {
 
@@ -68,10 +69,40 @@ auto read_list(const Fetch& fetch, const std::string& path, std::string_view mem
   }
 }
 
+// Adds an item of GET /v1/adapters or /v1/services. A kind of actor counts once for all its shards.
+void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
+  using Cause = StoppedWork::Cause;
+  StoppedWork work{type, placement::definition_name(text_of(row, type)), Cause::failed,
+                   text_of(row, "detail")};
+  if (work.detail.empty()) work.detail = text_of(row, "state");
+  if (flag_at(row, "paused")) work.cause = Cause::paused;
+  if (items_at(row, "candidates").empty() && items_at(row, "mistakes").empty()) {
+    if (number_at(row, "node") == 0 && number_at(row, "epoch") != 0) return;  // It was forgotten.
+    work.cause = Cause::removed;
+  }
+  if (text_of(row, "paused_by") == "restore") work.cause = Cause::restored;
+  if (std::ranges::count(evidence.stopped, work.subject(), &StoppedWork::subject) == 0)
+    evidence.stopped.push_back(std::move(work));
+}
+
+// A service that is stuck or quarantined has a condition of its own.
+void collect_services(const Fetch& fetch, Evidence& evidence) {
+  const auto noting_stops = [&evidence](const json::Value& row) {
+    const std::string state = text_of(row, "state");
+    if (state != "running" && state != "stuck" && state != "quarantined")
+      add_stopped("service", row, evidence);
+    return service_of(row);
+  };
+  evidence.services = read_list(fetch, "/v1/services", "services", noting_stops, evidence.unseen);
+}
+
 // The rows of a standby or of an outdated node grow old while the adapter works elsewhere.
 void collect_adapters(const Fetch& fetch, Evidence& evidence) {
   const auto with_reconciliations = [&](const json::Value& row) {
     AdapterSeen adapter = adapter_of(row);
+    if (const std::string cause = text_of(row, "cause");
+        cause == "paused" || cause == "not_defined" || cause == "workers_fail")
+      add_stopped("adapter", row, evidence);
     adapter.reconciliations =
         read_list(fetch, "/v1/adapters/" + http::percent_encode(adapter.name) + "/reconciliations",
                   "reconciliations", reconciliation_of, evidence.unseen);
@@ -97,6 +128,11 @@ void collect_backups(const Fetch& fetch, Evidence& evidence) {
   };
   evidence.reported =
       Evidence::Reported{names_in(cluster::backups::states), names_in(cluster::backups::drills)};
+  // Backups and drills have conditions of their own.
+  for (const auto* names : {&evidence.reported->backups, &evidence.reported->drills})
+    std::erase_if(evidence.stopped, [names](const StoppedWork& work) {
+      return work.type == "service" && std::ranges::count(*names, work.name) != 0;
+    });
 }
 
 void collect_region(const Fetch& fetch, Evidence& evidence) {
@@ -106,6 +142,7 @@ void collect_region(const Fetch& fetch, Evidence& evidence) {
     evidence.unseen.push_back(
         {path, region.error().message, region.error().code == Errc::forbidden});
   if (!region) return;
+  if (flag_at(*region, "paired") && !flag_at(*region, "is_primary")) evidence.stopped.clear();
   for (const json::Value& problem : items_at(*region, "problems")) {
     RegionProblemSeen seen{text_of(*region, "region"), text_of(problem, "code"),
                            text_of(problem, "text"), text_of(problem, "mend")};
@@ -125,7 +162,7 @@ void collect_stored_state(const Fetch& fetch, Evidence& evidence) {
   std::vector<Unseen>& unseen = evidence.unseen;
   evidence.collections = read_list(fetch, "/v1/collections", "collections", collection_of, unseen);
   collect_adapters(fetch, evidence);
-  evidence.services = read_list(fetch, "/v1/services", "services", service_of, unseen);
+  collect_services(fetch, evidence);
   collect_backups(fetch, evidence);
   collect_region(fetch, evidence);
 }
@@ -191,9 +228,14 @@ AdapterSeen adapter_of(const json::Value& adapter) {
   if (const json::Value* doubt = adapter.find("doubt")) {
     seen.doubt_since = time_at(*doubt, "since");
     seen.doubt_waits_for = text_of(*doubt, "waits_for");
+    seen.doubt_needs_operator = flag_at(*doubt, "needs_operator");
   }
-  for (const json::Value& candidate : items_at(adapter, "candidates"))
-    seen.hash_of[number_at(candidate, "node")] = text_of(candidate, "hash");
+  // A node of release 0.7 reports only the hash of the whole files.
+  const json::Array& candidates = items_at(adapter, "candidates");
+  const auto has_content = [](const json::Value& one) { return one.find("content_hash"); };
+  const char* hash = std::ranges::all_of(candidates, has_content) ? "content_hash" : "hash";
+  for (const json::Value& candidate : candidates)
+    seen.hash_of[number_at(candidate, "node")] = text_of(candidate, hash);
   for (const json::Value& mistake : items_at(adapter, "mistakes"))
     seen.mistake_at[number_at(mistake, "node")] = text_of(mistake, "mistake");
   if (const json::Value* out = adapter.find("out")) {
@@ -213,9 +255,16 @@ AdapterSeen adapter_of(const json::Value& adapter) {
 }
 
 ServiceSeen service_of(const json::Value& service) {
-  return {text_of(service, "service"),       text_of(service, "quarantine"),
-          text_of(service, "stuck"),         text_of(service, "last_rejection"),
-          number_at(service, "lag_seconds"), number_at(service, "dead_letters")};
+  ServiceSeen seen{text_of(service, "service"),       text_of(service, "quarantine"),
+                   text_of(service, "stuck"),         text_of(service, "last_rejection"),
+                   number_at(service, "lag_seconds"), number_at(service, "dead_letters")};
+  // All shards of a kind have the same files, and backups have a condition of their own.
+  if (placement::definition_name(seen.name) != seen.name ||
+      text_of(service, "kind") == cluster::backups::kind || text_of(service, "state") == "unknown")
+    return seen;
+  for (const json::Value& candidate : items_at(service, "candidates"))
+    seen.content_at[number_at(candidate, "node")] = placement::content_of(candidate);
+  return seen;
 }
 
 ReconciliationSeen reconciliation_of(const json::Value& reconciliation) {

@@ -1,4 +1,5 @@
-// Conditions that the nodes' notifiers report: the disk forecast, and faults of the alerts.
+// Conditions that the nodes' notifiers report: the disk forecast, faults that only the node itself
+// remembers, and faults of the alerts.
 #include <array>
 #include <map>
 #include <set>
@@ -15,6 +16,8 @@ namespace mainstay::doctor {
 namespace {
 
 constexpr std::chrono::hours disk_full_soon_within{4};
+// One or two unclean starts are usually power cuts.
+constexpr std::uint64_t crashes_min = 3;
 
 std::map<NodeId, AlertStatus> alert_statuses(const Evidence& evidence) {
   std::map<NodeId, AlertStatus> statuses;
@@ -41,6 +44,41 @@ void disk_forecast(const Evidence& evidence, Found& found) {
                {"seconds", left.count()},
                {"early_warning", true}});
   }
+}
+
+// These two describe the past, so they do not fail a script that waits for a healthy cluster.
+void node_crashing(const Evidence& evidence, Found& found) {
+  for (const auto& [node, status] : alert_statuses(evidence))
+    if (status.crashes >= crashes_min)
+      found.add(node_name(node),
+                fmt::format(
+                    "within the last 24 hours, the node started {} times without having shut down",
+                    status.crashes),
+                "find the cause with `journalctl -u mainstayd -p warning`. For a lack of memory, "
+                "also read `journalctl -k`",
+                {{"node", node}, {"count", status.crashes}, {"early_warning", true}});
+}
+
+void node_repaired(const Evidence& evidence, Found& found) {
+  for (const auto& [node, status] : alert_statuses(evidence))
+    if (!status.faults.repair.empty())
+      found.add(node_name(node), "the node discarded its data: " + status.faults.repair,
+                "check the host's memory, and its disk with `smartctl -a`. The old data is in "
+                "evidence/ in the data directory",
+                {{"node", node},
+                 {"detail", status.faults.repair},
+                 {"time_ms", status.faults.repair_time_ms},
+                 {"early_warning", true}});
+}
+
+void sign_in_failing(const Evidence& evidence, Found& found) {
+  for (const auto& [node, status] : alert_statuses(evidence))
+    if (!status.faults.sign_in.empty())
+      return found.add(
+          "sign-in", fmt::format("{}: {}", node_name(node), status.faults.sign_in),
+          "check sign-in.conf, the client secret and the identity provider, then sign in at " +
+              node_name(node),
+          {{"node", node}, {"detail", status.faults.sign_in}});
 }
 
 void alerts_failing(const Evidence& evidence, Found& found) {
@@ -88,6 +126,17 @@ constexpr std::array alert_table{
     Condition{"disk-forecast", Severity::warning,
               "at the current rate, a node's disk will be full within 7 days", full_disk_risk,
               disk_forecast<false>},
+    Condition{"node-crashing", Severity::warning,
+              "a node has crashed or was killed at least three times within 24 hours",
+              "each crash interrupts requests and reduces the cluster's redundancy", node_crashing},
+    Condition{"node-repaired", Severity::warning,
+              "within the last 24 hours, a node replaced its corrupted or diverged data with a "
+              "copy from the other nodes",
+              "the host may have a faulty disk or faulty memory", node_repaired},
+    Condition{"sign-in-failing", Severity::warning,
+              "single sign-on fails because of its settings or the identity provider",
+              "people cannot sign in to the console. Existing sessions and tokens keep working",
+              sign_in_failing},
     Condition{"alerts-failing", Severity::warning, "an alert or a heartbeat could not be delivered",
               "you may not hear of problems", alerts_failing},
     Condition{"alerts-invalid", Severity::warning, "a node cannot load its alert definition",

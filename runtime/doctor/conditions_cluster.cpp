@@ -120,13 +120,24 @@ std::string unless_demo_restarts(const ClusterView& view, const std::string& com
   return "mainstay demo restart   # outside the demo, start the node's mainstayd process again";
 }
 
+// The node may be running, and be part of a quorum that the observer cannot see. Unlike a restart,
+// a start leaves it alone then.
+std::string start_advice(const Evidence& evidence, const ClusterView& view,
+                         const std::string& address) {
+  std::string advice =
+      unless_demo_restarts(view, fmt::format("ssh {} systemctl start mainstayd", host_of(address)));
+  if (!looks_like_demo(view) && voters_up(evidence, view) < cluster::quorum_of(voters_of(view)))
+    advice = fmt::format(
+        "{} may be the one that is cut off, so check its network and its certificate, and stop no "
+        "other node. If a node is really down, start it: {}",
+        node_name(view.self), advice);
+  return unless_upgrade_restarts(evidence, advice);
+}
+
 std::string start_command(const Evidence& evidence, const ClusterView& view) {
   for (const MemberView& member : view.members)
     if (member.voter && !is_up(evidence, member) && !has_other_data(evidence, member))
-      return unless_upgrade_restarts(
-          evidence, unless_demo_restarts(
-                        view, fmt::format("ssh {} systemctl restart mainstayd   # {}",
-                                          host_of(member.peer_address), node_name(member.id))));
+      return start_advice(evidence, view, member.peer_address);
   return "stop no other node until `mainstay status` shows that all nodes are ready";
 }
 
@@ -136,11 +147,11 @@ void nobody_answers(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) why += (why.empty() ? "" : "; ") + node.problem;
   const bool may_be_demo = std::ranges::all_of(
       evidence.nodes, [](const NodeSeen& node) { return is_loopback(host_of(node.address)); });
-  found.add(
-      "cluster", why,
-      std::string{"on each host, run `mainstay doctor --config /etc/mainstay/mainstayd.toml`, then "
-                  "`systemctl restart mainstayd`"} +
-          (may_be_demo ? ". For the demo, run `mainstay demo restart` instead" : ""));
+  found.add("cluster", why,
+            std::string{"check this machine's network. On each host, run `mainstay doctor --config "
+                        "/etc/mainstay/mainstayd.toml`, then "
+                        "`systemctl start mainstayd`"} +
+                (may_be_demo ? ". For the demo, run `mainstay demo restart` instead" : ""));
 }
 
 bool has_quorum(const Evidence& evidence, const ClusterView& view) {
@@ -239,8 +250,9 @@ void not_formed(const Evidence& evidence, Found& found) {
       is_restore ? "restore every node with `mainstay restore cluster` and the same --plan-file, "
                    "then start it. If a node was started empty or with another plan, first stop it "
                    "and empty its data directory"
-                 : "start every node that the setting cluster.peers lists, each with an empty data "
-                   "directory. The cluster forms when all of these nodes are up";
+                 : "start every node that the setting cluster.peers lists, and check that they can "
+                   "reach each other. A new cluster forms when all of them are up. Keep any "
+                   "existing data directory";
   for (const NodeSeen& node : evidence.nodes)
     if (node.view && (!node.view->formed || awaits_restored_cluster(node)))
       found.add(node_name(node.view->self),
@@ -264,8 +276,9 @@ void wrong_cluster(const Evidence& evidence, Found& found) {
                             "with the right --plan-file"}
               : "remove " + node.address +
                     " from --endpoint, MAINSTAY_ENDPOINTS or the tool's context file. If that node "
-                    "should join your cluster instead, start it with an empty data directory and "
-                    "with your cluster's nodes in cluster.peers",
+                    "should join your cluster instead, first remove it from its own cluster. Then "
+                    "start it with an empty data directory and with your cluster's nodes in "
+                    "cluster.peers",
           {{"node", node.id},
            {"cluster", to_string(node.view->cluster)},
            {"expected", to_string(newest->cluster)}});
@@ -324,10 +337,9 @@ void unreachable_node(const Evidence& evidence, Found& found) {
         node.problem + (linked                    ? " (the leader can reach this node)"
                         : known && newest->leader ? " (the leader cannot reach this node either)"
                                                   : ""),
-        unless_upgrade_restarts(
-            evidence,
-            unless_demo_restarts(
-                *newest, fmt::format("ssh {} systemctl restart mainstayd", host_of(node.address)))),
+        linked ? "the node is running, so check the network and the firewall on the way to " +
+                     node.address
+               : start_advice(evidence, *newest, node.address),
         {{"node", node.id}, {"address", node.address}, {"leader_reaches", linked}});
   }
 }
@@ -372,7 +384,8 @@ void stuck_peer(const Evidence& evidence, Found& found) {
               behind(*leader, member), own_reason_for_lag(evidence, member.id)),
           unless_snapshot_lacks_space(
               evidence, member.id,
-              fmt::format("ssh {} systemctl restart mainstayd", host_of(member.peer_address))),
+              if_node_can_stop(member.id, fmt::format("run: ssh {} systemctl restart mainstayd",
+                                                      host_of(member.peer_address)))),
           {{"node", member.id},
            {"leader", leader->self},
            {"connected", true},

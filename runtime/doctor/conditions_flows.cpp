@@ -178,7 +178,7 @@ void add_left_files(const Evidence& evidence, bool is_inbound, const char* fix, 
 void files_unread(const Evidence& evidence, Found& found) {
   add_left_files(evidence, true,
                  "rename each file so that it matches a pattern of the adapter, correct the "
-                 "pattern, or remove the file",
+                 "pattern, or move the file away if it is no document",
                  found);
 }
 
@@ -236,10 +236,13 @@ void doubtful_documents(const Evidence& evidence, Found& found) {
   }
 }
 
+template <bool NeedsOperator>
 void adapter_in_doubt(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
     if (adapter.paused || adapter.doubt_since == 0) continue;
-    if (seconds_since(evidence, adapter.doubt_since) <= doubt_seconds_max) continue;
+    if (adapter.doubt_needs_operator != NeedsOperator) continue;
+    if (!NeedsOperator && seconds_since(evidence, adapter.doubt_since) <= doubt_seconds_max)
+      continue;
     found.add(
         subject_of(adapter),
         "the adapter has not finished its verification after a restore or a take-over. It is "
@@ -337,6 +340,9 @@ constexpr std::array flows_table{
               "a new adapter is paused because it seems to be a removed adapter under another name",
               "no data is exchanged. If you resume the adapter, it may duplicate documents",
               adapter_renamed},
+    Condition{"verification-waits", Severity::warning,
+              "after a restore or a take-over, an adapter cannot recover the lost period by itself",
+              "documents of that period may be missing", adapter_in_doubt<true>},
     Condition{"doubtful-documents", Severity::note,
               "an adapter has found documents, files or tables that a person should check",
               "data may be wrong or missing, although there is no dead letter", doubtful_documents},
@@ -345,7 +351,7 @@ constexpr std::array flows_table{
               "Verification starts after a restore or a take-over",
               "delivery is slower because the adapter queries the external system before each "
               "outbound operation",
-              adapter_in_doubt},
+              adapter_in_doubt<false>},
     Condition{"adapter-paused", Severity::note, "an adapter is paused",
               "messages and outbound operations wait until you resume the adapter", adapter_paused},
 };

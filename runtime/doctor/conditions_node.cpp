@@ -108,8 +108,8 @@ void slow_disk(const Evidence& evidence, Found& found) {
       found.add(name_of(node),
                 fmt::format("a durable write takes {:.0f} ms on average and up to {:.0f} ms", mean,
                             worst),
-                "check the disk with `iostat -x 1`, and move data.directory to a faster disk. If "
-                "this node is the leader, run `mainstay transfer` first",
+                "check the disk with `iostat -x 1`. Then, " +
+                    if_node_can_stop(node.id, "stop the node and move its data to a faster disk"),
                 {{"node", node.id}, {"mean_ms", mean}, {"worst_ms", worst}});
   }
 }
@@ -133,7 +133,8 @@ void disk_low(const Evidence& evidence, Found& found) {
                     (lacks_quorum_with_space(evidence, *node.view)
                          ? ". The cluster is rejecting writes now"
                          : ""),
-                "enlarge the disk or free some space. To find large directories, run: du -xh "
+                "enlarge the disk or free some space, but delete nothing in log/, records/ or "
+                "snapshots/. To find large directories, run: du -xh "
                 "--max-depth=1 /var/lib/mainstay | sort -h",
                 {{"node", node.id}, {"free_bytes", node.view->disk_free_bytes}});
 }
@@ -149,7 +150,8 @@ void disk_filling(const Evidence& evidence, Found& found) {
                 size_text(free) + " free" + (total == 0 ? "" : " of " + size_text(total)) +
                     ". If free space falls below the setting storage.free_min, the node cannot be "
                     "the leader",
-                "enlarge the disk or free some space. To find large directories, run: du -xh "
+                "enlarge the disk or free some space, but delete nothing in log/, records/ or "
+                "snapshots/. To find large directories, run: du -xh "
                 "--max-depth=1 /var/lib/mainstay | sort -h",
                 {{"node", node.id}, {"free_bytes", free}, {"total_bytes", total}});
   }
@@ -164,7 +166,18 @@ struct Certificate {
 
 std::vector<Certificate> certificates_of(const Evidence& evidence) {
   const std::string replace_ca =
-      "create a new CA with `mainstay certs init-ca`, then issue new certificates for all nodes";
+      "follow 'Replace the certificate authority' in docs/security.md. Nodes and clients must "
+      "trust the new CA before you use its certificates";
+  const std::string renew_api =
+      "run `mainstay certs api NAME --directory CERTS --renew`, and copy the new certificate and "
+      "key to every node. The nodes load them without a restart";
+  const auto rotate = [](std::uint64_t id) {
+    return fmt::format(
+        "run `mainstay certs rotate {} --directory CERTS`, and copy the new certificate and key to "
+        "the node. Do not restart a node whose certificate has expired, because it could not "
+        "rejoin",
+        id);
+  };
   std::vector<Certificate> all;
   for (const NodeSeen& node : evidence.nodes) {
     if (!node.view) continue;
@@ -172,16 +185,14 @@ std::vector<Certificate> certificates_of(const Evidence& evidence) {
     if (peer == 0)
       peer = static_cast<std::int64_t>(
           sample(node.metrics, "mainstay_certificate_expires_timestamp_seconds"));
-    const std::string renew =
-        fmt::format("mainstay certs rotate {} --directory CERTS", node.id.value);
+    const std::string renew = rotate(node.id.value);
     const auto ca = static_cast<std::int64_t>(
         sample(node.metrics, "mainstay_ca_certificate_expires_timestamp_seconds"));
     all.push_back({name_of(node), "the cluster's CA certificate", replace_ca, ca, node.id, "ca"});
     // The node reports the earliest date of its chain, and rotating does not move the CA's date.
     if (peer != ca)
       all.push_back({name_of(node), "the node's peer certificate", renew, peer, node.id, "peer"});
-    all.push_back({name_of(node), "the node's API certificate",
-                   "mainstay certs api NAME --directory CERTS --renew",
+    all.push_back({name_of(node), "the node's API certificate", renew_api,
                    node.view->api_certificate_expires, node.id, "api"});
   }
   for (const HostSeen& host : evidence.hosts)
@@ -189,9 +200,8 @@ std::vector<Certificate> certificates_of(const Evidence& evidence) {
       const bool authority = seen.option == "tls.ca";
       const std::string renew = authority ? replace_ca
                                 : seen.option == "tls.certificate"
-                                    ? fmt::format("mainstay certs rotate {} --directory CERTS",
-                                                  host.config ? host.config->node_id : 0)
-                                    : "mainstay certs api NAME --directory CERTS --renew";
+                                    ? rotate(host.config ? host.config->node_id : 0)
+                                    : renew_api;
       all.push_back({host.file, seen.option + " (" + seen.path + ")", renew, seen.expires});
     }
   return all;
@@ -247,8 +257,7 @@ void queue_saturated(const Evidence& evidence, Found& found) {
                             "waiting. The node rejected "
                             "{} requests with the error 'busy' during this check",
                             waiting, size_text(static_cast<std::uint64_t>(bytes)), refused),
-                "reduce the request rate, or run fewer bulk writers. `mainstay bench` "
-                "measures the capacity of the cluster",
+                "reduce the request rate, or run fewer bulk writers",
                 {{"node", node.id}, {"waiting", waiting}, {"rejected", refused}});
   }
 }
@@ -272,8 +281,10 @@ void scrub_damage(const Evidence& evidence, Found& found) {
     if (sample(node.metrics, "mainstay_storage_damaged") != 0)
       found.add(name_of(node),
                 "the background integrity check (scrub) found data with wrong checksums",
-                "if the other nodes are healthy, stop this node, move its data directory away, and "
-                "start the node again. Check its disk with `smartctl -a`",
+                if_node_can_stop(
+                    node.id,
+                    "and no other node has this finding, stop this node, move its data directory "
+                    "away, and start the node again. Check its disk with `smartctl -a`"),
                 {{"node", node.id}});
 }
 
@@ -380,8 +391,10 @@ std::string not_ready_advice(const NodeSeen& node) {
                                node.before->commit > node.before->applied;
   if (applies_nothing)
     return "the node applied no log entry during this check. If its /livez fails too, check its "
-           "disk and restart it, so that other nodes take over its leadership and services: "
-           "systemctl restart mainstayd";
+           "disk. Then, " +
+           if_node_can_stop(node.id,
+                            "restart it, so that other nodes take over its leadership and "
+                            "services: systemctl restart mainstayd");
   return "run `mainstay status --watch`. If the node does not become ready, read its log: "
          "journalctl -u mainstayd -n 100";
 }

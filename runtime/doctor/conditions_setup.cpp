@@ -21,8 +21,8 @@ void even_voters(const Evidence& evidence, Found& found) {
                   voters_of(*view), voters_of(*view) - 1),
       unless_learner_joins(
           *view,
-          "add a node with `mainstay member add ID PEER-ADDRESS API-ADDRESS`, or remove one with "
-          "`mainstay member remove ID`"),
+          std::string{"add a node with `mainstay member add ID PEER-ADDRESS API-ADDRESS`"} +
+              (voters_of(*view) > 2 ? ", or remove one with `mainstay member remove ID`" : "")),
       {{"voters", voters_of(*view)}});
 }
 
@@ -46,11 +46,12 @@ void shared_host(const Evidence& evidence, Found& found) {
   }
   for (const auto& [host, ids] : by_host) {
     if (ids.size() < 2) continue;
-    found.add(
-        "cluster", fmt::format("nodes {} and {} both run on the host {}", ids[0], ids[1], host),
-        fmt::format("run `mainstay member remove {}`, then add the node again on a separate host",
-                    ids[1]),
-        {{"host", host}, {"nodes", ids}});
+    found.add("cluster",
+              fmt::format("nodes {} and {} both run on the host {}", ids[0], ids[1], host),
+              fmt::format("first add a node on a separate host with `mainstay member add`. When it "
+                          "is a voter, run `mainstay member remove {}`",
+                          ids[1]),
+              {{"host", host}, {"nodes", ids}});
   }
 }
 

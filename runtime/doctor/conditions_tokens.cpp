@@ -17,7 +17,7 @@ void add_tokens(const Evidence& evidence, WallTime from, WallTime until, const s
                 Found& found) {
   for (const TokenSeen& token : evidence.tokens) {
     if (token.expires <= from || token.expires > until) continue;
-    const std::string label = token.name.empty() ? token.id : token.name + " (" + token.id + ")";
+    const std::string label = token.label();
     found.add("token " + label, "the token " + verb + " at " + time_text(token.expires),
               "give the token's user a new one from `mainstay token create`, then run: mainstay "
               "token revoke " +

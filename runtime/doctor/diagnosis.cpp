@@ -120,7 +120,7 @@ Problem problem_of(const Finding& finding) {
           finding.evidence,
           std::string{condition.risk},
           finding.mend,
-          runbook_of(condition.name)};
+          runbook_of(condition.name, to_json(finding.params))};
 }
 
 Unchecked unchecked_of(const Unseen& unseen) {
@@ -139,7 +139,10 @@ Verdict Diagnosis::verdict() const {
 }
 
 Diagnosis diagnose(const Survey& survey, const Evidence& evidence) {
-  Diagnosis diagnosis{survey.observer, evidence.now, fault_tolerance_of(survey), {}, {}};
+  Diagnosis diagnosis{survey.observer, evidence.now, fault_tolerance_of(survey), {}, {},
+                      evidence.stopped};
+  for (const TokenSeen& token : evidence.tokens)
+    if (token.expires <= evidence.now) diagnosis.expired_tokens.push_back("token " + token.label());
   for (const Finding& finding : find_problems(evidence, catalogue()))
     diagnosis.problems.push_back(problem_of(finding));
   for (const SurveyedNode& node : survey.nodes)

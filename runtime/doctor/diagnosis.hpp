@@ -45,6 +45,10 @@ struct Diagnosis {
   FaultTolerance fault_tolerance;
   std::vector<Problem> problems;  // The worst first.
   std::vector<Unchecked> unchecked;
+  // The next two are for the notifier, and are not part of the document.
+  std::vector<StoppedWork> stopped = {};
+  std::vector<std::string> expired_tokens =
+      {};  // Their subjects, also after the finding has ended.
 
   // It is `healthy` only if everything was checked, and nothing worse than a note was found.
   Verdict verdict() const;

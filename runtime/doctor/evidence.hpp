@@ -14,6 +14,7 @@
 #include "runtime/cluster/cluster_view.hpp"
 #include "runtime/cluster/recovery.hpp"
 #include "runtime/config/config.hpp"
+#include "runtime/placement/rows.hpp"
 #include "runtime/upgrade/plan.hpp"
 
 namespace mainstay::doctor {
@@ -95,6 +96,7 @@ struct AdapterSeen {
   std::uint64_t notices = 0;
   bool has_more_notices = false;
   std::vector<std::pair<std::string, std::string>> first_notices = {};  // document, detail
+  bool doubt_needs_operator = false;
 };
 
 // Each text gives a reason, and is empty if the service does not have that problem.
@@ -105,6 +107,18 @@ struct ServiceSeen {
   std::string last_rejection;
   std::uint64_t lag_seconds = 0;
   std::uint64_t dead_letters = 0;
+  std::map<std::uint64_t, placement::Content> content_at = {};  // By node.
+};
+
+// An adapter, a service or a kind of actor that should work in this region, but does not.
+struct StoppedWork {
+  enum class Cause : std::uint8_t { paused, restored, removed, failed };
+  std::string type;  // "adapter" or "service"
+  std::string name;
+  Cause cause = Cause::failed;
+  std::string detail = {};
+
+  std::string subject() const { return type + " " + name; }
 };
 
 using BackupSeen = cluster::backups::SavedState;
@@ -131,6 +145,8 @@ struct TokenSeen {
   std::string id;
   std::string name;  // Empty if the caller may not know it.
   WallTime expires;
+
+  std::string label() const { return name.empty() ? id : name + " (" + id + ")"; }
 };
 
 struct FileMissing {
@@ -211,6 +227,7 @@ struct Evidence {
   std::vector<HostSeen> hosts;
   NodeId observer = {};  // The node that collected this evidence. None if the tool collected it.
   std::vector<TokenSeen> tokens = {};  // Only a node collects these.
+  std::vector<StoppedWork> stopped = {};
 };
 
 // The view with the highest term that knows a leader, else any; null when no node answered.

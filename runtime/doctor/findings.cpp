@@ -51,8 +51,8 @@ std::vector<const Condition*> catalogue(std::span<const Condition> host) {
   for (const auto part :
        {rollback_conditions(), cluster_conditions(), setup_conditions(), zone_conditions(),
         node_conditions(), overload_conditions(), time_conditions(), host, flow_conditions(),
-        service_conditions(), backup_conditions(), region_conditions(), token_conditions(),
-        alert_conditions(), sight_conditions()})
+        service_conditions(), work_conditions(), backup_conditions(), region_conditions(),
+        token_conditions(), alert_conditions(), sight_conditions()})
     for (const Condition& condition : part) all.push_back(&condition);
   return all;
 }

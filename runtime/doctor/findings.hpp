@@ -73,6 +73,7 @@ std::span<const Condition> overload_conditions();
 std::span<const Condition> time_conditions();
 std::span<const Condition> flow_conditions();
 std::span<const Condition> service_conditions();
+std::span<const Condition> work_conditions();
 std::span<const Condition> backup_conditions();
 std::span<const Condition> region_conditions();
 std::span<const Condition> token_conditions();
@@ -83,6 +84,8 @@ std::vector<const Condition*> catalogue(std::span<const Condition> host = {});
 
 // The section of the manual that explains how to respond, such as "docs/runbooks.md#mainstaydown".
 std::string runbook_of(std::string_view condition);
+// The same for one finding, whose parameters may select a more specific section.
+std::string runbook_of(std::string_view condition, const json::Value& params);
 
 struct Finding {
   const Condition* condition = nullptr;

@@ -34,6 +34,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"counterpart-left-alone", "runbooks.md#mainstaycounterpartdown"},
     {"dead-letters", "runbooks.md#mainstaydeadletters"},
     {"definition-mistaken", "integration/definition.md"},
+    {"definition-removed", "operations.md#remove-an-adapter-or-a-service"},
     {"definitions-differ", "integration/definition.md"},
     {"disk-filling", "runbooks.md#mainstaydiskalmostfull"},
     {"disk-forecast", "operations.md#free-disk-space"},
@@ -58,6 +59,8 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"no-leader", "runbooks.md#mainstaynoleader"},
     {"no-quorum", "runbooks.md#mainstaynoleader"},
     {"nobody-answers", "runbooks.md#mainstaydown"},
+    {"node-crashing", "runbooks.md#mainstaynoderestarts"},
+    {"node-repaired", "runbooks.md#mainstaystoragedamaged"},
     {"not-a-member", "troubleshooting.md#a-node-is-not-ready"},
     {"not-formed", "troubleshooting.md#a-node-is-not-ready"},
     {"not-ready", "runbooks.md#mainstaynodenotready"},
@@ -65,6 +68,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"queue-saturated", "troubleshooting.md#requests-are-slow"},
     {"reconciliation-old", "integration/reconciliation.md"},
     {"region-arbiter", "runbooks.md#mainstayregionarbiterdown"},
+    {"region-arbiter-unmarked", "sites.md#add-an-arbiter"},
     {"region-clock-offset", "runbooks.md#mainstayregionclockoffset"},
     {"region-conflicts", "runbooks.md#mainstayregionconflicts"},
     {"region-hold-low", "runbooks.md#mainstayregionholdlow"},
@@ -76,16 +80,22 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"region-link-paused", "sites.md#the-link-is-cut"},
     {"region-link-stopped", "runbooks.md#mainstayregionlinkstopped"},
     {"region-not-joined", "runbooks.md#mainstayregionnotjoined"},
+    {"region-taken-over", "sites.md#a-region-is-lost"},
     {"region-unacknowledged", "runbooks.md#mainstayregionlags"},
     {"region-writes-ahead", "sites.md#writes-are-dated-in-the-future"},
     {"replica-differs", "runbooks.md#mainstayreplicadiffers"},
     {"scrub-damage", "runbooks.md#mainstaystoragedamaged"},
     {"service-dead-letters", "runbooks.md#mainstayservicedeadletters"},
     {"service-lagging", "runbooks.md#mainstayservicelags"},
+    {"service-paused", "operations.md#manage-services"},
     {"service-quarantined", "runbooks.md#mainstayservicequarantined"},
     {"service-stuck", "runbooks.md#mainstayservicestuck"},
+    {"program-cannot-start", "actor-code.md#deploy-and-roll-back"},
+    {"service-code-differs", "actor-code.md#compare-nodes-and-regions"},
+    {"region-code-differs", "actor-code.md#compare-nodes-and-regions"},
     {"service-writes-rejected", "runbooks.md#mainstayservicewritesrejected"},
     {"shared-host", "operations.md#replace-a-node"},
+    {"sign-in-failing", "sign-in.md#when-signing-in-fails"},
     {"single-voter", "operations.md#add-a-node"},
     {"single-zone", "zones.md#choose-a-layout"},
     {"slow-disk", "runbooks.md#mainstaydiskslow"},
@@ -96,8 +106,10 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"time-unconfirmed", "runbooks.md#mainstaytimeunconfirmed"},
     {"unreachable-node", "runbooks.md#mainstaynodeunreachable"},
     {"upgrade-waits", "runbooks.md#mainstayupgradewaits"},
+    {"verification-waits", "disaster-recovery.md"},
     {"version-mix", "runbooks.md#mainstayreleasesmixed"},
     {"version-not-finalized", "upgrade.md#finalize-the-upgrade"},
+    {"work-stopped", "operations.md#resume-stopped-work"},
     {"writes-unknown", "runbooks.md#mainstaywritesunknown"},
     {"zone-down", "zones.md#when-a-zone-fails"},
     {"zone-holds-majority", "zones.md#choose-a-layout"},
@@ -113,6 +125,13 @@ std::string runbook_of(std::string_view condition) {
   for (const auto& [name, page] : runbooks)
     if (name == condition) return "docs/" + std::string{page};
   return "docs/doctor.md#conditions";
+}
+
+std::string runbook_of(std::string_view condition, const json::Value& params) {
+  const std::string certificate = text_of(params, "certificate");
+  if (certificate == "api") return "docs/runbooks.md#mainstayapicertificateexpires";
+  if (certificate == "ca") return "docs/runbooks.md#mainstaycacertificateexpires";
+  return runbook_of(condition);
 }
 
 }  // namespace mainstay::doctor

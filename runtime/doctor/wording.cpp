@@ -61,6 +61,10 @@ bool is_trouble(std::string_view actor_state) {
   return false;
 }
 
+std::string if_node_can_stop(NodeId id, const std::string& step) {
+  return fmt::format("if `mainstay can-stop {}` agrees, {}", id.value, step);
+}
+
 std::string unless_learner_joins(const cluster::ClusterView& view, const std::string& advice) {
   for (const cluster::MemberView& member : view.members)
     if (!member.voter)

@@ -28,6 +28,9 @@ std::string host_of(const std::string& address);  // "10.0.0.2" for "10.0.0.2:74
 // True if an actor in this state does not do its work.
 bool is_trouble(std::string_view actor_state);
 
+// Makes a step that stops a running node conditional, because the quorum may depend on that node.
+std::string if_node_can_stop(NodeId id, const std::string& step);
+
 // A learner becomes a voter by itself, and blocks other membership changes until then.
 std::string unless_learner_joins(const cluster::ClusterView& view, const std::string& advice);
 

@@ -80,7 +80,10 @@ Result<json::Value> validated_claims(const Settings& settings, std::string_view 
   if (text_of(claims, "iss") != settings.issuer) return invalid_token("has another issuer");
   const json::Value client = json::Value::string(settings.client_id);
   const json::Value* party = claims.find("azp");
-  if (as_list(claims.find("aud")) != json::Array{client} || (party != nullptr && *party != client))
+  // Further audiences are accepted if the provider states that it issued the token to this client.
+  const json::Array audiences = as_list(claims.find("aud"));
+  if (std::ranges::count(audiences, client) == 0 ||
+      (party != nullptr ? *party != client : audiences.size() > 1))
     return invalid_token("has an audience other than this client");
   const double seconds = std::chrono::duration<double>{now.time_since_epoch()}.count();
   if (seconds >= seconds_at(claims, "exp") + clock_skew_seconds_max)

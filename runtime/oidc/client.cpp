@@ -11,6 +11,19 @@ namespace mainstay::oidc {
 namespace {
 
 constexpr std::size_t running_steps_max = 32;
+// A single failure may be a passing fault of the network.
+constexpr std::size_t failures_min = 2;
+
+// The real reason may quote the file, which not every caller may see.
+std::string invalid_settings() {
+  return std::string{settings_file} +
+         " is not valid. Run `mainstayd --config FILE --check-config` on the node";
+}
+
+std::string connection_of(const Settings& of) {
+  return of.issuer + '\n' + of.client_id + '\n' + of.client_secret + '\n' + of.ca_file + '\n' +
+         of.proxy;
+}
 
 }  // namespace
 
@@ -24,19 +37,18 @@ void Client::run(Step step, Done done) {
     lock.unlock();
     return done(fail(Errc::busy, "this node cannot take another sign-in now. Retry later"));
   }
-  steps_.push_back(std::async(std::launch::async, [this, step = std::move(step),
-                                                   done = std::move(done)]() mutable {
-    // The future outlives the step, and must not keep the request alive.
-    const Done respond = std::exchange(done, nullptr);
-    const auto loaded = load_settings(directory_);
-    if (!is_invalid_.exchange(!loaded) && !loaded)
-      log_warn("sign-in", "{}", loaded.error().message);
-    if (const auto settings = loaded.value_or(std::nullopt)) return respond(step(*settings));
-    // The caller is anonymous, and the reason may quote the file.
-    respond(fail(Errc::unavailable,
-                 std::string{settings_file} +
-                     " is not valid. Run `mainstayd --config FILE --check-config` on the node"));
-  }));
+  steps_.push_back(std::async(std::launch::async,
+                              [this, step = std::move(step), done = std::move(done)]() mutable {
+                                // The future outlives the step, and must not keep the request
+                                // alive.
+                                const Done respond = std::exchange(done, nullptr);
+                                const auto loaded = load_settings(directory_);
+                                if (!is_invalid_.exchange(!loaded) && !loaded)
+                                  log_warn("sign-in", "{}", loaded.error().message);
+                                if (const auto settings = loaded.value_or(std::nullopt))
+                                  return respond(step(*settings));
+                                respond(fail(Errc::unavailable, invalid_settings()));
+                              }));
 }
 
 bool Client::is_configured() const {
@@ -47,7 +59,9 @@ bool Client::is_configured() const {
 
 void Client::start(const Attempt& attempt, std::function<void(Result<std::string>)> done) {
   const auto step = [this, attempt](const Settings& settings) {
-    return authorization_url(settings, attempt, stop_.get_token());
+    auto url = authorization_url(settings, attempt, stop_.get_token());
+    if (!url) note_failure(settings, url.error());
+    return url;
   };
   run(step, std::move(done));
 }
@@ -55,9 +69,34 @@ void Client::start(const Attempt& attempt, std::function<void(Result<std::string
 void Client::finish(const Attempt& attempt, const Callback& callback,
                     std::function<void(Result<Person>)> done) {
   const auto step = [this, attempt, callback](const Settings& settings) {
-    return redeem_code(settings, attempt, callback, clock_, stop_.get_token());
+    bool is_redeemed = false;
+    auto person = redeem_code(settings, attempt, callback, clock_, stop_.get_token(), is_redeemed);
+    if (person) {
+      const std::lock_guard lock{mutex_};
+      failures_ = {};
+    } else if (is_redeemed || person.error().code == Errc::unavailable) {
+      note_failure(settings, person.error());
+    }
+    return person;
   };
   run(step, std::move(done));
+}
+
+void Client::note_failure(const Settings& settings, const Error& error) {
+  const std::string connection = connection_of(settings);
+  const std::lock_guard lock{mutex_};
+  failures_ = {connection, error.message,
+               connection == failures_.connection ? failures_.count + 1 : 1};
+}
+
+std::string Client::problem() {
+  const auto loaded = load_settings(directory_);
+  if (!loaded) return invalid_settings();
+  const std::optional<Settings>& settings = *loaded;
+  const std::lock_guard lock{mutex_};
+  const bool fails = settings && failures_.count >= failures_min &&
+                     failures_.connection == connection_of(*settings);
+  return fails ? failures_.reason : "";
 }
 
 void Client::stop() {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "runtime/oidc/provider.hpp"
+#include "runtime/oidc/settings.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::oidc {
@@ -26,10 +27,21 @@ class Client final : public Provider {
   void finish(const Attempt& attempt, const Callback& callback,
               std::function<void(Result<Person>)> done) override;
 
+  // Why people cannot sign in at this node, or "". It reads the settings.
+  std::string problem();
+
   // Aborts the running steps, waits for them, and rejects further ones.
   void stop();
 
  private:
+  // The failures since the last sign-in, without those that a caller can cause.
+  struct Failures {
+    std::string connection;  // The settings with which they occurred.
+    std::string reason;
+    std::size_t count = 0;
+  };
+
+  void note_failure(const Settings& settings, const Error& error);
   template <class Step, class Done>
   void run(Step step, Done done);
 
@@ -38,6 +50,7 @@ class Client final : public Provider {
   std::stop_source stop_;
   std::atomic<bool> is_invalid_ = false;  // Whether the settings had an error last time.
   std::mutex mutex_;
+  Failures failures_;
   std::vector<std::future<void>> steps_;  // Destroying one waits for its thread.
 };
 

@@ -206,7 +206,7 @@ Result<std::string> authorization_url(const Settings& settings, const Attempt& a
 
 Result<Person> redeem_code(const Settings& settings, const Attempt& attempt,
                            const Callback& callback, const sys::Clock& clock,
-                           const std::stop_token& stop) {
+                           const std::stop_token& stop, bool& is_redeemed) {
   if (!tls::same_secret(callback.state, derived("state", settings, attempt)))
     return fail(Errc::unauthorized, "the state belongs to another sign-in. Sign in again");
   Endpoints endpoints{settings, stop};
@@ -221,6 +221,7 @@ Result<Person> redeem_code(const Settings& settings, const Attempt& attempt,
                                     {"redirect_uri", attempt.redirect_uri},
                                     {"code_verifier", attempt.verifier}});
   TRY_ASSIGN(const json::Value tokens, endpoints.tokens(form));
+  is_redeemed = true;
   // OpenID Connect Core 1.0, 3.1.3.3 and 3.1.3.5.
   if (lower(text_of(tokens, "token_type")) != "bearer" || text_of(tokens, "access_token").empty())
     return fail(Errc::unauthorized, "the identity provider sent no access token of type Bearer");

@@ -13,8 +13,9 @@ namespace mainstay::oidc {
 Result<std::string> authorization_url(const Settings& settings, const Attempt& attempt,
                                       const std::stop_token& stop);
 
+// Sets `is_redeemed` once the provider has accepted the code. Later errors are not the caller's.
 Result<Person> redeem_code(const Settings& settings, const Attempt& attempt,
                            const Callback& callback, const sys::Clock& clock,
-                           const std::stop_token& stop);
+                           const std::stop_token& stop, bool& is_redeemed);
 
 }  // namespace mainstay::oidc

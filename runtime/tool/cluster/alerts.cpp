@@ -11,7 +11,7 @@ namespace {
 Result<int> test_alerts(Run& run) {
   TRY_ASSIGN(client::Session * session, run.session());
   TRY(cluster_view(run));  // This finds a node that responds within the usual deadline.
-  const Millis wait = run.deadline + alerts::delivery_time_max;
+  const Millis wait = run.deadline + alerts::test_mail_time_max;
   TRY_ASSIGN(const http::Reply reply,
              session->ask(http::Call{http::Method::post, "/v1/alerts/test"},
                           {wait, wait, client::Repeat::unless_sent}));

@@ -59,6 +59,14 @@ struct CanStopOptions {
   bool accept_gap = false;
 };
 
+cluster::Sparing can_spare_and_rejoin(const Run& run, const Look& seen, NodeId node) {
+  cluster::Sparing answer = can_spare(seen, node);
+  for (const NodeStatus& one : seen.nodes)
+    if (one.view)
+      answer = cluster::unless_certificate_expired(answer, *one.view, run.world.clock.wall());
+  return answer;
+}
+
 Result<cluster::Sparing> ask_cluster(Run& run, NodeId node) {
   TRY_ASSIGN(const Look seen, look_at_cluster(run));
   const cluster::ClusterView* leader = view_of_leader(seen);
@@ -68,7 +76,7 @@ Result<cluster::Sparing> ask_cluster(Run& run, NodeId node) {
                 fmt::format("node {} is not a member of the cluster. To see the members, run "
                             "`mainstay member list`",
                             node.value));
-  return can_spare(seen, node);
+  return can_spare_and_rejoin(run, seen, node);
 }
 
 std::optional<cluster::SpareReason> reason_named(std::string_view name) {
@@ -212,7 +220,7 @@ Result<void> wait_until_spare(Run& run, NodeId node, Millis longest, bool accept
   TRY_ASSIGN(const StopDecision decision,
              decide_stop(run, longest, accept_gap, [&run, node]() -> Result<cluster::Sparing> {
                TRY_ASSIGN(const Look seen, look_at_cluster(run));
-               return can_spare(seen, node);
+               return can_spare_and_rejoin(run, seen, node);
              }));
   if (!decision.allowed) return stop_refused(decision.answer);
   return {};

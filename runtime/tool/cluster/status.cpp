@@ -263,6 +263,18 @@ int exit_code_for(const Look& seen) {
   return is_storage_full(seen) ? exit_code_of(Errc::storage_full) : 0;
 }
 
+void tell_of_expired_certificates(Run& run, const Look& seen) {
+  const std::int64_t now = std::chrono::system_clock::to_time_t(run.world.clock.wall());
+  for (const NodeStatus& node : seen.nodes)
+    if (node.view && node.view->peer_certificate_expires != 0 &&
+        node.view->peer_certificate_expires <= now)
+      tell_notice(
+          run,
+          fmt::format(
+              "the certificate of node {} has expired. Stop no node, and run `mainstay doctor`",
+              node.id.value));
+}
+
 Result<int> show(Run& run, const StatusOptions& options) {
   TRY_ASSIGN(const Millis deadline, config::parse_duration(run.deadline_text));
   TRY_ASSIGN(const Millis interval, config::parse_duration(options.interval));
@@ -278,6 +290,7 @@ Result<int> show(Run& run, const StatusOptions& options) {
     const std::string output = status_output(run, *session, seen, options.tree);
     if (options.watch && run.world.terminal) run.world.out << "\x1b[H\x1b[2J";
     run.world.out << output << std::flush;
+    if (!run.json) tell_of_expired_certificates(run, seen);
     if (!options.watch || shown == options.count) return exit_code_for(seen);
     run.world.pause(interval);
   }

@@ -93,7 +93,8 @@ void foreign_node(const Evidence& evidence, Found& found) {
     found.add(host.file,
               fmt::format("node.id is {}, but {} is the data directory of node {}",
                           host.config->node_id, directory->path, directory->node),
-              fmt::format("set node.id = {}, or set data.directory to the directory of node {}",
+              fmt::format("set data.directory to the directory of node {1}. Only if node {0} runs "
+                          "nowhere else, set node.id = {0} instead",
                           directory->node, host.config->node_id));
   }
 }
@@ -109,8 +110,9 @@ void foreign_cluster(const Evidence& evidence, Found& found) {
     found.add(host.file,
               directory->path + " belongs to cluster " + directory->cluster +
                   ", but the nodes that doctor contacted belong to " + to_string(view->cluster),
-              "mv " + directory->path + " " + directory->path +
-                  ".other && systemctl restart mainstayd   # the node then joins without data");
+              "check that --endpoint names this node's cluster. Only if the node should leave the "
+              "other cluster, remove it there, stop it, and run: mv " +
+                  directory->path + " " + directory->path + ".other && systemctl start mainstayd");
   }
 }
 
@@ -118,11 +120,12 @@ void directory_damaged(const Evidence& evidence, Found& found) {
   for (const HostSeen& host : evidence.hosts) {
     const DirectorySeen* directory = directory_of(host);
     if (directory != nullptr && !directory->damage.empty())
-      found.add(host.file, directory->path + ": " + directory->damage,
-                "if the other nodes are healthy, run: mv " + directory->path + " " +
-                    directory->path +
-                    ".damaged && systemctl start mainstayd   # the node then joins as a new member "
-                    "without data");
+      found.add(
+          host.file, directory->path + ": " + directory->damage,
+          "if `mainstay status` shows a quorum without this node, stop the node and run: mv " +
+              directory->path + " " + directory->path +
+              ".damaged && systemctl start mainstayd   # the node then joins as a new member "
+              "without data");
   }
 }
 
@@ -132,15 +135,17 @@ void directory_locked(const Evidence& evidence, Found& found) {
     if (directory == nullptr || !directory->locked || !host.config ||
         host.answers == host.config->node_id)
       continue;
-    found.add(host.file,
-              fmt::format("process {}{} has locked the data directory {}, but {} responds at {}",
-                          directory->holder,
-                          directory->holder_name.empty() ? "" : " (" + directory->holder_name + ")",
-                          directory->path,
-                          host.answers == 0 ? "no node" : fmt::format("node {}", host.answers),
-                          host.config->api_listen),
-              fmt::format("inspect the process with `ps -fp {0}`. If it hangs, run: kill -9 {0}",
-                          directory->holder));
+    found.add(
+        host.file,
+        fmt::format("process {}{} has locked the data directory {}, but {} responds at {}",
+                    directory->holder,
+                    directory->holder_name.empty() ? "" : " (" + directory->holder_name + ")",
+                    directory->path,
+                    host.answers == 0 ? "no node" : fmt::format("node {}", host.answers),
+                    host.config->api_listen),
+        fmt::format("inspect the process with `ps -fp {0}`. It may be starting or restoring. If it "
+                    "hangs, and `mainstay status` shows a quorum without it, run: kill -9 {0}",
+                    directory->holder));
   }
 }
 
@@ -164,7 +169,8 @@ void auth_off(const Evidence& evidence, Found& found) {
       found.add(host.file,
                 "the API requires no token (auth.enabled is false) and listens on " +
                     host.config->api_listen,
-                "run `mainstay token bootstrap`, then set auth.bootstrap_token_hash and "
+                "run `mainstay token bootstrap`, give each application a token, then set "
+                "auth.bootstrap_token_hash and "
                 "auth.enabled = true in " +
                     host.file);
 }
@@ -207,8 +213,9 @@ void network_disk(const Evidence& evidence, Found& found) {
   for (const HostSeen& host : evidence.hosts) {
     const DirectorySeen* directory = directory_of(host);
     if (directory != nullptr && !directory->network_disk.empty())
-      found.add(host.file, directory->path + " is on " + directory->network_disk,
-                "stop the node, then move data.directory to a local disk");
+      found.add(
+          host.file, directory->path + " is on " + directory->network_disk,
+          "if `mainstay can-stop` agrees, stop the node, then move data.directory to a local disk");
   }
 }
 

@@ -149,8 +149,9 @@ void add_doctor_command(CLI::App& app, Run& run) {
       "doctor",
       "Diagnose problems in the cluster and suggest fixes. Each finding shows the evidence, the "
       "risk and the fix. If there are no findings, the command prints nothing. The exit code is 0 "
-      "for a healthy cluster and 1 if there is a problem. A disk forecast, or a backup that is "
-      "less than five minutes late, does not count. It is 7 if the nodes reject the token, "
+      "for a healthy cluster and 1 if there is a problem. A disk forecast, past crashes and "
+      "repairs, and a backup that is less than five minutes late do not count. It is 7 if the "
+      "nodes reject the token, "
       "or if the tool does not trust the nodes' certificates.");
   command
       ->add_option("--config", options->configurations,

@@ -192,6 +192,12 @@ Result<int> pause(Run& run, const FlowOptions& options) {
                 "adapter " + options.adapter + " is paused");
 }
 
+Result<int> forget_adapter(Run& run, const FlowOptions& options) {
+  return change(run, options, http::Method::post, adapter_target(options, "/forget"), {},
+                "forget the removed adapter " + options.adapter,
+                "forgot adapter " + options.adapter);
+}
+
 Result<int> resume(Run& run, const FlowOptions& options) {
   return change(run, options, http::Method::post, adapter_target(options, "/resume"), {},
                 "resume adapter " + options.adapter, "adapter " + options.adapter + " goes on");
@@ -416,6 +422,11 @@ void add_looking(Commands& commands) {
 }
 
 void add_steering(Commands& commands) {
+  commands.changing(
+      commands.of_adapter("forget",
+                          "Confirm that an adapter was removed on purpose. The cluster then stops "
+                          "reporting the adapter and its waiting work. No data is deleted.",
+                          forget_adapter));
   commands.changing(commands.of_adapter(
       "pause", "Pause an adapter. Pending work stays queued until you resume it.", pause));
   commands.changing(commands.of_adapter("resume",

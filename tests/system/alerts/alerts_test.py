@@ -175,6 +175,33 @@ class AlertsTest(unittest.TestCase):
         wait_until(lambda: len(recipients()) > 1, PATIENCE, recipients)
         self.assertEqual(["b@example.org", "greylisted@example.org"], recipients())
 
+    def test_a_slow_server_that_offers_kerberos_gets_one_mail(self):
+        self.prepare(1, "starttls")
+        write_whole(self.services / "password", "correct horse")
+        self.define(mail_channel(self.mail, tls="starttls", ca_file=str(self.cluster.directory / "certs/ca.pem"), to="slow@example.org",
+                                 user="mainstay@example.org", password_file="password"), delay="2s", ignore=LAB)
+        self.cluster.start()
+        self.wait_for_mail("backup-none")
+        time.sleep(30)
+        self.assertEqual(len(self.mail.texts()), 1)
+
+    def test_crashes_and_a_repair_are_mailed_and_a_restart_forgets_no_alert(self):
+        self.prepare(1)
+        self.define(mail_channel(self.mail), delay="2s")
+        self.cluster.start()
+        data = self.cluster.node_directory(1) / "data"
+        (data / "evidence/1").mkdir(parents=True)
+        write_whole(data / "evidence/1/reason.txt", "a wrong checksum\n")
+        self.wait_for_mail("(?s)node-repaired.*a wrong checksum")
+        wait_until(lambda: "node-repaired" in (data / "health.json").read_text("utf-8"), PATIENCE, "the saved alert")
+        for _ in range(3):
+            self.cluster.kill(1)
+            shutil.rmtree(data / "evidence", ignore_errors=True)
+            self.cluster.start_node(1)
+            self.cluster.wait_ready()
+        self.wait_for_mail("RESOLVED.*node-repaired")
+        self.wait_for_mail("(?s)node-crashing.*started 3 times")
+
     def test_a_stalled_disk_is_mailed(self):
         self.prepare(1)
         control = self.cluster.directory / "control"

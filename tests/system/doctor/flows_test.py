@@ -139,6 +139,24 @@ class FlowsTest(unittest.TestCase):
         self.cluster.run_tool("flow", "resume", "files")
         wait_until(lambda: not self.findings(), 30, "nothing to find again")
 
+    def test_a_removed_adapter_is_reported_until_it_is_forgotten_and_can_return(self):
+        files = self.directory / "files"
+        (files / "in").mkdir(parents=True)
+        self.define("files", FILES, directory=files)
+        self.start(1)
+        wait_until(lambda: self.paths(1, "files").get("source", {}).get("sent"), 20, "a heartbeat")
+        self.assertIn("is still defined", self.cluster.run_tool("flow", "forget", "files", check=False).stderr)
+        (self.adapters / "files.toml").unlink()
+        self.wait_finding("definition-removed", "files")
+        wait_until(lambda: b'mainstay_finding{code="definition-removed"' in self.client.request("GET", "/metrics").body, 30, "the metric")
+        self.cluster.run_tool("flow", "forget", "files")
+        self.assertNotIn("adapter files", [subject for _, subject in self.findings()])
+        self.assertEqual([], self.client.request("GET", "/v1/adapters").json()["adapters"])
+        self.assertEqual(404, self.client.request("GET", "/v1/adapters/files").status)
+        (files / "in" / "late.json").write_text('{"id": "late"}', encoding="utf-8")
+        self.define("files", FILES, directory=files)
+        wait_until(lambda: self.client.request("GET", "/v1/collections/things/records/late").status == 200, 40, "the waiting file")
+
     def test_nodes_that_define_an_adapter_differently(self):
         (self.directory / "files").mkdir()
         self.define("files", FILES, directory=self.directory / "files")

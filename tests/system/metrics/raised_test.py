@@ -32,7 +32,7 @@ FORGE = "tests/system/faults/forge_state"
 EXIT_START_OVER = 75
 CLIENTS = 30  # enough of them to be worth an alert
 # From the start, a drill has the wrong key. The lone node has no backup, and its certificate expires soon.
-STANDING = {"MainstayDrillFailed", "MainstayDrillOld", "MainstayBackupMissing", "MainstayApiCertificateExpires"}
+STANDING = {"MainstayDrillFailed", "MainstayDrillOld", "MainstayBackupMissing", "MainstayApiCertificateExpires", "MainstayFinding"}
 # These alerts need hours of history, or depend on the machine's disk, so they are not loaded here. scenarios_test.py tests them.
 NOT_LOADED = {"MainstayDiskFullSoon", "MainstayDiskFillingUp", "MainstayDiskAlmostFull", "MainstayErrorBudgetBurnsFast",
               "MainstayErrorBudgetBurnsSlowly", "MainstayWriteLatencyUnusual", "MainstayReadLatencyUnusual", "MainstayFlushTimeUnusual"}

@@ -126,6 +126,7 @@ class RulesTest(unittest.TestCase):
 
     def test_running_nodes_show_all_that_is_asked_for(self) -> None:
         cluster = self.stage.cluster
+        cluster.run_tool("actor", "new", "counter", "--directory", self.stage.services / "actors")
         self.stage.start()
         self.stage.backups.wait_restorable(time.time())
         pair = Regions(self.place / "regions", OPTIONS.build, options={"node.zone": "east"}, arbiter=True)

@@ -51,6 +51,10 @@ def slower(name, seconds, per_minute=600):
     return Simulated(1).set(latency(name, lambda minute: seconds if minute >= 100 else 0.001, per_minute))
 
 
+def finding(code, severity="warning"):
+    return {f'finding{{code="{code}",severity="{severity}",subject="any"}}': 1}
+
+
 def disk(free_gib):
     return Simulated(1).set({"disk_free_bytes": lambda minute: free_gib(minute) * GIB})
 
@@ -108,6 +112,9 @@ def short_scenarios():
         "adapter-crashes": (later({'adapter_quarantined{adapter="wms"}': 1}), "AdapterQuarantined"),
         "dead-letter": (later({'service_dead_letters{service="backup"}': 1}), "ServiceDeadLetters"),
         "write-rejected": (later({'service_rejected_writes_total{service="backup"}': 1}, 1), "ServiceWritesRejected"),
+        "finding": (later(finding("token-expiring"), 2), "Finding"),
+        "note": (later(finding("adapter-paused", "note")), ""),
+        "short-drain": (later(finding("forgotten-drain")), ""),
         "service-stuck": (later({'service_stuck{service="backup"}': 1}, 1), "ServiceStuck"),
         "service-lags": (later({'service_lag_seconds{service="backup"}': 900}, 1), "ServiceLags"),
     }
@@ -156,6 +163,7 @@ def long_scenarios():
         "full-in-20-hours": (disk(lambda minute: 60 - minute / 20), "DiskFillingUp"),
         "full-in-a-week": (disk(lambda minute: 60 - minute * 60 / WEEK), ""),
         "snapshot-takes-half-the-space": (disk(lambda minute: 60 if minute < 70 else 30), ""),
+        "long-drain": (later(finding("forgotten-drain")), "Finding"),
         "few-errors": (failing(3, range(10 * DAY)), "ErrorBudgetBurnsSlowly"),
         "one-bad-minute": (failing(300, range(70, 71)), ""),
         "writes-slower": (slower("write", 0.1), "WriteLatencyUnusual"),

@@ -7,21 +7,25 @@
 
 #include <gmock/gmock.h>
 
+#include "runtime/alerts/causes.hpp"
 #include "tests/unit/doctor/three_nodes.hpp"
 
 namespace mainstay::alerts {
 namespace {
 
+using namespace std::chrono_literals;
+using Cause = doctor::StoppedWork::Cause;
 using Texts = std::vector<std::string>;
 constexpr std::uint64_t gibibyte = 1ULL << 30;
 
 class Notifiers : public ::testing::Test, public sys::Clock {
  public:
   MonotonicTime monotonic() const override { return MonotonicTime{} + passed; }
-  WallTime wall() const override { return WallTime{} + passed; }
+  WallTime wall() const override { return WallTime{} + passed + skipped; }
 
  protected:
   void SetUp() override {
+    shop.name = "shop";
     definition.hash = "same";
     definition.channels.resize(2);
     definition.channels[0].name = "hook";
@@ -35,6 +39,13 @@ class Notifiers : public ::testing::Test, public sys::Clock {
     NotifierParts parts;
     parts.node = NodeId{id};
     parts.clock = this;
+    parts.saved = disks[id];
+    parts.save = [this, id](const std::string& text) {
+      if (has_disks) disks[id] = text;
+      return has_disks;
+    };
+    if (id == 1) parts.registry = &registry;
+    if (id == 3) parts.faults = [this] { return faults_on_3; };
     parts.load = [this, id]() -> Result<DefinitionPtr> {
       if (own_files.contains(id)) return own_files.at(id);
       return std::make_shared<const Definition>(definition);
@@ -43,6 +54,8 @@ class Notifiers : public ::testing::Test, public sys::Clock {
     parts.diagnose = [this, id] {
       doctor::Evidence evidence = doctor::evidence_of(survey(id), wall());
       if (id != lagging) evidence.tokens = tokens;
+      evidence.adapters = {shop};
+      evidence.stopped = stopped;
       return doctor::diagnose(survey(id), evidence);
     };
     parts.is_current = [this, id] { return nodes.size() > 1 && id != lagging; };
@@ -105,13 +118,30 @@ class Notifiers : public ::testing::Test, public sys::Clock {
     return received;
   }
 
+  Texts run_after(Millis gap) {
+    skipped += gap;
+    return run(100);
+  }
+
+  void restart_all() {
+    has_disks = true;
+    for (const auto& [id, notifier] : nodes) notifier->stop();
+    for (std::uint64_t id = 1; id <= 3; ++id) start(id);
+  }
+
   void announce_token() {
     tokens.push_back({"id", "scanner", wall() + std::chrono::days{3}});
     ASSERT_EQ(run(90), Texts{"+token-expiring"});
   }
 
-  Millis passed{1'700'000'000'000};
+  Millis passed{1'700'000'000'000}, skipped{};
   Definition definition;
+  metrics::Registry registry;
+  bool has_disks = false;
+  std::map<std::uint64_t, std::string> disks;
+  doctor::AdapterSeen shop;
+  std::vector<doctor::StoppedWork> stopped;
+  doctor::LocalFaults faults_on_3;
   std::map<std::uint64_t, Result<DefinitionPtr>> own_files;
   std::map<std::uint64_t, std::unique_ptr<Notifier>> nodes;
   cluster::NodeReports reports;
@@ -195,7 +225,7 @@ TEST_F(Notifiers, ALoneNodeReportsTheQuorumWithinAMinuteAndReminds) {
   tokens.push_back({"id", "in outdated records", wall() + std::chrono::days{3}});
   definition.repeat = std::chrono::minutes{5};
   start(3);
-  EXPECT_EQ(run(50), Texts{"+no-quorum+unreachable-node+unreachable-node"});
+  EXPECT_EQ(run(50), Texts{"+no-quorum"});
   EXPECT_EQ(run(400), Texts{"!no-quorum"});
 }
 
@@ -207,7 +237,7 @@ TEST_F(Notifiers, MissingEvidenceAndWorseFindingsResolveNothing) {
   nodes.erase(3);
   EXPECT_EQ(run(200), Texts{"+unreachable-node+one-failure-from-no-quorum"});
   nodes.erase(2);
-  EXPECT_EQ(run(200), Texts{"+no-quorum+unreachable-node"});
+  EXPECT_EQ(run(200), Texts{"+no-quorum"});
 }
 
 TEST_F(Notifiers, StalledReadsAreReportedAndStopNoAlert) {
@@ -287,6 +317,161 @@ TEST_F(Notifiers, SteadyGrowthIsForecastButASingleDropIsNot) {
   EXPECT_EQ(run(1'300), Texts{"+disk-full-soon"});
   growth_per_second = 0;
   EXPECT_EQ(run(400), Texts{"-disk-full-soon"});
+}
+
+TEST_F(Notifiers, WarningsAreRepeatedDailyInOneMessage) {
+  announce_token();
+  shop.parked = 1;
+  EXPECT_EQ(run_after(2h), Texts{"+dead-letters"});
+  for (int day = 0; day < 2; ++day) {
+    EXPECT_EQ(run_after(21h), Texts{});
+    EXPECT_EQ(run_after(3h), Texts{"!dead-letters!token-expiring"});
+  }
+}
+
+TEST_F(Notifiers, EachNewDeadLetterIsSentEvenAfterOthersWereSettled) {
+  for (const auto& [count, is_sent] :
+       {std::pair{1U, true}, {6U, true}, {2U, false}, {3U, true}, {3U, false}}) {
+    shop.parked = count;
+    EXPECT_EQ(run_after(3h), is_sent ? Texts{"+dead-letters"} : Texts{}) << count;
+  }
+  start(1);
+  EXPECT_EQ(run(200), Texts{});
+}
+
+TEST_F(Notifiers, SteadyGrowthDoesNotFlood) {
+  std::size_t messages = 0;
+  for (shop.parked = 1; shop.parked <= 30; ++shop.parked) messages += run(60).size();
+  EXPECT_EQ(messages, 4U);
+  EXPECT_EQ(run_after(1h), Texts{"+dead-letters"});
+}
+
+TEST_F(Notifiers, AnOutageGivesOneNoticeWhichAPauseDoesNotResolve) {
+  for (const char* path : {"source", "lane-0"})
+    shop.paths.push_back({path, 0, 0, true, false, "gone"});
+  EXPECT_EQ(run(100), Texts{"+heartbeat-overdue"});
+  shop.paths = {{"lane-1", 0, 0, false, true, "gone"}};
+  shop.oldest_pending = 1;
+  EXPECT_EQ(run(200), Texts{});
+  shop.paused = true;
+  stopped = {{"adapter", "shop", Cause::paused}};
+  EXPECT_EQ(run(200), Texts{});
+  shop = {};
+  stopped.clear();
+  EXPECT_EQ(run(200), Texts{"-heartbeat-overdue"});
+}
+
+TEST_F(Notifiers, AnEffectThatOutlastsItsCauseIsSent) {
+  shop.paths = {{"lane-0", 0, 0, false, true, "gone"}};
+  shop.oldest_pending = 1;
+  EXPECT_EQ(run(100), Texts{"+counterpart-left-alone"});
+  shop.paths.clear();
+  EXPECT_EQ(run(200), (Texts{"-counterpart-left-alone", "+lane-stuck"}));
+}
+
+TEST_F(Notifiers, StoppedWorkIsSentAfterAnHourDespiteRestarts) {
+  for (const Cause cause : {Cause::paused, Cause::restored, Cause::removed, Cause::failed}) {
+    stopped = {{"service", "order", cause}};
+    EXPECT_EQ(run_after(50min), Texts{});
+    restart_all();
+    EXPECT_EQ(run(200), Texts{});
+    EXPECT_EQ(run_after(10min), Texts{"+work-stopped"});
+    stopped.clear();
+    EXPECT_EQ(run(100), Texts{"-work-stopped"});
+  }
+}
+
+TEST_F(Notifiers, WorkThatWasRemovedBeforeTheUpgradeIsNotSent) {
+  stopped = {{"adapter", "old", Cause::removed}};
+  for (std::uint64_t id = 1; id <= 3; ++id) start(id);
+  EXPECT_EQ(run(200), Texts{});
+  restart_all();
+  EXPECT_EQ(run(200), Texts{});
+  EXPECT_EQ(run_after(48h), Texts{});
+}
+
+TEST_F(Notifiers, OpenAlertsSurviveARestartOfAllNodes) {
+  announce_token();
+  restart_all();
+  EXPECT_EQ(run(200), Texts{});
+  tokens.clear();
+  restart_all();
+  EXPECT_EQ(run(200), Texts{"-token-expiring"});
+}
+
+TEST_F(Notifiers, AReturningNodeDoesNotReviveAnEndedAlert) {
+  has_disks = true;
+  announce_token();
+  const std::string old = disks[1];
+  ASSERT_THAT(old, ::testing::HasSubstr("token-expiring"));
+  tokens.clear();
+  run(100);
+  run_after(2h);
+  disks[1] = old;
+  start(1);
+  EXPECT_EQ(run(300), Texts{});
+}
+
+TEST_F(Notifiers, TheThirdCrashIsAWarningForADay) {
+  restart_all();
+  for (int crash = 1; crash <= 3; ++crash) {
+    start(3);
+    EXPECT_EQ(run(200), crash == 3 ? Texts{"+node-crashing"} : Texts{});
+  }
+  EXPECT_EQ(run_after(23h + 55min), Texts{"-node-crashing"});
+}
+
+TEST_F(Notifiers, EachRepairAndABrokenSignInAreSent) {
+  faults_on_3 = {"wrong checksum", 1, "invalid_client"};
+  EXPECT_EQ(run(100), Texts{"+node-repaired+sign-in-failing"});
+  ++faults_on_3.repair_time_ms;
+  EXPECT_EQ(run(100), Texts{"+node-repaired"});
+}
+
+TEST_F(Notifiers, OnlyRevokingResolvesAnExpiredToken) {
+  definition.repeat = std::chrono::days{365};
+  announce_token();
+  EXPECT_EQ(run_after(96h), Texts{"+token-expired"});
+  EXPECT_EQ(run_after(240h), Texts{});
+  tokens.clear();
+  EXPECT_EQ(run(100), Texts{"-token-expired-token-expiring"});
+}
+
+TEST_F(Notifiers, TheMetricNeedsNoDefinitionAndNamesNoToken) {
+  own_files.emplace(1, DefinitionPtr{});
+  tokens.push_back({"id", "scanner", wall() + 1h});
+  run(20);
+  EXPECT_THAT(
+      registry.text(),
+      ::testing::HasSubstr(
+          R"(mainstay_finding{code="token-expiring",severity="warning",subject="token id"} 1)"));
+  tokens.clear();
+  run(20);
+  EXPECT_EQ(registry.text().find("token"), std::string::npos);
+}
+
+TEST(Causes, ShardsAndNodesShareANoticeOnlyForTheSameThing) {
+  const auto finding = [](const char* code, const char* subject,
+                          const doctor::Params& params = {}) {
+    return doctor::Problem{
+        code, doctor::Severity::warning, subject, to_json(params), "", "", "", "", ""};
+  };
+  const auto stuck = finding("service-stuck", "service order");
+  EXPECT_TRUE(explains(stuck, finding("service-stuck", "service order.2")));
+  EXPECT_FALSE(explains(stuck, finding("service-stuck", "service orders")));
+  EXPECT_TRUE(
+      explains(stuck, finding("actor-restarting", "node 2", {{"actor", "order.1/worker"}})));
+  EXPECT_FALSE(explains(stuck, finding("actor-restarting", "node 2", {{"actor", "applier"}})));
+  for (const std::string kind : {"api", "ca", "peer"})
+    EXPECT_EQ(explains(finding("certificate-expiring", "node 1", {{"certificate", kind}}),
+                       finding("certificate-expiring", "node 2", {{"certificate", kind}})),
+              kind != "peer");
+}
+
+TEST(MailGreeting, AlwaysHasADomain) {
+  EXPECT_EQ(greeting_name("node1.plant.example\n", "a@example.org"), "node1.plant.example");
+  EXPECT_EQ(greeting_name("node_1\n", "a@example.org"), "node1.example.org");
+  EXPECT_EQ(greeting_name("", "a@example.org"), "mainstay.example.org");
 }
 
 TEST(DiskForecast, SlowGrowthNeedsALongTrendAndIsAWarning) {

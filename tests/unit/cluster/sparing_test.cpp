@@ -60,5 +60,14 @@ TEST(SparingTest, WithoutAReportTheAnswerIsNo) {
   EXPECT_FALSE(can_spare(view, NodeId{2}).ok());
 }
 
+TEST(SparingWithCertificates, AnExpiredOneForbidsAStop) {
+  ClusterView view;
+  view.takes_part = true;
+  view.peer_certificate_expires = 100;
+  const Sparing yes{SpareReason::quorum_remains, ""};
+  EXPECT_TRUE(unless_certificate_expired(yes, view, WallTime{Millis{99'000}}).ok());
+  EXPECT_FALSE(unless_certificate_expired(yes, view, WallTime{Millis{100'000}}).ok());
+}
+
 }  // namespace
 }  // namespace mainstay::cluster

@@ -27,10 +27,19 @@ class RestartAdviceTest : public SurveyFixture {
   }
 };
 
-TEST_F(RestartAdviceTest, SystemdRestartsAnInstalledNode) {
+TEST_F(RestartAdviceTest, SystemdStartsAnInstalledNode) {
   const std::string advice = advice_without_node_3(false);
-  EXPECT_THAT(advice, testing::HasSubstr("unreachable-node: ssh 10.0.0.3 systemctl restart"));
+  EXPECT_THAT(advice, testing::HasSubstr("unreachable-node: ssh 10.0.0.3 systemctl start"));
   EXPECT_THAT(advice, testing::Not(testing::HasSubstr("demo")));
+}
+
+TEST_F(RestartAdviceTest, AnIsolatedNodeSuspectsItself) {
+  Evidence seen = evidence();
+  seen.nodes[0].view.reset();
+  seen.nodes[1].view.reset();
+  const std::string advice = advice_for(seen);
+  EXPECT_THAT(advice, testing::HasSubstr("no-quorum: node 3 may be the one that is cut off"));
+  EXPECT_THAT(advice, testing::Not(testing::HasSubstr("restart")));
 }
 
 TEST_F(RestartAdviceTest, TheDemoRestartsItsOwnNode) {
@@ -43,7 +52,7 @@ TEST_F(RestartAdviceTest, TheDemoRestartsItsOwnNode) {
 TEST_F(RestartAdviceTest, ASilentLoopbackAddressMayBelongToEither) {
   Evidence seen;
   seen.nodes.emplace_back().address = "127.0.0.1:7400";
-  EXPECT_THAT(advice_for(seen), testing::ContainsRegex("systemctl restart.*mainstay demo restart"));
+  EXPECT_THAT(advice_for(seen), testing::ContainsRegex("systemctl start.*mainstay demo restart"));
   seen.nodes[0].address = "10.0.0.1:7400";
   EXPECT_THAT(advice_for(seen), testing::Not(testing::HasSubstr("demo")));
 }

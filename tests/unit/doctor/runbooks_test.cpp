@@ -27,5 +27,14 @@ TEST(Runbooks, EachConditionLeadsToASectionOfTheManual) {
     EXPECT_TRUE(has_section(runbook_of(condition->name))) << runbook_of(condition->name);
 }
 
+TEST(Runbooks, EachKindOfCertificateHasItsOwn) {
+  for (const char* kind : {"api", "ca"}) {
+    const std::string link =
+        runbook_of("certificate-expiring", to_json(Params{{"certificate", kind}}));
+    EXPECT_TRUE(has_section(link) && link.ends_with(std::string{kind} + "certificateexpires"))
+        << link;
+  }
+}
+
 }  // namespace
 }  // namespace mainstay::doctor

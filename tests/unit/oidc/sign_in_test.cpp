@@ -211,6 +211,8 @@ TEST_F(SignIn, EachClaimOfTheIdTokenIsValidated) {
               {R"({"nbf":1061})", "not valid yet"},
               {R"({"iss":null})", "issuer"},
               {R"({"aud":["urn:plant","other"]})", "audience"},
+              {R"({"aud":["other","urn:plant"],"azp":"urn:plant"})", "accepted"},
+              {R"({"aud":["other"],"azp":"urn:plant"})", "audience"},
               {R"({"aud":null})", "audience"},
               {R"({"azp":"other"})", "audience"},
               {R"({"nonce":null})", "nonce"},
@@ -251,6 +253,24 @@ TEST_F(SignIn, AFaultyProviderIsUnavailableButAUsedCodeIsUnauthorized) {
   publish("{}");
   configure("", "");
   EXPECT_THAT(reason(start(), Errc::unavailable), HasSubstr("cannot reach"));
+}
+
+TEST_F(SignIn, OnlyRepeatedFaultsOfTheSetUpAreAProblem) {
+  ASSERT_TRUE(start());
+  for (const std::string error :
+       {"invalid_grant", "invalid_grant", "invalid_client", "invalid_client"}) {
+    EXPECT_EQ(client_.problem(), "");
+    serve("/token", 400, R"({"error":")" + error + "\"}");
+    ASSERT_FALSE(finish());
+  }
+  ASSERT_TRUE(start());
+  EXPECT_THAT(client_.problem(), HasSubstr("invalid_client"));
+  ASSERT_FALSE(sign_in(R"({"exp":1})"));
+  EXPECT_THAT(client_.problem(), HasSubstr("clocks"));
+  ASSERT_TRUE(sign_in());
+  EXPECT_EQ(client_.problem(), "");
+  save(settings_file, "hidden");
+  EXPECT_THAT(client_.problem(), ::testing::StartsWith("sign-in.conf is not valid"));
 }
 
 TEST_F(SignIn, UserinfoOnlyFillsGapsForTheSameSubject) {

@@ -441,6 +441,10 @@ TEST(Findings, NoConditionIsWithoutACase) {
   // These have their cases in tests/unit/alerts/notifier_test.cpp.
   for (const Condition& condition : mainstay::doctor::alert_conditions())
     shown.emplace(condition.name);
+  // These have theirs in tests/unit/doctor/conditions_work_test.cpp.
+  for (const Condition& condition : mainstay::doctor::work_conditions())
+    shown.emplace(condition.name);
+  shown.emplace("verification-waits");
   std::set<std::string> names;
   for (const Condition* condition : conditions()) {
     EXPECT_TRUE(names.insert(std::string{condition->name}).second) << "twice: " << condition->name;
@@ -448,6 +452,21 @@ TEST(Findings, NoConditionIsWithoutACase) {
   }
   EXPECT_EQ(shown, names);
   EXPECT_GE(names.size(), 20U);
+}
+
+TEST(Findings, NoAdviceStopsANodeWithoutACheck) {
+  for (const Case& each : cases()) {
+    Evidence evidence = healthy();
+    each.change(evidence);
+    for (const Finding& finding : examine(evidence)) {
+      // A diverged node has already left the quorum.
+      if (finding.condition->name == "replica-differs" ||
+          !testing::Value(finding.mend,
+                          testing::ContainsRegex("systemctl (restart|stop)|kill |stop this node")))
+        continue;
+      EXPECT_THAT(finding.mend, testing::ContainsRegex("can-stop|shows a quorum")) << each.title;
+    }
+  }
 }
 
 TEST(Findings, TheWorstComesFirst) {

@@ -1,0 +1,140 @@
+#include "runtime/alerts/causes.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <span>
+#include <string_view>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/placement/shards.hpp"
+
+namespace mainstay::alerts {
+
+namespace {
+
+using doctor::Problem;
+
+// Two lists of codes. The findings must have the same subject, unless the first is about the
+// cluster.
+struct Relation {
+  std::string_view first, second;
+};
+
+constexpr Relation causes_and_effects[] = {
+    {"no-quorum majority-lost", "unreachable-node not-ready writes-unknown zone-down"},
+    {"no-leader", "not-ready writes-unknown"},
+    {"disk-low stuck-peer learner-stuck not-a-member apply-lag lost-writes log-conflict",
+     "not-ready"},
+    {"disk-full-soon", "disk-filling"},
+    {"lasting-overload", "queue-saturated"},
+    {"adapter-without-node heartbeat-overdue counterpart-left-alone",
+     "heartbeat-overdue counterpart-left-alone lane-stuck reconciliation-old"},
+    {"work-stopped", "lane-stuck reconciliation-old service-lagging"},
+    {"program-cannot-start", "service-stuck service-lagging"},
+    {"region-taken-over", "region-link-down region-lag region-unacknowledged"},
+    {"backup-stands-still backup-diverged", "backup-overdue"},
+    {"region-link-down region-link-stopped", "region-lag region-unacknowledged"},
+};
+
+constexpr std::string_view needs_running_work =
+    "adapter-without-node lane-stuck heartbeat-overdue counterpart-left-alone files-unread "
+    "files-uncollected reconciliation-old service-stuck service-lagging verification-waits "
+    "work-stopped";
+
+constexpr Relation successors_and_predecessors[] = {
+    {"adapter-quarantined service-quarantined", needs_running_work},
+    {"service-stuck", "service-lagging work-stopped"},
+    {"backup-gone", "backup-missing backup-stands-still backup-overdue backup-diverged"},
+    {"region-link-paused", "region-link-down region-link-stopped region-unacknowledged"},
+};
+
+bool lists(std::string_view codes, const std::string& code) {
+  return codes.find(code) != std::string_view::npos &&
+         (" " + std::string{codes} + " ").find(" " + code + " ") != std::string::npos;
+}
+
+// The shards of a kind of actor count as one.
+std::string whole_subject(const Problem& problem) {
+  return problem.subject.starts_with("service ") ? placement::definition_name(problem.subject)
+                                                 : problem.subject;
+}
+
+bool are_related(std::span<const Relation> relations, const Problem& first, const Problem& second) {
+  return (first.subject == "cluster" || whole_subject(first) == whole_subject(second)) &&
+         std::ranges::any_of(relations, [&](const Relation& one) {
+           return lists(one.first, first.code) && lists(one.second, second.code);
+         });
+}
+
+// Every node reports a file that they all have, and every shard reports its kind's problem.
+bool is_same_finding(const Problem& one, const Problem& other) {
+  if (one.code != other.code) return false;
+  if (one.subject.starts_with("service "))
+    return extent_of(other) == 0 && whole_subject(one) == whole_subject(other);
+  if (lists("actor-restarting alerts-invalid", one.code))
+    return !one.evidence.empty() && one.evidence == other.evidence;
+  const std::string kind = text_of(one.params, "certificate");
+  return (kind == "ca" || kind == "api") && kind == text_of(other.params, "certificate") &&
+         text_of(one.params, "expires") == text_of(other.params, "expires");
+}
+
+// A node names a service's parts as NAME/PART.
+bool is_failing_part(const Problem& service, const Problem& part) {
+  if (part.code != "actor-restarting" ||
+      !lists("program-cannot-start service-stuck service-quarantined", service.code))
+    return false;
+  const std::string actor = text_of(part.params, "actor");
+  return whole_subject(service) ==
+         "service " + placement::definition_name(actor.substr(0, actor.find('/')));
+}
+
+bool takes_place_of(const Problem& next, const Problem& problem) {
+  // The cluster still tolerates no failure if another node is down now.
+  if (problem.code == "one-failure-from-no-quorum" && next.code == problem.code) return true;
+  if (next.code == "drill-gone" && problem.subject == "drill " + text_of(next.params, "service"))
+    return true;
+  // A worse finding of the same family, as disk-low is for disk-filling.
+  if (next.severity == doctor::Severity::critical && next.subject == problem.subject &&
+      next.code.starts_with(problem.code.substr(0, problem.code.find('-'))))
+    return true;
+  return explains(next, problem) || are_related(successors_and_predecessors, next, problem);
+}
+
+}  // namespace
+
+bool explains(const Problem& cause, const Problem& effect) {
+  return are_related(causes_and_effects, cause, effect) || is_same_finding(cause, effect) ||
+         is_failing_part(cause, effect);
+}
+
+bool conceals(const doctor::Diagnosis& diagnosis, const Problem& problem) {
+  if (lists(needs_running_work, problem.code) &&
+      std::ranges::count(diagnosis.stopped, whole_subject(problem),
+                         &doctor::StoppedWork::subject) != 0)
+    return true;
+  return std::ranges::count(diagnosis.expired_tokens, problem.subject) != 0 ||
+         std::ranges::any_of(diagnosis.problems, [&problem](const Problem& next) {
+           return takes_place_of(next, problem);
+         });
+}
+
+std::uint64_t extent_of(const Problem& problem) {
+  // These count the events of a single check.
+  if (lists("writes-unknown strangers-at-the-door wrong-cluster", problem.code)) return 0;
+  if (problem.code == "node-repaired") return number_at(problem.params, "time_ms");
+  // A backlog grows with each ordinary document, so it has to double.
+  if (problem.code == "lane-stuck")
+    return static_cast<std::uint64_t>(std::bit_width(number_at(problem.params, "pending")));
+  return number_at(problem.params, "count") + items_at(problem.params, "down").size();
+}
+
+bool needs_current_records(const std::string& code) {
+  for (const auto part :
+       {doctor::flow_conditions(), doctor::service_conditions(), doctor::work_conditions(),
+        doctor::backup_conditions(), doctor::region_conditions(), doctor::token_conditions(),
+        doctor::setup_conditions()})
+    if (std::ranges::count(part, code, &doctor::Condition::name) != 0) return true;
+  return code == "not-a-member";
+}
+
+}  // namespace mainstay::alerts

@@ -1,0 +1,33 @@
+#include "runtime/alerts/finding_gauges.hpp"
+
+#include <utility>
+
+#include "runtime/alerts/causes.hpp"
+#include "runtime/metrics/families.hpp"
+
+namespace mainstay::alerts {
+
+namespace {
+
+// Metrics may be open to anyone, who must not learn the names of tokens and collections.
+std::string public_subject(const doctor::Problem& problem) {
+  if (problem.subject.starts_with("token ")) return "token " + text_of(problem.params, "id");
+  return problem.subject.starts_with("collection ") ? "collection" : problem.subject;
+}
+
+}  // namespace
+
+void FindingGauges::show(const Reading& reading, metrics::Registry& registry) {
+  auto ended = std::exchange(shown_, {});
+  for (const doctor::Problem& problem : reading.diagnosis.problems)
+    if (reading.is_current || !needs_current_records(problem.code))
+      shown_.insert(
+          {problem.code, std::string{to_string(problem.severity)}, public_subject(problem)});
+  for (const auto& labels : shown_)
+    if (ended.erase(labels) == 0)
+      metrics::finding(registry, labels[0], labels[1], labels[2]).set(1);
+  for (const auto& [code, severity, subject] : ended)
+    metrics::finding.remove(registry, code, severity, subject);
+}
+
+}  // namespace mainstay::alerts

@@ -1,0 +1,84 @@
+#include "runtime/alerts/memory.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/doctor/findings.hpp"
+#include "runtime/sys/clock.hpp"
+
+namespace mainstay::alerts {
+
+namespace {
+
+constexpr std::size_t crashes_kept_max = 1'000;
+
+bool is_recent(std::uint64_t time_ms, WallTime now) {
+  const std::uint64_t now_ms = sys::millis_of(now);
+  return std::cmp_less(std::max(time_ms, now_ms) - std::min(time_ms, now_ms),
+                       Millis{past_faults_kept}.count());
+}
+
+}  // namespace
+
+Memory::Memory(std::string_view text, WallTime now) {
+  const json::Value saved = json::parse(text).value_or(json::Value{});
+  if (flag_at(saved, "running")) crashes_ms_.push_back(sys::millis_of(now));
+  for (const json::Value& crash : items_at(saved, "crashes"))
+    if (const auto time = number_at(crash, "time_ms");
+        is_recent(time, now) && crashes_ms_.size() < crashes_kept_max)
+      crashes_ms_.push_back(time);
+  if (const json::Value* stopped = find(saved, "stopped", json::Type::object)) {
+    Stops& stops = stops_.emplace();
+    for (const json::Member& one : stopped->members())
+      stops[one.first] = number_at(*stopped, one.first);
+  }
+  if (const json::Value* sent = saved.find("sent")) sent_ = *sent;
+}
+
+// A stop dates from the last check that saw the work running. Earlier releases could not forget
+// a removed definition, so those that the first check finds raise no alert.
+void Memory::observe(const std::vector<doctor::StoppedWork>& stopped, WallTime now) {
+  Stops next;
+  for (const doctor::StoppedWork& work : stopped) {
+    const std::string subject = work.subject();
+    std::uint64_t since = 0;
+    if (stops_)
+      since = stops_->try_emplace(subject, sys::millis_of(checked_.value_or(now))).first->second;
+    if (since == 0 && work.cause != doctor::StoppedWork::Cause::removed)
+      since = sys::millis_of(now);
+    next[subject] = std::min(since, sys::millis_of(now));  // The clock may have been set back.
+  }
+  stops_ = std::move(next);
+  checked_ = now;
+}
+
+void Memory::add_to(doctor::AlertStatus& status, WallTime now) const {
+  for (const std::uint64_t time : crashes_ms_)
+    if (is_recent(time, now)) ++status.crashes;
+  if (!stops_) return;
+  for (const auto& [subject, since] : *stops_)
+    if (since != 0) status.stopped_since_ms[subject] = since;
+}
+
+json::Value Memory::take_sent() {
+  return std::exchange(sent_, json::Value{});
+}
+
+std::string Memory::text(const json::Value& sent, bool is_running) const {
+  json::Array crashes;
+  for (const std::uint64_t time : crashes_ms_)
+    crashes.push_back(to_json(doctor::Params{{"time_ms", time}}));
+  doctor::Params members{{"running", is_running},
+                         {"crashes", json::Value::array(std::move(crashes))},
+                         {"sent", sent_.is(json::Type::null) ? sent : sent_}};
+  if (stops_) {
+    doctor::Params stopped;
+    for (const auto& [subject, since] : *stops_) stopped.emplace_back(subject.c_str(), since);
+    members.emplace_back("stopped", to_json(stopped));
+  }
+  return well_formed(json::to_text(to_json(members)));
+}
+
+}  // namespace mainstay::alerts

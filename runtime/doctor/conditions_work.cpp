@@ -1,0 +1,108 @@
+// Conditions of adapters, services and actors that do no work, although nothing may have failed.
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "runtime/doctor/alert_status.hpp"
+#include "runtime/doctor/findings.hpp"
+#include "runtime/doctor/wording.hpp"
+
+namespace mainstay::doctor {
+
+namespace {
+
+using StopCause = StoppedWork::Cause;
+
+constexpr std::chrono::hours stopped_time_max{1};
+
+struct StopWords {
+  std::string cause, reason, advice;
+};
+
+StopWords words_of_stop(const StoppedWork& work) {
+  const bool is_adapter = work.type == "adapter";
+  const auto command = [&](const char* verb) {
+    return fmt::format("mainstay {} {} {}", is_adapter ? "flow" : "service", verb, work.name);
+  };
+  switch (work.cause) {
+    case StopCause::paused:
+      return {"paused", "it is paused",
+              "when the reason for the pause has ended, run: " + command("resume")};
+    case StopCause::restored:
+      return {"restored", "it was paused when the cluster was restored",
+              "make sure that the old cluster is shut down, then run: mainstay restore resume"};
+    case StopCause::removed:
+      return {
+          "removed", "it ran before, but no node has its definition",
+          "deploy its definition again. If you removed it on purpose, run: " + command("forget")};
+    case StopCause::failed:
+      break;
+  }
+  return {"failed", "it is not running (" + work.detail + ")",
+          "read the log of its node, and run: " +
+              (is_adapter ? command("status") : "mainstay service list")};
+}
+
+// The node that has watched for the longest time knows best.
+void work_stopped(const Evidence& evidence, Found& found) {
+  std::map<std::string, Millis> lasted;
+  for (const NodeSeen& node : evidence.nodes)
+    if (const auto status = decode_alert_status(node.alerts))
+      for (const auto& [subject, since] : status->stopped_since_ms)
+        lasted[subject] = std::max(
+            lasted[subject], std::chrono::floor<Millis>(evidence.now - WallTime{Millis{since}}));
+  for (const StoppedWork& work : evidence.stopped) {
+    const Millis time = lasted[work.subject()];
+    if (time < stopped_time_max) continue;
+    const StopWords words = words_of_stop(work);
+    found.add(
+        work.subject(),
+        fmt::format("it has done no work for {}, because {}", clock_span_text(time), words.reason),
+        words.advice,
+        {{work.type.c_str(), work.name},
+         {"name", work.name},
+         {"cause", words.cause},
+         {"seconds", time.count() / 1'000}});
+  }
+}
+
+void add_stop_note(const StoppedWork& work, Found& found) {
+  const StopWords words = words_of_stop(work);
+  found.add(work.subject(), words.reason, words.advice,
+            {{work.type.c_str(), work.name}, {"name", work.name}});
+}
+
+void definition_removed(const Evidence& evidence, Found& found) {
+  for (const StoppedWork& work : evidence.stopped)
+    if (work.cause == StopCause::removed) add_stop_note(work, found);
+}
+
+void service_paused(const Evidence& evidence, Found& found) {
+  for (const StoppedWork& work : evidence.stopped)
+    if (work.type == "service" &&
+        (work.cause == StopCause::paused || work.cause == StopCause::restored))
+      add_stop_note(work, found);
+}
+
+constexpr std::array work_table{
+    Condition{"work-stopped", Severity::warning,
+              "an adapter, a service or a kind of actor has been paused, undefined or unable to "
+              "run for an hour",
+              "its documents, messages and timers wait, and its unprocessed changes expire after "
+              "the retention window",
+              work_stopped},
+    Condition{"definition-removed", Severity::note,
+              "an adapter, a service or a kind of actor that ran before is no longer defined",
+              "its work waits until you deploy the definition again", definition_removed},
+    Condition{"service-paused", Severity::note, "a service or a kind of actor is paused",
+              "its work waits until you resume it", service_paused},
+};
+
+}  // namespace
+
+std::span<const Condition> work_conditions() {
+  return work_table;
+}
+
+}  // namespace mainstay::doctor

@@ -1,0 +1,65 @@
+#include <gmock/gmock.h>
+
+#include "runtime/doctor/alert_status.hpp"
+#include "runtime/doctor/collect.hpp"
+#include "runtime/doctor/findings.hpp"
+
+namespace mainstay::doctor {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::MatchesRegex;
+
+// The findings about one row of the API, an hour after a node first saw it.
+std::vector<std::string> findings_for_row(const std::string& type, const std::string& fields,
+                                          const std::string& region = "{}") {
+  Evidence evidence;
+  collect_stored_state(
+      [&](const std::string& target) {
+        if (target.starts_with("/v1/" + type + "s?"))
+          return json::parse("{\"" + type + "s\":[{\"" + type + "\":\"x\"," + fields + "}]}");
+        return json::parse(target.starts_with("/v1/region") ? region : "{}");
+      },
+      evidence);
+  AlertStatus status;
+  status.stopped_since_ms[type + " x"] = 1;
+  evidence.nodes.emplace_back().alerts = encode(status);
+  evidence.now = WallTime{Millis{3'600'001}};
+  std::vector<std::string> lines;
+  for (const Finding& finding : find_problems(evidence, catalogue()))
+    if (finding.subject == type + " x")
+      lines.push_back(std::string{finding.condition->name} + ": " + finding.mend);
+  return lines;
+}
+
+TEST(WorkConditions, EachCauseHasItsAdvice) {
+  EXPECT_THAT(findings_for_row("service", R"("state":"paused","paused":true,"candidates":[{}])"),
+              ElementsAre(MatchesRegex("work-stopped.*service resume x"),
+                          MatchesRegex("service-paused.*")));
+  EXPECT_THAT(
+      findings_for_row("adapter", R"("cause":"paused","paused":true,"paused_by":"restore")"),
+      ElementsAre(MatchesRegex("work-stopped.*shut down.*restore resume"),
+                  MatchesRegex("adapter-paused.*")));
+  EXPECT_THAT(findings_for_row("adapter", R"("cause":"not_defined","node":1,"epoch":1)"),
+              ElementsAre(MatchesRegex("work-stopped.*flow forget x"),
+                          MatchesRegex("definition-removed.*")));
+  EXPECT_THAT(findings_for_row("service", R"("state":"not defined","mistakes":[{}])"),
+              ElementsAre(MatchesRegex("work-stopped.*service list")));
+}
+
+TEST(WorkConditions, RunningForgottenAndStandbyWorkIsNotStopped) {
+  EXPECT_THAT(findings_for_row("service", R"("state":"running","candidates":[{}])"), ElementsAre());
+  EXPECT_THAT(findings_for_row("adapter", R"("cause":"not_defined","epoch":2)"), ElementsAre());
+  EXPECT_THAT(
+      findings_for_row("service", R"("state":"standby","candidates":[{}])", R"({"paired":true})"),
+      ElementsAre());
+}
+
+TEST(WorkConditions, AVerificationThatNeedsAPersonWarnsAtOnce) {
+  EXPECT_THAT(findings_for_row("adapter",
+                               R"("doubt":{"since":"1970-01-01T01:00:00Z","needs_operator":true})"),
+              ElementsAre(MatchesRegex("verification-waits.*end-verification x")));
+}
+
+}  // namespace
+}  // namespace mainstay::doctor
