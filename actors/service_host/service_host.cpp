@@ -104,8 +104,10 @@ void ServiceHost::on_host_tick() {
   for (const auto& [supervisor, ending] : ending_)
     if (parts_.clock->monotonic() >= ending.close_at) ending.instances->close();
   const cluster::Standing standing = parts_.cluster->standing();
+  // Programs are checked even without a leader, because a deployment waits for that.
+  ServicesPtr current = parts_.services();
   if (!standing.started) return;
-  const ServicesPtr before = std::exchange(services_, parts_.services());
+  const ServicesPtr before = std::exchange(services_, std::move(current));
   // A new definition may need a standard collection that was deleted while it was empty.
   if (declared_ && services_ != before && misses_collection(parts_)) lacks_declarations_ = true;
   if (services_->empty()) parts_.on_announced();

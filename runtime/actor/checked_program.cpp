@@ -73,11 +73,12 @@ Millis CheckedProgram::look(const std::stop_token& stop) {
   const Millis pause = std::clamp(std::chrono::ceil<Millis>(20 * (sys::monotonic_now() - began)),
                                   look_pause_min, look_pause_max);
   const bool is_first = current()->definition.is(json::Type::null);
-  if (!is_first && (is_redefined || has_changed || is_being_deployed())) {
+  if (is_being_deployed() || (!is_first && (is_redefined || has_changed))) {
     needs_check_ = true;
     retry_after_ = Millis{0};
-    if (has_changed && passed_) {
-      Current next = *current();
+    if ((has_changed || is_first) && passed_) {
+      Current next = is_first ? Current{passed_->definition, {{}, passed_->hash}, {passed_->hash}}
+                              : *current();
       next.launch.command = command_of_copy();
       publish(std::move(next));
     }
@@ -108,7 +109,7 @@ void CheckedProgram::check(const std::stop_token& stop) {
   const auto started = try_out(version.definition, settings_in(version.definition).program, stop);
   if (stop.stop_requested()) return;
   auto kept = started ? stage(version) : Result<void>{};
-  if (!has_stayed_unchanged(before)) return;
+  if (is_being_deployed() || !has_stayed_unchanged(before)) return;
   if (started) {
     if (kept) kept = keep(version);
     if (!kept) log_warn(kind_, "cannot keep a copy of the program: {}", kept.error().message);
@@ -117,7 +118,7 @@ void CheckedProgram::check(const std::stop_token& stop) {
     reject(version, started.error().message, stop);
   }
   checked_at_ = sys::monotonic_now();
-  // Without this file, a deployment only waits longer.
+  // A deployment fails if this file does not appear.
   if (sys::make_directory(options_.kept))
     static_cast<void>(
         sys::write_file_durably(options_.kept / "checked", current()->content.problem));

@@ -43,10 +43,12 @@ bool is_code_file(const std::string& name) {
 }
 
 // Each kind hashes its own definition. Credentials and leftovers of editors may differ by host.
-bool is_installed_data(const fs::directory_entry& entry) {
+bool is_installed_data(const fs::directory_entry& entry, bool is_at_top) {
   const std::string name = lower(entry.path().filename().string());
-  for (const char* part : {".toml", ".new", ".bak", "~", ".env", ".key", ".pem", ".crt", "token",
-                           "secret", "password", "credential"})
+  if (is_at_top && name.ends_with(".toml")) return false;
+  for (const char* end : {".new", ".bak", "~", ".env", ".key", ".pem", ".crt", "token"})
+    if (name.ends_with(end)) return false;
+  for (const char* part : {"token.", "secret", "password", "credential"})
     if (name.find(part) != std::string::npos) return false;
   std::error_code error;
   return entry.file_size(error) <= program_data_bytes_max && sys::is_protected(entry.path());
@@ -58,9 +60,10 @@ bool is_interpreter(const sys::Path& program) {
          program.filename() == "bash" || program.filename() == "env";
 }
 
-void add_program_file(ProgramFiles& files, const std::string& name, const sys::Path& path) {
+void add_program_file(ProgramFiles& files, const std::string& name, const sys::Path& path,
+                      bool is_only_watched = false) {
   if (std::string stamp = sys::file_stamp(path); !stamp.empty())
-    files[name] = {path, std::move(stamp)};
+    files.emplace(name, ProgramFile{path, std::move(stamp), is_only_watched});
 }
 
 // Outside the definition's directory, where `prefix` is "/", only code counts.
@@ -76,7 +79,7 @@ void add_program_tree(ProgramFiles& files, const sys::Path& root, const std::str
       const std::string name = entry.path().filename().string();
       if (name.starts_with('.') || name == "__pycache__") continue;
       if (!entry.is_directory(error)) {
-        if (is_code_file(name) || (takes_data && is_installed_data(entry)))
+        if (is_code_file(name) || (takes_data && is_installed_data(entry, lead.empty())))
           add_program_file(files, lead + name, entry.path());
       } else if (!fs::exists(entry.path() / "pyvenv.cfg", error)) {
         open.emplace_back(entry.path(), lead + name + "/");
@@ -103,7 +106,7 @@ void link_other_files(const sys::Path& directory, const ProgramFiles& installed,
     const sys::Path name = below / entry.path().filename();
     const auto inner = installed.lower_bound(name.string() + "/");
     const bool is_program =
-        installed.contains(name.string()) ||
+        (installed.contains(name.string()) && !installed.at(name.string()).is_only_watched) ||
         (inner != installed.end() && inner->first.starts_with(name.string() + "/"));
     std::error_code ignored;
     if (fs::is_directory(fs::symlink_status(copy / name, ignored)))
@@ -118,11 +121,14 @@ void link_other_files(const sys::Path& directory, const ProgramFiles& installed,
 ProgramFiles list_program(const sys::Path& directory, const std::vector<std::string>& command) {
   ProgramFiles files;
   add_program_tree(files, directory, "");
+  bool has_program = false;
   for (const std::string& word : command) {
     if (&word == command.data() && command.size() > 1 && is_interpreter(word)) continue;
     const sys::Path path = directory / word;
     const std::string name = name_within(directory, word);
-    add_program_file(files, name.empty() ? "/" + path.filename().string() : name, path);
+    add_program_file(files, name.empty() ? "/" + path.filename().string() : name, path,
+                     has_program && !is_code_file(word));
+    has_program = has_program || word == "-m" || !sys::file_stamp(path).empty();
     // Python imports from the directory that really holds the script.
     std::error_code error;
     const sys::Path real = fs::canonical(path, error);
@@ -144,7 +150,8 @@ std::set<std::string> changed_files(const ProgramFiles& before, const ProgramFil
 std::string hash_program(const ProgramFiles& files) {
   Hash128Stream all;
   for (const auto& [name, file] : files)
-    if (const auto hash = hash_program_file(file.path)) all.update(name + '\0' + hex_of(*hash));
+    if (!file.is_only_watched)
+      if (const auto hash = hash_program_file(file.path)) all.update(name + '\0' + hex_of(*hash));
   return hex_of(all.digest());
 }
 
@@ -152,7 +159,9 @@ Result<void> copy_program(const ProgramFiles& files, const sys::Path& copy) {
   TRY(sys::make_directory(copy));
   std::set<sys::Path> directories;
   for (const auto& [name, file] : files) {
-    if (name.starts_with('/') || !sys::File::open(file.path, sys::File::Mode::read)) continue;
+    if (file.is_only_watched || name.starts_with('/') ||
+        !sys::File::open(file.path, sys::File::Mode::read))
+      continue;
     const sys::Path target = copy / name;
     if (directories.insert(target.parent_path()).second)
       TRY(sys::make_directory(target.parent_path()));
@@ -171,7 +180,7 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
   for (std::string& word : command) {
     const std::string name = name_within(directory, word);
     std::error_code ignored;
-    if (!name.empty() && (fs::is_regular_file(copy / name, ignored) ||
+    if (!name.empty() && (fs::is_regular_file(fs::symlink_status(copy / name, ignored)) ||
                           fs::exists(copy / name / "__main__.py", ignored)))
       word = (copy / name).string();
   }

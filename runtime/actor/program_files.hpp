@@ -1,7 +1,7 @@
 // The files that make up an actor's program.
 //
 // Workers may write into their definition's directory, and nothing shows who wrote a file. A file
-// therefore counts only if the command names it, if its name shows that it is code, or if the
+// therefore counts only if the command runs it, if its name shows that it is code, or if the
 // node's user cannot have written it.
 #pragma once
 
@@ -18,6 +18,8 @@ namespace mainstay::actor {
 struct ProgramFile {
   sys::Path path;
   std::string stamp;  // It changes whenever the file does.
+  // A change of such an argument restarts the program, but a worker may have written it.
+  bool is_only_watched = false;
 
   bool operator==(const ProgramFile&) const = default;
 };

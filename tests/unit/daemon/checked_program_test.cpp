@@ -80,9 +80,12 @@ TEST_F(CheckedProgramTest, NothingSwitchesDuringADeployment) {
   write("vendor/rates.py", "VAT = 13\n");
   EXPECT_EQ(settle().launch.serial, first.launch.serial);
   EXPECT_THAT(settle().launch.command, ElementsAre("sh", HasSubstr("/kept/")));
+  restart();
+  EXPECT_EQ(settle().content.hash, first.content.hash);
+  const std::uint64_t serial = settle().launch.serial;
   std::filesystem::remove(root / "actors/.deploying");
   const auto next = settle();
-  EXPECT_NE(next.launch.serial, first.launch.serial);
+  EXPECT_NE(next.launch.serial, serial);
   EXPECT_NE(next.content.hash, first.content.hash);
   write("vendor/rates.py", "VAT = 13\r\n");
   EXPECT_EQ(settle().content, next.content);
@@ -100,6 +103,16 @@ TEST_F(CheckedProgramTest, FilesOfWorkersAreNeitherHashedNorCopied) {
   for (const auto& entry : std::filesystem::recursive_directory_iterator{root / "kept"})
     if (entry.is_regular_file() && !entry.is_symlink()) kept.insert(entry.path().filename());
   EXPECT_THAT(kept, ElementsAre("checked", "main.sh", "passed"));
+}
+
+TEST_F(CheckedProgramTest, AFileAmongTheArgumentsReloadsButStaysInPlace) {
+  define(R"(main.sh","cache.db)");
+  const auto before = settle();
+  write("cache.db", "1");
+  EXPECT_NE(settle().launch.serial, before.launch.serial);
+  EXPECT_EQ(settle().content, before.content);
+  write("main.sh", "exit 1");
+  EXPECT_THAT(settle().launch.command, ElementsAre("sh", HasSubstr("/kept/"), "cache.db"));
 }
 
 TEST_F(CheckedProgramTest, TheCopyFindsDataBesideItselfAndInTheWorkingDirectory) {
