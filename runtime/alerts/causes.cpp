@@ -123,7 +123,7 @@ std::uint64_t extent_of(const Problem& problem) {
   if (lists("writes-unknown strangers-at-the-door wrong-cluster", problem.code)) return 0;
   if (problem.code == "node-repaired") return number_at(problem.params, "time_ms");
   // A backlog grows with each ordinary document, so it has to double.
-  if (problem.code == "lane-stuck")
+  if (problem.params.find("pending") != nullptr)
     return static_cast<std::uint64_t>(std::bit_width(number_at(problem.params, "pending")));
   return number_at(problem.params, "count") + items_at(problem.params, "down").size();
 }

@@ -43,9 +43,11 @@ void Memory::observe(const std::vector<doctor::StoppedWork>& stopped, WallTime n
   Stops next;
   for (const doctor::StoppedWork& work : stopped) {
     const std::string subject = work.subject();
+    // After an outage, all work is starting for a moment, and the last check is old.
+    const WallTime ran =
+        work.cause == doctor::StoppedWork::Cause::failed ? now : checked_.value_or(now);
     std::uint64_t since = 0;
-    if (stops_)
-      since = stops_->try_emplace(subject, sys::millis_of(checked_.value_or(now))).first->second;
+    if (stops_) since = stops_->try_emplace(subject, sys::millis_of(ran)).first->second;
     if (since == 0 && work.cause != doctor::StoppedWork::Cause::removed)
       since = sys::millis_of(now);
     next[subject] = std::min(since, sys::millis_of(now));  // The clock may have been set back.

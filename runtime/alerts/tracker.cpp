@@ -320,6 +320,10 @@ std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition
         alert.node = NodeId{number_at(item, "node")};
       }
       if (sent.time_ms <= alert.sent[channel].time_ms) continue;
+      // Release 0.7.0 repeated no warning. The upgrade itself must not make a reminder due.
+      if (!sent.extent && !is_critical(alert.problem) && !channel.starts_with(owed_prefix) &&
+          age_of(sent.time_ms, now) > resolved_kept)
+        sent.time_ms = sys::millis_of(now);
       alert.sent[channel] = sent;
       if (!channel.starts_with(owed_prefix)) advanced.insert(channel);
     }

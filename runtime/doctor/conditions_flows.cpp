@@ -144,6 +144,7 @@ void heartbeat_overdue(const Evidence& evidence, Found& found) {
              {"age_seconds", path.age_ms / 1000},
              {"every_seconds", path.every_ms / 1000},
              {"early_warning", !path.overdue},
+             {"pending", adapter.pending},
              {"detail", path.trouble}});
 }
 
@@ -159,7 +160,10 @@ void counterpart_left_alone(const Evidence& evidence, Found& found) {
             "fix the external system. The adapter retries automatically. To check, run: mainstay "
             "flow status " +
                 adapter.name,
-            {{"adapter", adapter.name}, {"path", path.name}, {"detail", path.trouble}});
+            {{"adapter", adapter.name},
+             {"path", path.name},
+             {"pending", adapter.pending},
+             {"detail", path.trouble}});
 }
 
 void add_left_files(const Evidence& evidence, bool is_inbound, const char* fix, Found& found) {

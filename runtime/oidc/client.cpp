@@ -60,7 +60,7 @@ bool Client::is_configured() const {
 void Client::start(const Attempt& attempt, std::function<void(Result<std::string>)> done) {
   const auto step = [this, attempt](const Settings& settings) {
     auto url = authorization_url(settings, attempt, stop_.get_token());
-    if (!url) note_failure(settings, url.error());
+    note_result(start_failures_, settings, url ? nullptr : &url.error());
     return url;
   };
   run(step, std::move(done));
@@ -71,22 +71,18 @@ void Client::finish(const Attempt& attempt, const Callback& callback,
   const auto step = [this, attempt, callback](const Settings& settings) {
     bool is_redeemed = false;
     auto person = redeem_code(settings, attempt, callback, clock_, stop_.get_token(), is_redeemed);
-    if (person) {
-      const std::lock_guard lock{mutex_};
-      failures_ = {};
-    } else if (is_redeemed || person.error().code == Errc::unavailable) {
-      note_failure(settings, person.error());
-    }
+    if (person || is_redeemed || person.error().code == Errc::unavailable)
+      note_result(finish_failures_, settings, person ? nullptr : &person.error());
     return person;
   };
   run(step, std::move(done));
 }
 
-void Client::note_failure(const Settings& settings, const Error& error) {
+void Client::note_result(Failures& failures, const Settings& settings, const Error* error) {
   const std::string connection = connection_of(settings);
   const std::lock_guard lock{mutex_};
-  failures_ = {connection, error.message,
-               connection == failures_.connection ? failures_.count + 1 : 1};
+  if (error == nullptr || connection != failures.connection) failures = {};
+  if (error != nullptr) failures = {connection, error->message, failures.count + 1};
 }
 
 std::string Client::problem() {
@@ -94,9 +90,10 @@ std::string Client::problem() {
   if (!loaded) return invalid_settings();
   const std::optional<Settings>& settings = *loaded;
   const std::lock_guard lock{mutex_};
-  const bool fails = settings && failures_.count >= failures_min &&
-                     failures_.connection == connection_of(*settings);
-  return fails ? failures_.reason : "";
+  for (const Failures* step : {&start_failures_, &finish_failures_})
+    if (settings && step->count >= failures_min && step->connection == connection_of(*settings))
+      return step->reason;
+  return {};
 }
 
 void Client::stop() {

@@ -34,14 +34,14 @@ class Client final : public Provider {
   void stop();
 
  private:
-  // The failures since the last sign-in, without those that a caller can cause.
+  // The failures of a step since its last success, without those that a caller can cause.
   struct Failures {
     std::string connection;  // The settings with which they occurred.
     std::string reason;
     std::size_t count = 0;
   };
 
-  void note_failure(const Settings& settings, const Error& error);
+  void note_result(Failures& failures, const Settings& settings, const Error* error);
   template <class Step, class Done>
   void run(Step step, Done done);
 
@@ -50,7 +50,7 @@ class Client final : public Provider {
   std::stop_source stop_;
   std::atomic<bool> is_invalid_ = false;  // Whether the settings had an error last time.
   std::mutex mutex_;
-  Failures failures_;
+  Failures start_failures_, finish_failures_;
   std::vector<std::future<void>> steps_;  // Destroying one waits for its thread.
 };
 

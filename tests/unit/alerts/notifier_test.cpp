@@ -361,6 +361,24 @@ TEST_F(Notifiers, AnOutageGivesOneNoticeWhichAPauseDoesNotResolve) {
   EXPECT_EQ(run(200), Texts{"-heartbeat-overdue"});
 }
 
+TEST_F(Notifiers, AnOutageIsSentAgainWhenItsBacklogDoubles) {
+  shop.paths = {{"lane-0", 0, 0, false, true, "gone"}};
+  for (const unsigned pending : {16U, 20U, 32U}) {
+    shop.pending = pending;
+    EXPECT_EQ(run(200), pending == 20 ? Texts{} : Texts{"+counterpart-left-alone"});
+  }
+}
+
+TEST_F(Notifiers, AWarningOfTheLastReleaseIsRepeatedADayAfterTheUpgrade) {
+  announce_token();
+  restart_all();
+  for (auto& [id, text] : disks) text.replace(text.find("extent"), 6, "unused");
+  skipped += 30h;
+  for (std::uint64_t id = 1; id <= 3; ++id) start(id);
+  EXPECT_EQ(run(200), Texts{});
+  EXPECT_EQ(run_after(24h), Texts{"!token-expiring"});
+}
+
 TEST_F(Notifiers, AnEffectThatOutlastsItsCauseIsSent) {
   shop.paths = {{"lane-0", 0, 0, false, true, "gone"}};
   shop.oldest_pending = 1;
@@ -372,6 +390,7 @@ TEST_F(Notifiers, AnEffectThatOutlastsItsCauseIsSent) {
 TEST_F(Notifiers, StoppedWorkIsSentAfterAnHourDespiteRestarts) {
   for (const Cause cause : {Cause::paused, Cause::restored, Cause::removed, Cause::failed}) {
     stopped = {{"service", "order", cause}};
+    run(20);
     EXPECT_EQ(run_after(50min), Texts{});
     restart_all();
     EXPECT_EQ(run(200), Texts{});
