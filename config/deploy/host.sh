@@ -141,6 +141,12 @@ change() {
   esac
 }
 
+# A program may need variables such as PYTHONPATH.
+check_with_unit_variables() {
+  variables=$(systemctl show --property Environment --value mainstayd && unit_settings | sed -n 's/^Environment=//p')
+  [ -n "$variables" ] && printf '%s\n' "$variables" "mainstayd --config $stage/mainstayd.toml --check-config" | as_node xargs env
+}
+
 # Has the node's own release check a copy of /etc/mainstay with all changes, as the node's user.
 check_changes() {
   stage=$(mktemp -d $settings.XXXXXX)
@@ -150,7 +156,9 @@ check_changes() {
   done <"$work/changes"
   find "$stage" -type f \( -name '*.toml' -o -name alerts.conf -o -name sign-in.conf \) \
     -exec sed -i "s,\\([\"']\\)$settings\\([/\"']\\),\\1$stage\\2,g" {} +
-  as_node mainstayd --config "$stage/mainstayd.toml" --check-config >"$work/output" 2>&1 || {
+  # The check starts the programs of actors. One that has not changed must not block, for example, new certificates.
+  changes_actors || find "$stage" -path "$stage${actors#"$settings"}/*.toml" -delete
+  as_node mainstayd --config "$stage/mainstayd.toml" --check-config >"$work/output" 2>&1 || check_with_unit_variables >/dev/null 2>&1 || {
     sed "s,$stage,$settings,g" "$work/output" >&2
     refuse "the new configuration is invalid on this host, so it was not installed. Correct node-$node.toml, services/ or adapters/"
   }
@@ -166,11 +174,11 @@ change_with_undo() {
 }
 
 changed_paths() { cut -d ' ' -f 2- "$work/changes" && cat $undo/list 2>/dev/null; }
-changes_actors() { [ "$mode" = apply ] && changed_paths | grep -qF "$actors/"; }
+changes_actors() { changed_paths | grep -qF "$actors/"; }
 
 # While the marker exists, the node keeps running the previous programs, so no worker loads a mixture of old and new files.
 hold_actors() {
-  changes_actors || return 0
+  [ "$mode" = apply ] && changes_actors || return 0
   [ -d "$actors" ] || install -d -m 0750 -g mainstay "$actors"
   touch "$actors/.deploying"
 }
@@ -327,7 +335,10 @@ restart() {
 # The node checks changed programs again, with the restrictions of its unit. Releases before 0.8.0 do not.
 wait_for_actors() {
   [ -e "$work/released" ] && [ "$starts" != none ] && is_running || return 0
-  case $(as_node "/proc/$(tr -cd 0-9 <"$data/lock")/exe" --version) in *0.[5-7].[0-9]*) return ;; esac
+  case $(as_node "/proc/$(tr -cd 0-9 <"$data/lock")/exe" --version) in
+    0.[5-7].*) return 0 ;;
+    '') [ -d "$data/programs" ] || return 0 ;;
+  esac
   for definition in "$actors"/*.toml; do
     [ -e "$definition" ] || continue
     kind=$(basename "$definition" .toml) patience=600
@@ -362,7 +373,7 @@ roll_back() {
 
 # The node reads its configuration and its libraries only when it starts, which is also when it writes its lock file.
 needs_restart() {
-  changed_paths | grep -qx -e $configuration -e $drop_in -e '.*\.so' ||
+  changed_paths | grep -vF "$actors/" | grep -qx -e $configuration -e $drop_in -e '.*\.so' ||
     [ -n "$(find $configuration $drop_in -newer "$data/lock" 2>/dev/null)" ]
 }
 

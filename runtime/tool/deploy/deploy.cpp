@@ -70,7 +70,9 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site) {
 Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site, bool has_backup) {
   TRY(own.look_at_hosts(NodeStart::all));
   TRY(check_hosts_may_start(own, site, has_backup));
-  TRY_ASSIGN(std::optional<Deployment> peer, look_at_other_region(run, site));
+  auto other = look_at_other_region(run, site);
+  if (!other && !own.is_repair()) return Failure{other.error()};
+  Deployment* peer = other && *other ? &**other : nullptr;
   if (!run.plan) {
     // Only a later --join needs the logins, so a directory may be read-only.
     if (const auto saved = site.save(); !saved) tell_notice(run, saved.error().message);
@@ -82,6 +84,7 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site, boo
   print(run, document, own.report() + (peer ? "\n" + peer->report() : ""));
   if (!run.plan) TRY(own.wait_until_ready());
   if (!run.plan && has_backup) TRY(confirm_protection(run, site));
+  if (!other) return fail(other.error().code, "in the other region: " + other.error().message);
   if (peer) TRY(peer->check_none_left_out());
   return 0;
 }

@@ -293,10 +293,13 @@ class SiteJoin {
     TRY_ASSIGN(const SiteClient own, SiteClient::open(run_, site_.directory));
     TRY(confirm_backup(run_, site_));
     TRY(peer_is_complete_);
-    return retry_for(run_, pair_ready_max, [&]() -> Result<void> {
+    TRY(retry_for(run_, pair_ready_max, [&]() -> Result<void> {
       TRY(check_region_ready(own, !site_.arbiter.empty()));
       return check_region_ready(client_, !site_.arbiter.empty());
-    });
+    }));
+    TRY_ASSIGN(const json::Value status, get_region(own.run()));
+    tell_notice(run_, region_summary(status));
+    return {};
   }
 
   Result<void> compare() {

@@ -31,6 +31,32 @@ bool still_serves(const SiteRebuild& rebuild) {
   return 2 * serving > std::ssize(rebuild.hosts);
 }
 
+// A region that this machine cannot reach may have taken over.
+Result<void> check_other_region_is_stopped(const SiteRebuild& rebuild) {
+  const DeployedSite& site = rebuild.site;
+  TRY_ASSIGN(const DeployedSite peer, DeployedSite::read(site.peer));
+  bool is_running = is_site_running(rebuild.run, site.peer), is_known = !peer.hosts.empty();
+  for (const DeployHost& host : peer.hosts) {
+    TRY_ASSIGN(const config::Config node, configuration_in(site.peer, host.node));
+    const auto found = survey_host(rebuild.run, host, node, {});
+    is_known = is_known && found;
+    is_running = is_running || (found && found->is_running);
+  }
+  if (is_running)
+    return fail(Errc::conflict,
+                fmt::format("the other region is running, so a restore would create a second "
+                            "primary. To rebuild this region from it, use --join {} --replace. To "
+                            "take both regions back in time, stop its nodes first",
+                            site.peer.string()));
+  if (is_known) return {};
+  const std::string doubt =
+      "cannot confirm that the other region is stopped. If it runs, resuming the adapters creates "
+      "a second primary";
+  if (rebuild.options.resume) return fail(Errc::conflict, doubt + ". Omit --resume");
+  tell_notice(rebuild.run, doubt);
+  return {};
+}
+
 // Returns what the restore reads.
 Result<std::string> check_site_backups(const Run& run, const RestoreSource& source) {
   TRY_ASSIGN(const OpenedSource opened, open_source(run, source));
@@ -41,12 +67,7 @@ Result<std::string> check_site_backups(const Run& run, const RestoreSource& sour
 Result<void> add_site_restore(SiteRebuild& rebuild, const SiteBackup& backup,
                               const std::string& request) {
   const DeployedSite& site = rebuild.site;
-  if (!site.peer.empty() && is_site_running(rebuild.run, site.peer))
-    return fail(Errc::conflict,
-                fmt::format("the other region is running, so a restore would create a second "
-                            "primary. To rebuild this region from it, use --join {} --replace. To "
-                            "take both regions back in time, stop its nodes first",
-                            site.peer.string()));
+  if (!site.peer.empty()) TRY(check_other_region_is_stopped(rebuild));
   TRY(rebuild.check_hosts({}));
   TRY_ASSIGN(const RestoreSource source, rebuild.source_of(backup, site.cluster));
   const auto work = check_site_backups(rebuild.run, source);

@@ -203,9 +203,18 @@ Result<void> Deployment::carry_out() {
   for (HostSteps* each : order) {
     tell_notice(*run_, "setting up " + each->host.login);
     if (restarts_ready_node(each->steps)) TRY(wait_until_spared_by_old_leader(each->host.node));
-    TRY_ASSIGN(each->steps, run_on(*each, DeployMode::apply));
+    auto done = run_on(*each, DeployMode::apply);
+    if (!done && each != order.front())
+      done.error().message +=
+          "\nthe hosts before this one have the new files. Deploy corrected files, or the previous "
+          "ones";
+    TRY_ASSIGN(each->steps, std::move(done));
   }
   return {};
+}
+
+bool Deployment::is_repair() const {
+  return std::ranges::any_of(hosts_, repairs_node, &HostSteps::steps);
 }
 
 Result<void> Deployment::roll_out(NodeStart start) {

@@ -49,6 +49,8 @@ class Deployment {
   Result<void> carry_out();
   // Both of the above.
   Result<void> roll_out(NodeStart start);
+  // Whether the steps start a node that is stopped or not ready.
+  bool is_repair() const;
   Result<void> wait_until_ready() const;
   Result<int> write_playbook();
 
