@@ -7,7 +7,7 @@ import time
 
 from tests.system.lab.process import SLOWNESS
 
-from .events import OFF
+from .events import OFF, WITH_SERVERS
 from .run import Run
 from .sequence import KINDS, generate, parse, possible_pairs
 
@@ -28,6 +28,7 @@ def parse_options():
     add("--print", action="store_true", help="Print the events without running them.")
     add("--on", action="append", default=[], choices=OFF, help="Also generate this event, which is off because of a known fault.")
     add("--off", action="append", default=[], choices=KINDS, metavar="EVENT", help="Do not generate this event.")
+    add("--no-servers", action="store_true", help="Generate no event that needs PostgreSQL, Mosquitto or HAProxy.")
     add("--keep-going", action="store_true", help="Continue a run after a violation.")
     add("--patience", type=float, default=180 * SLOWNESS, metavar="SECONDS", help="Report a difference that lasts for this long.")
     add("--failures", type=path, metavar="DIRECTORY", help="Keep the logs of failed runs here. The default is BUILD/lifetime.")
@@ -56,7 +57,7 @@ def runs(options, kinds):
 
 def main():
     options = parse_options()
-    off = OFF.keys() - options.on | set(options.off)
+    off = OFF.keys() - options.on | {*options.off, *(WITH_SERVERS if options.no_servers else ())}
     kinds = [kind for name, kind in sorted(KINDS.items()) if name not in off]
     if options.print:
         print(next(runs(options, kinds)).sequence.text(), end="")

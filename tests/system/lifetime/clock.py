@@ -17,6 +17,9 @@ class Clock:
     def now(self):
         return time.time() + self.ahead
 
+    def text(self, seconds_ahead):
+        return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(self.now() + seconds_ahead))
+
     def advance(self, seconds):
         self.ahead += seconds
         with open(self._page, "r+b") as page:

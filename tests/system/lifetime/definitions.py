@@ -1,19 +1,28 @@
-"""The adapter definitions and mappings of the customized plant. Each function returns texts by file name."""
+"""The definitions, mappings and programs of the customized plant. Each function returns texts by file name."""
 import json
 import pathlib
 import re
+import sys
 
 HEARTBEAT = 'heartbeat = "3s"\n'
 POLL = 'poll = "200ms"'
 EFFECTS = '[effects]\nlanes = 1\nbackoff_min = "100ms"\nbackoff_max = "1s"\nbreaker_pause = "1s"\ncall_timeout = "5s"\nsettle = "1s"\n'
 IDENTITY = {"collection": "/_record/collection", "key": "/_record/key"}
 FROM_ERP = {"value": "/origin/system", "equals": "erp"}
+ROW = {"type": "document", "key": {"$format": "{/_record/collection}/{/_record/key}"}, "revisions": True, "document": IDENTITY}
+FOLLOWS = {"order": '{collection = "payments", key = "/order", method = "pay"}', "packing": "",
+           "tally": '{collection = "picks", key = "/bin", method = "picked", deleted = "withdrawn"}',
+           "parcel": '{collection = "bookings", key = "/source_key", method = "booked"}'}
+
+
+def source_of(build):
+    cache = (build / "CMakeCache.txt").read_text(encoding="utf-8")
+    return pathlib.Path(re.search(r"^CMAKE_HOME_DIRECTORY:INTERNAL=(.*)", cache, re.MULTILINE)[1])
 
 
 def sample_plant(build, plant):
     """Uses the examples that came with the build, as somebody who installed that release would."""
-    source = re.search(r"^CMAKE_HOME_DIRECTORY:INTERNAL=(.*)", (build / "CMakeCache.txt").read_text(encoding="utf-8"), re.MULTILINE)[1]
-    examples = pathlib.Path(source, "config/examples/plant")
+    examples = source_of(build) / "config/examples/plant"
     files = {str(path.relative_to(examples)): path.read_text(encoding="utf-8") for path in examples.rglob("*.*")}
     over_http = files.pop("http/mes.toml")
     if plant.options.mes == "http":
@@ -54,10 +63,9 @@ def depot(flags, receiver, exports):
     removed = {"value": "/_record/removed", "equals": True}
     content = {"status": "/status", "lines": {"$each": "/lines", "value": {"quantity": "quantity"}}}
     orders = [effect("/{/revision}", {"not": {"any": [FROM_ERP, removed]}}, content), effect("/removed", removed, {})]
-    row = {"type": "document", "key": {"$format": "{/_record/collection}/{/_record/key}"}, "revisions": True, "document": IDENTITY}
     settings = _file_receiver(receiver.directory) if "depot-files" in flags else _http_receiver(receiver.port, "depot-idempotent" in flags)
     return {"depot-order.json": json.dumps({"mapping": "depot-order", "version": 1, "effects": orders, "trace": "/order"}),
-            "row.json": json.dumps({"mapping": "row", "version": 1, "effects": [row]}),
+            "row.json": json.dumps({"mapping": "row", "version": 1, "effects": [ROW]}),
             "depot.toml": settings + EFFECTS + _export("orders", "depot-order.json") + "".join(map(_export, sorted(exports)))}
 
 
@@ -75,6 +83,66 @@ def portal(port, depots):
                            f'[source]\n{POLL}\nlook_back = "5s"\ntypes = {{call_off = "portal-call-off.json"}}\n',
             **{f"{name}.toml": _file_receiver(depot.directory) + EFFECTS + _export("call_offs", "depot-call-off.json")
                + f'where = {{"/depot" = "{name}"}}\n' for name, depot in depots.items()}}
+
+
+def carrier(port):
+    return {**_mapping("booking", effects=[{**ROW, "revisions": False}]),
+            "carrier.toml": _http_receiver(port, True) + EFFECTS + _export("dock_claims", "booking.json") + 'results = "bookings"\n'}
+
+
+def supplier(directory, first_control):
+    header = {"purpose": {"$const": "00"}, "type": {"$const": "SA"}, "number": "/_record/key", "date": {"$const": "20260303"}}
+    line = {"line": {"$const": "1"}, "quantity": "/quantity", "unit": {"$const": "EA"},
+            "ids": [{"qualifier": {"$const": "BP"}, "value": {"$const": "BOLT"}}]}
+    effect = {"type": "order", "key": "/_record/key", "subject": "/_record/key", "document": {"header": header, "lines": [line]}}
+    return {**_mapping("supply", effects=[effect]),
+            "supplier.toml": f'kind = "edi"\n{HEARTBEAT}[settings]\ndirectory = "{directory}"\n[settings.envelope]\nstandard = "x12"\n'
+                             'own_qualifier = "ZZ"\nown_id = "PLANT"\npartner_qualifier = "ZZ"\npartner_id = "SUPPLIER"\n'
+                             f'first_control = {first_control}\n[[settings.out]]\ntype = "order"\nset = "850"\n'
+                             + EFFECTS + _export("supplies", "supply.json")}
+
+
+def yard(connection):
+    name = {"$format": "MOVE-{/id}"}
+    entry = {"quantity": {"$decimal": "/quantity"}, "item": name, "from": {"location": {"$const": "STORE"}},
+             "to": {"location": {"$const": "YARD"}}}
+    return {**_mapping("yard-move", records=[{"collection": "yard_stock", "operation": "post", "key": name, "value": entry}], trace=name),
+            "yard.toml": f'kind = "odbc"\n{HEARTBEAT}[settings]\nconnection = "{connection}"\n[[settings.poll]]\ntype = "move"\n'
+                         'table = "moves"\nkey = "id"\ncolumns = ["id", "quantity"]\nstatus_column = "status"\npending = "N"\ndone = "Y"\n'
+                         '[[settings.write]]\ntype = "document"\ntable = "tasks"\ncolumns = {task = "/key"}\nmarker_table = "markers"\n'
+                         f'[source]\n{POLL}\ntypes = {{move = "yard-move.json"}}\n' + EFFECTS + _export("yard_tasks")}
+
+
+def press(port):
+    record = {"collection": "output", "value": {"order": "/order", "good": "/good"}}
+    count = {**record, "key": {"$key": ["/device", "/session", "/order"]}, "sequence": "/good"}
+    return {**_mapping("press-count", records=[count], drop=["/time_ms"], trace="/order"),
+            **_mapping("press-report", records=[{**record, "key": "/id"}], trace="/order"),
+            "press.toml": f'kind = "mqtt"\n{HEARTBEAT}[settings]\nhost = "127.0.0.1"\nport = {port}\ngroups = ["plant"]\n'
+                          '[[settings.counters]]\ntype = "count"\ncounters = {good = "Count/Good"}\ncontext = {order = "Order/Id"}\n'
+                          '[[settings.reports]]\ntype = "report"\ntopic = "mes/+/reports"\nsubject = "/order"\n'
+                          'acknowledge_topic = "mes/report_acks"\n'
+                          f'[source]\n{POLL}\ntypes = {{count = "press-count.json", report = "press-report.json"}}\n'}
+
+
+def prices(price):
+    return {"prices.py": f"BOLT = {price}\n"}
+
+
+def programs(build, price):
+    paths = [source_of(build) / "clients/actor/python/mainstay_actor.py", *pathlib.Path(__file__).parent.glob("programs/*.py")]
+    return {**prices(price), **{path.name: path.read_text(encoding="utf-8") for path in paths}}
+
+
+def kinds(*names):
+    def definition(name):
+        program = [sys.executable, "-B", "dispatch_actor.py" if name == "parcel" else "plant_actor.py"]
+        return f'[settings]\nprogram = {json.dumps(program)}\nturn_within = "10s"\nfollow = [{FOLLOWS[name]}]\n'
+    return {f"{name}.toml": definition(name) for name in names}
+
+
+def _mapping(name, **parts):
+    return {f"{name}.json": json.dumps({"mapping": name, "version": 1, **parts})}
 
 
 def _export(collection, mapping="row.json"):

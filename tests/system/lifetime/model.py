@@ -3,6 +3,8 @@ import collections
 import dataclasses
 import typing
 
+from .journal import Journal
+
 DEFAULT_HISTORY_HOURS = 48
 
 
@@ -21,6 +23,7 @@ class Record:
     writes: int = 0
     at_risk: list = dataclasses.field(default_factory=list)    # The older values that a disaster could bring back now.
     tolerated: list = dataclasses.field(default_factory=list)  # The older values that a disaster may have brought back.
+    undone: list = dataclasses.field(default_factory=list)     # The older values that the noted moment could bring back.
     revision: int = 0                                          # The shop's number for its latest message.
     unread: bool = False                                       # That message waits for a paused adapter.
     disputed: bool = False                                     # A dead letter or a conflict about the record is justified.
@@ -28,6 +31,7 @@ class Record:
 
     def write(self, value, is_safe):
         self.at_risk = [] if is_safe else [*self.at_risk, *self.tolerated, self.value]
+        self.undone += [*self.tolerated, self.value]
         self.value, self.tolerated = value, []
         self.writes += 1
 
@@ -39,7 +43,7 @@ class Record:
     def read(self):
         """Only now does the shop's message replace lost writes. It is safe, because the hub can read it again after a disaster."""
         if self.unread:
-            self.unread, self.at_risk, self.tolerated = False, [], []
+            self.unread, self.at_risk, self.tolerated, self.undone = False, [], [], []
 
     def allows(self, value):
         return self.unread or value == self.value or value in self.tolerated
@@ -56,31 +60,61 @@ class Model:
         self.exports = set()      # The collections that the depot gets besides the orders.
         self.history = {}         # The time at which a recipe's value was replaced, by key and value.
         self.etags = collections.defaultdict(dict)  # The ETag that the application saw, by a recipe's key and value.
-        self.withdrawals = []     # The entries and idempotency keys that the application may still retry.
+        self.withdrawals = {}     # By the ID of their first entry.
+        self.fenced = {}          # Whether a write that is still on its way was fenced, by idempotency key.
         self.reservations = {}    # The orders that are durable actors, by key.
-        self.authors = {}         # The authors of the versions of an approval, newest first, by key.
-        self.withdrawn = 0
-        self.replacements = 0     # The withdrawals that the application has posted again after a fence.
+        self.price = 100          # The actors' program has this constant.
+        self.picks = {}           # By key.
+        self.docks = {}           # The name of the token that has sent two parcels to it, by dock.
+        self.dispatcher = {}      # The token that may dispatch parcels.
+        self.supplies = []        # The numbers of the orders for the supplier.
+        self.tasks = []           # The keys of the tasks for the yard.
+        self.jobs = {}            # The pieces that were made, by job.
+        self.customers = {}       # Whether a customer is erased, by phone number.
+        self.approvals = {}       # The key of an approval and the authors of its versions, newest first, by subject.
         self.tokens = []          # The application's tokens. All but the last are revoked.
         self.inspectors = []      # Tokens and sign-ins that write recipes, and only read tools and the audit log.
         self.feed_position, self.feed_copy = {}, {}
+        self.journal = Journal()
+        self.lost_periods = []    # The beginning and the end of each period that a take-over has lost.
+        self.decided = set()      # The documents that were named by the reports that the operator has closed.
+        self._history_at_moment = set()
 
     def records(self):
         return [*self.orders.values(), *self.recipes.values()]
 
+    def note_moment(self):
+        self.journal.note_moment()
+        self._history_at_moment = set(self.history)
+        for record in self.records():
+            record.undone = list(record.tolerated)
+
+    def go_back(self):
+        """Puts everything since the noted moment at risk."""
+        self.journal.go_back()
+        self.history = {version: replaced for version, replaced in self.history.items() if version in self._history_at_moment}
+        for record in self.records():
+            record.at_risk = list(record.undone)
+
     def disaster(self):
+        self.journal.disaster()
+        if "recipes retention/history_hours" in self.journal.missing():
+            self.history.clear()
         for record in self.records():
             record.disputed |= bool(record.at_risk)
             record.tolerated += record.at_risk
 
     def all_is_safe(self):
+        self.journal.all_is_safe()
         for record in self.records():
             record.at_risk = []
 
     def lost_writes_return(self):
+        self.journal.lost_writes_return()
         for record in self.records():
-            record.contested |= bool(record.tolerated)
-            record.tolerated = []
+            if record.at_risk:  # Otherwise, a restore has lost the writes for good.
+                record.contested |= bool(record.tolerated)
+                record.tolerated = []
 
     def history_hours(self, collection):
         return self.settings.get((collection, "retention/history_hours"), DEFAULT_HISTORY_HOURS)
@@ -88,4 +122,6 @@ class Model:
     def age(self, now):
         kept_since = now - 3600 * (self.history_hours("recipes") - 1)
         self.history = {version: replaced for version, replaced in self.history.items() if replaced > kept_since}
-        self.withdrawals.clear()
+        self.fenced.clear()
+        for withdrawal in self.withdrawals.values():
+            withdrawal.operation = None

@@ -34,9 +34,11 @@ class Portal:
         self._changes.append({**row, "quantity": quantity, "counter": len(self._changes) + 1})
 
     def restore(self, lost):
-        """The next changes get the counter values of the lost ones."""
-        self.undone.update(row["id"] for row in self._changes[-lost:])
+        """Returns the undone call-offs. The next changes get the counter values of the lost ones."""
+        undone = {row["id"] for row in self._changes[-lost:]}
+        self.undone |= undone
         del self._changes[-lost:]
+        return undone
 
 
 class PortalRequest(http.server.BaseHTTPRequestHandler):

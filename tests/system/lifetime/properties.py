@@ -1,9 +1,11 @@
 """What must hold. A check yields a subject and a text for each difference that it sees now. A difference that lasts is a violation."""
 import functools
 import json
+import re
 
 from clients.demo.plant.reckoning import table
 from tests.system.flows.reports import named_by_letter, names_in
+from tests.system.lab.backups import time_of
 
 from .partners import order_of
 from .sequence import holds, outages
@@ -11,10 +13,12 @@ from .site import record_path
 
 AGREE, STAYS, SETTINGS, TRUE = "the systems agree", "nothing goes back", "settings stay", "answers are true"
 RECOVERS, RESTORABLE, WORKING = "it recovers", "protected means restorable", "healthy means working"
-# These findings describe the test's machine, its clock and its pace.
+# These findings describe the test's machine, its clock, and the pace of its failures.
 LAB_FINDINGS = {"shared-host", "slow-disk", "starved-host", "disk-filling", "clocks-jumped", "leader-flapping", "writes-unknown",
-                "disk-forecast", "disk-full-soon"}
+                "disk-forecast", "disk-full-soon", "node-crashing"}
 DEPOT_WORKS = "!depot-away !depot-paused"
+# Each entry of these ledgers has its document in the dimension `item`.
+LEDGERS = ("tools", "shop_stock", "picked", "yard_stock")
 CHECKS = []
 
 
@@ -37,10 +41,38 @@ def complaints(site):
     return [finding for finding in site.findings() if finding["severity"] != "note" and finding["code"] not in LAB_FINDINGS]
 
 
+def mentions(finding, name):
+    return name in re.findall(r"[\w-]+", f"{finding['subject']} {list(finding.get('params', {}).values())}")
+
+
+def expect_finding(world, code, name, cause):
+    def differences():
+        if not any(one["code"] == code and (not name or mentions(one, name)) for site in world.current_sites() for one in complaints(site)):
+            yield f"{code} {name}".strip(), f"{cause}, and doctor does not say so"
+    return world.expect(WORKING, differences)
+
+
+def named_by_conflict(site, conflict):
+    collection, key = conflict["collection"], conflict["key"]
+    if collection in LEDGERS:
+        return {f"{collection}/{entry['item']}" for entry in filter(None, [site.ask(record_path(collection, key))])}
+    return {f"{collection}/{key}", *names_in(key)}
+
+
+def open_reports(world):
+    """The documents and files that an open dead letter or an undecided conflict is about."""
+    site = world.site
+    return set().union(*map(named_by_letter, site.letters().values()),
+                       *(named_by_conflict(site, conflict) for conflict in (site.undecided() if world.pair else ())))
+
+
 def is_reported(world, name):
-    """Whether an open dead letter or an undecided conflict is about exactly this document, file or ledger."""
-    return (any(name in named_by_letter(letter) for letter in world.site.letters().values())
-            or any(name in names_in(one["collection"], one["key"]) for one in (world.site.undecided() if world.pair else ())))
+    return name in open_reports(world)
+
+
+def was_reported(world, name):
+    """For a document that no partner can send again. The operator corrects it outside the model."""
+    return name in world.model.decided or is_reported(world, name)
 
 
 def shop_orders(site):
@@ -86,7 +118,7 @@ def revoked_tokens_stay_revoked(world):
     for token in world.model.tokens[-3:]:
         status = world.site.call("GET", "/v1/collections/recipes", headers={"Authorization": f"Bearer {token['token']}"}).status
         if status != (200 if token is world.model.tokens[-1] else 401):
-            yield token["name"], f"the token gets status {status}"
+            yield token["subject"], f"the token gets status {status}"
 
 
 @check(AGREE, DEPOT_WORKS)
@@ -113,11 +145,12 @@ def exports_are_complete(world):
             yield f"export of {collection} to {receiver.directory.name}", f"{len(missing)} records were not sent, such as {missing[0]}"
 
 
-@check(AGREE, "!link-cut !peer-down")
+@check(AGREE)
 def each_withdrawal_counts_once(world):
-    balance = sum(int(row["quantity"]) for row in world.site.listing("tools", "balances") if row["location"] == "LINE")
-    if balance != world.model.withdrawn and not (world.model.replacements and is_reported(world, "tools")):
-        yield "tools", f"{world.model.withdrawn} were withdrawn, but the ledger says {balance}"
+    posted = world.site.postings("tools")
+    for name, withdrawal in world.model.withdrawals.items():
+        if posted[name] != {"LINE": 1} and not (withdrawal.entry != name and was_reported(world, f"tools/{name}")):
+            yield name, f"one tool was withdrawn, but the ledger says {posted[name]}"
 
 
 @check(AGREE, audit_only=True)
@@ -188,17 +221,19 @@ def a_recall_finds_every_shipment(world):
 def each_dead_letter_has_a_cause(world):
     """Without this check, a product that reports everything would pass."""
     causes = [*world.model.bad_files.values(), *(number for number, record in world.model.orders.items() if record.disputed),
-              *(world.portal.undone if world.portal else ())]
+              *(world.portal.undone if world.portal else ()), *world.model.journal.doubtful]
     for key, letter in world.site.letters().items():
         if named_by_letter(letter).isdisjoint(causes):
             yield f"dead letter {key}", f"no faulty input, edit or disaster explains it: {letter['reason']}"
 
 
-@check(RECOVERS, "two-regions !taken-over")
+@check(RECOVERS, "two-regions")
 def each_conflict_has_a_cause(world):
     for conflict in world.site.undecided():
-        if conflict["collection"] != "recipes":
-            yield f"conflict {conflict['collection']}/{conflict['key']}", "only one region has written the record"
+        written = [time_of(version["time"]) for version in (conflict["loser"], conflict["winner"]) if version]
+        was_lost = any(began <= time <= ended for time in written for began, ended in world.model.lost_periods)
+        if conflict["collection"] != "recipes" and not was_lost:
+            yield f"conflict {conflict['collection']}/{conflict['key']}", f"no take-over explains it: {conflict}"
 
 
 @check(RECOVERS, "!needs-repair", audit_only=True)

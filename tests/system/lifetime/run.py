@@ -43,7 +43,7 @@ class Run:
             remark = kind.action(world, random.Random(seed))
             world.flags = kind.after(world.flags)
             verify(world)
-            print(f"{f'{name} {seed}':<28}# {len(self.done.steps):3}, {time.monotonic() - began:4.1f} s  {remark or ''}", flush=True)
+            print(f"{f'{name} {seed}':<33}# {len(self.done.steps):3}, {time.monotonic() - began:4.1f} s  {remark or ''}", flush=True)
             if self.violations and not self.options.keep_going:
                 return
 

@@ -9,6 +9,7 @@ import random
 from collections.abc import Callable
 
 LAYOUTS = ("one-node", "three-nodes", "two-regions")
+LAYOUTS_BY_SEED = (*LAYOUTS, "one-node", "two-regions")
 # A set-up has one flag of each row.
 CHOICES = (LAYOUTS, ("sequence", "no-sequence"), ("revisions", "no-revisions"), ("shop-files", "shop-rows"),
            ("depot-files", "depot-idempotent", "depot-lookup"), ("mes-files", "mes-http"), ("tidy", "untidy"))
@@ -111,7 +112,7 @@ def generate(seed, length, kinds, with_release):
     covered = collections.defaultdict(set)
     for earlier in range(seed - seed % SEEDS_PER_BLOCK, seed + 1):
         dice = random.Random(earlier)
-        setup = frozenset({LAYOUTS[earlier % len(LAYOUTS)], *map(dice.choice, CHOICES[1:])})
+        setup = frozenset({LAYOUTS_BY_SEED[earlier % len(LAYOUTS_BY_SEED)], *map(dice.choice, CHOICES[1:])})
         sequence = _draw(dice, setup | FROM_RELEASE if with_release and earlier % 4 == 3 else setup, length, kinds, covered)
     return sequence
 

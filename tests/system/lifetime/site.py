@@ -1,4 +1,5 @@
 """One cluster as its users see it, through the HTTP API and the tool."""
+import collections
 import json
 import os
 import subprocess
@@ -68,6 +69,14 @@ class Site(HubView):
         """Hides the shop's orders from the sample plant's comparison."""
         return {key: value for key, value in super().records_from(system, collection).items() if not key.startswith("shop/")}
 
+    def postings(self, ledger):
+        """The quantities outside the store, by item and location."""
+        found = collections.defaultdict(dict)
+        for row in self.listing(ledger, "balances"):
+            if row["location"] != "STORE" and (quantity := float(row["quantity"])):
+                found[row["item"]][row["location"]] = quantity
+        return found
+
     def findings(self):
         return self.ask("/v1/doctor")["findings"]
 
@@ -87,8 +96,8 @@ class Site(HubView):
             raise Refused(report)
         return run.stdout
 
-    def restore(self, backups):
-        """Fills the first node's empty data directory with the default restore."""
+    def restore(self, backups, *words):
+        """Fills the first node's empty data directory."""
         self.cluster.write_configuration(1)
         self.tool("restore", "cluster", "--from", backups.repository, "--identity", backups.key, "--config",
-                  self.cluster.node_directory(1) / "mainstayd.toml")
+                  self.cluster.node_directory(1) / "mainstayd.toml", *words)

@@ -17,14 +17,17 @@ from tests.system.lab.regions import MARKERS, Region, Regions
 
 from . import definitions
 from .clock import Clock
+from .journal import AT_ONCE, Work
 from .model import Model
 from .partners import Depot, Shop
+from .sequence import holds
 from .site import Refused, Site, Unavailable, record_path
 
 NODE_OPTIONS = {"raft.heartbeat": "200ms", "raft.election_min": "2s", "raft.election_max": "3s"}
 LEASE = ("--lease", "10s", "--silence", "20s")
 RECIPES = {"indexes": [{"name": "batch", "pointer": "/batch"}]}
-TOOLS = {"kind": "ledger", "ledger": {"dimensions": ["location"], "never_below": "0", "except": [{"location": "STORE"}]}}
+STOCK = {"kind": "ledger", "ledger": {"dimensions": ["item", "location"]}}
+TOOLS = {**STOCK, "ledger": {**STOCK["ledger"], "never_below": "0", "except": [{"location": "STORE"}]}}
 # No procedure of an operator is given up earlier, however little patience the properties have.
 PROCEDURE_SECONDS_MIN = 240
 
@@ -48,6 +51,10 @@ class World(contextlib.ExitStack):
         self.pair, self.sites = None, []  # The primary is the first site.
         self.reports = {}                 # The receivers of the adapters that were added later, by adapter.
         self.portal, self.branches = None, {}  # The portal of an untidy plant, and the depots for its call-offs.
+        self.supplier = self.yard = self.press = self.terminal = self.carrier = self.application = self.pager = None
+        self.arbiter_settings = {}        # By region. They apply once the arbiter is added.
+        self.moment = None                # The site and the options with which a restore reaches the noted moment.
+        self.parted = 0                   # When the regions last had each other's writes.
         self._report, self._reported = report, set()
 
     @property
@@ -71,10 +78,13 @@ class World(contextlib.ExitStack):
     def current_sites(self):
         return [self.site] if self.is_apart() else self.sites
 
+    def installed(self):
+        return self.released if self.has("old-version") else self.build
+
     # --- set-up ---
 
     def start(self):
-        build = self.released if self.has("old-release") else self.build
+        build = self.installed()
         self._make_partners()
         self._make_sites(build)
         self.define({**definitions.sample_plant(build, self.plant), **definitions.shop(self.flags, self.shop.directory, 1),
@@ -105,9 +115,11 @@ class World(contextlib.ExitStack):
 
     def _make_sites(self, build):
         if self.has("two-regions"):
-            self.pair = Regions(self.directory, build, short_times=False)
+            self.pair = Regions(self.directory, build, arbiter=True, short_times=False)
             self.callback(self.pair.stop)
             self.pair.times = LEASE
+            for region in (self.pair.north, self.pair.south):
+                self.arbiter_settings[region.region], region.arbiter_settings = region.arbiter_settings, {}
             clusters = {self.pair.north: self.pair.backups, self.pair.south: Backups(self.directory / "backups-south", self.pair.south)}
         else:
             nodes, options = (3, NODE_OPTIONS) if self.has("three-nodes") else (1, {})
@@ -134,6 +146,11 @@ class World(contextlib.ExitStack):
             (site.adapters / name).parent.mkdir(exist_ok=True)
             write_whole(site.adapters / name, text)
 
+    def deploy(self, files):
+        for site, (name, text) in itertools.product(self.sites, files.items()):
+            (site.cluster.services / "actors").mkdir(exist_ok=True)
+            write_whole(site.cluster.services / "actors" / name, text)
+
     def spare_host(self):
         """Returns a context with a stopped site of one node, which has neither adapters nor services."""
         cluster = Region(f"spare-{next(self.numbers)}", self.directory, 1, self.site.cluster.tool.parents[1], {}, None, self.token)
@@ -145,7 +162,7 @@ class World(contextlib.ExitStack):
         began = time.monotonic()
         while True:
             is_last = time.monotonic() - began > seconds
-            for receiver in (self.depot, *self.reports.values(), *self.branches.values()):
+            for receiver in filter(None, (self.depot, self.supplier, self.yard, *self.reports.values(), *self.branches.values())):
                 receiver.collect()
             yield
             if is_last:
@@ -155,7 +172,7 @@ class World(contextlib.ExitStack):
 
     def _keep_lease(self):
         """A region cannot renew an expired lease without its peer, so the operator does it, as the manual says."""
-        if self.is_apart():
+        if self.is_apart() and not self.has("arbiter"):
             with contextlib.suppress(Unavailable):
                 status = self.site.ask("/v1/region")
                 if status["is_primary"] and not status["lease"]["valid"]:
@@ -178,18 +195,44 @@ class World(contextlib.ExitStack):
 
     def expect(self, name, differences):
         """Waits until `differences()` yields no new pair of a subject and a text. Reports those that remain as violations of `name`."""
+        known = self.model.journal.missing() | {subject for violated, subject in self._reported if violated == name}
         for _ in self._rounds(self.patience):
-            found = self.wait(lambda: [{subject: text for subject, text in differences() if (name, subject) not in self._reported}],
+            found = self.wait(lambda: [{subject: text for subject, text in differences() if subject not in known}],
                               f"the cluster responds to the check that {name}")[0]
             if not found:
-                return
+                return True
         for subject, text in found.items():
             self.violation(name, subject, text)
+        return False
 
     def violation(self, name, subject, text):
         if (name, subject) not in self._reported:
             self._reported.add((name, subject))
             self._report(name, subject, text)
+
+    # --- work that a disaster can lose ---
+
+    def perform(self, topic, subjects, do, needs=""):
+        """Calls `do` now, and again when people notice that a disaster has lost its effect."""
+        self.repeat_lost(topic)
+        do()
+        self.model.journal.note(Work(topic, subjects, do, needs), self.is_safe())
+
+    def repeat_lost(self, topic=None):
+        for work in list(self.model.journal.lost):
+            if topic in (None, work.topic) and holds(work.needs, self.flags):
+                work.do()
+                self.model.journal.note(work, self.is_safe())
+
+    def set_up(self, do, *subjects):
+        self.perform(AT_ONCE, subjects, do)
+
+    def declare(self, **declarations):
+        self.set_up(lambda: [self.request("PUT", f"/v1/collections/{name}", one) for name, one in declarations.items()])
+
+    def receive(self, *documents):
+        """Notes what a partner has done. Nobody repeats it after a disaster, but the hub may then report it."""
+        self.set_up(lambda: None, *documents)
 
     # --- procedures that several events share ---
 
@@ -218,6 +261,21 @@ class World(contextlib.ExitStack):
         """Repeats a command until the cluster accepts it."""
         return self.wait(lambda: [(site or self.site).tool(*words)], f"`mainstay {' '.join(map(str, words))}` succeeds")[0]
 
+    def create_token(self, name, **rights):
+        def create():
+            """Only the first response has the secret, so a retry needs a new token."""
+            made = self.request("POST", "/v1/tokens", {"name": f"{name}-{next(self.numbers)}", **rights}, also=[409, 422]).json()
+            return made.get("token") and made
+        return self.wait(create, "a token is created")
+
+    def fence(self, operation):
+        return self.wait(lambda: self.site.call("POST", f"/v1/operations/{operation}/fence", undecided_too=self.is_apart()),
+                         "the fence gets a response").json().get("state")
+
+    def end_verification(self, adapter):
+        self.wait(lambda: not self.site.ask(f"/v1/adapters/{adapter}").get("doubt")
+                  or not self.site.tool("flow", "end-verification", adapter), f"the verification of {adapter} ends")
+
     def boot(self, site, nodes=None):
         cluster = site.cluster
         for node in nodes or cluster.ids:
@@ -241,6 +299,12 @@ class World(contextlib.ExitStack):
     def wait_replicated(self):
         for site in self.current_sites():
             self.mark(site)
+
+    def part(self):
+        """Precedes each failure that separates the regions."""
+        if not self.is_apart():
+            self.parted = self.clock.now()
+            self.wait_replicated()
 
     def wait_protected(self):
         revision = self.mark(self.site)

@@ -1,24 +1,28 @@
-"""The order example of the durable actors runs beside the plant. Its timers and receipts must outlast all other events."""
-import collections
+"""Orders that are durable actors. Their timers, receipts and postings must outlast all other events."""
 import dataclasses
+import functools
 
-from clients.demo.shop import install_example, kill_worker, shop_setup
+from clients.demo.shop import kill_worker
 
+from .. import definitions
 from ..clock import DAY, HOUR
-from ..properties import AGREE, RECOVERS, STAYS, check
+from ..properties import AGREE, RECOVERS, STAYS, TRUE, check, was_reported
 from ..sequence import event
-from ..site import record_path
-from .application import SAFE
+from ..site import Refused, record_path
+from ..world import STOCK
+from .application import CONNECTED, daily
 
 ACTOR_KINDS = ("order", "packing")
+RACE_SECONDS = 120
 
 
 @dataclasses.dataclass
 class Reservation:
     request: dict
-    placed: float      # This time is from before the call.
+    placed: float = 0  # This time is from before the call.
     reply: dict = None
     outcome: str = ""  # The status to which its payment leads.
+    is_removed: bool = False
 
     def seconds_left(self, world):
         return self.placed + self.request["hold_seconds"] - world.clock.now()
@@ -27,50 +31,73 @@ class Reservation:
         return self.outcome or ("reserved" if self.seconds_left(world) > 0 else "expired")
 
 
+def deploy(world, *kinds):
+    world.deploy({**definitions.programs(world.installed(), world.model.price), **definitions.kinds(*kinds)})
+    world.wait(lambda: all(world.site.ask(f"/v1/actors/{kind}/any") for kind in kinds), "the actors start")
+
+
+def call(world, key, request, **more):
+    return world.request("POST", f"/v1/actors/order/{key}/place", request, {"Idempotency-Key": key}, **more)
+
+
 def place(world, key):
-    return world.request("POST", f"/v1/actors/order/{key}/place", world.model.reservations[key].request, {"Idempotency-Key": key}).json()
+    known = world.model.reservations[key]
+    known.placed = world.clock.now()
+    known.reply = call(world, key, known.request).json()
 
 
-@event(f"{SAFE} !actors", sets="actors", weight=6)
+def reserve(world, dice, seconds):
+    key = f"ACT-{len(world.model.reservations) + 1}"
+    world.model.reservations[key] = Reservation({"item": dice.choice(["BOLT", "BOLT", "RECALLED"]), "quantity": dice.randint(1, 9),
+                                                 "hold_seconds": seconds})
+    world.perform("actors", [key], functools.partial(place, world, key))
+    return key
+
+
+def wait_expired(world, key):
+    world.wait(lambda: world.site.ask(record_path("order", key))["status"] == "expired", f"{key} expires")
+
+
+def pay(world, key):
+    known = world.model.reservations[key]
+    if known.seconds_left(world) > RACE_SECONDS:
+        known.outcome = "shipped" if known.request["item"] == "BOLT" else "rejected"
+    else:
+        wait_expired(world, key)
+        known.outcome = "expired"
+    world.request("PUT", record_path("payments", key), {"order": key}, {"Idempotency-Key": f"pay-{key}"})
+
+
+@event("!actors", sets="actors extended", weight=8)
 def deploy_actors(world, dice):
-    for request in shop_setup("BOLT", "RECALLED"):
-        world.request(*request)
-    world.request("PUT", record_path("blocked_items", "RECALLED"), {})
-    for site in world.sites:
-        install_example("order", site.cluster.services)
-    world.wait(lambda: all(world.site.ask(f"/v1/actors/{kind}/any") for kind in ACTOR_KINDS), "the actors start")
+    world.declare(shop_stock=STOCK, payments={}, refunds={}, blocked_items={})
+    world.set_up(lambda: world.request("PUT", record_path("blocked_items", "RECALLED"), {}))
+    deploy(world, *ACTOR_KINDS)
+    world.set_up(lambda: world.wait(lambda: world.site.ask("/v1/actors/order/any"), "the actors start"))
     call_actors(world, dice)
 
 
-@event(f"{SAFE} actors")
+@daily
+@event("actors")
 def call_actors(world, dice):
     """Retries recent calls, and places orders that expire at once, overnight and after weeks."""
-    reservations = world.model.reservations
-    for key, known in reservations.items():
-        if world.clock.now() - known.placed < DAY and (reply := place(world, key)) != known.reply:
+    world.repeat_lost("actors")
+    for key, known in list(world.model.reservations.items())[-12:]:
+        if world.clock.now() - known.placed < DAY and (reply := call(world, key, known.request).json()) != known.reply:
             world.violation(STAYS, key, f"the reply was {known.reply}, but a retry gets {reply}")
-    for seconds in (1, 6 * HOUR, 6 * HOUR, 10 * DAY):
-        key = f"ACT-{len(reservations) + 1}"
-        request = {"item": dice.choice(["BOLT", "RECALLED"]), "quantity": dice.randint(1, 9), "hold_seconds": seconds}
-        reservations[key] = Reservation(request, world.clock.now())
-        reservations[key].reply = place(world, key)
+    for seconds in (1, 6 * HOUR, 10 * DAY):
+        reserve(world, dice, seconds)
 
 
-@event(f"{SAFE} actors")
+@daily
+@event("actors")
 def pay_actors(world, dice):
-    """Leaves out the orders whose payment would race with their timer."""
     for key, known in world.model.reservations.items():
-        if not known.outcome and dice.random() < 0.5:
-            if known.seconds_left(world) > HOUR:
-                known.outcome = "shipped" if known.request["item"] == "BOLT" else "rejected"
-            elif (world.read(record_path("order", key)) or {}).get("status") == "expired":
-                known.outcome = "expired"
-            else:
-                continue
-            world.request("PUT", record_path("payments", key), {"order": key})
+        if not known.outcome and not known.is_removed and dice.random() < 0.5:
+            world.perform("actors", [key], functools.partial(pay, world, key))
 
 
-@event(f"{SAFE} actors !soaking", weight=0.5)
+@event("actors !soaking", weight=0.5)
 def worker_crashes(world, dice):
     kind, site = dice.choice(ACTOR_KINDS), world.site
     pay_actors(world, dice)
@@ -80,25 +107,67 @@ def worker_crashes(world, dice):
     return kind
 
 
+@event("actors !old-version")
+def fence_calls(world, dice):
+    """A client has missed the responses to two calls. One has run, and the other is still on its way."""
+    applied, delayed = reserve(world, dice, DAY), f"LATE-{next(world.numbers)}"
+    if (state := world.fence(applied)) != "committed":
+        world.violation(TRUE, f"fence of {applied}", f"the call has run, but the fence says {state}")
+    if world.fence(delayed) == "fenced" and call(world, delayed, world.model.reservations[applied].request, also=[409]).status != 409:
+        world.violation(TRUE, f"fence of {delayed}", "the call is fenced, but it runs")
+
+
+@event("actors !old-version")
+def restore_actor(world, dice):
+    """An operator tries to undo an expiry. The state alone would promise stock that has returned to the store."""
+    key = reserve(world, dice, 1)
+    wait_expired(world, key)
+    reserved = world.read(f"{record_path('order', key)}/history")["versions"][-1]["time"]
+    try:
+        world.site.tool("restore", "record", "order", key, "--at", reserved)
+    except Refused as error:
+        if "--state-only" not in str(error):
+            raise
+    return key
+
+
+def remove(world, dice, command, needs=""):
+    key = reserve(world, dice, 10 * DAY)
+    world.model.reservations[key].is_removed = True
+    world.perform("actors", [key], lambda: world.command(*command, key), needs)
+    return key
+
+
+@event(f"actors !old-version {CONNECTED}")
+def purge_actor(world, dice):
+    return remove(world, dice, ["purge", "order", "--archive", world.directory / "purged", "--key"], CONNECTED)
+
+
+@event("actors !old-version")
+def delete_actor(world, dice):
+    return remove(world, dice, ["actor", "delete", "order"])
+
+
 @check(AGREE, "actors")
 def each_turn_counts_once(world):
     for site in world.current_sites():
-        states, refunds, expected = site.records("order"), site.records("refunds"), collections.Counter()
+        states, refunds, stock = site.records("order"), site.records("refunds"), site.postings("shop_stock")
         for key, known in world.model.reservations.items():
-            status = known.status(world)
-            if states.get(key, {}).get("status") != status:
-                yield key, f"it should be {status}, but {site.name} has {states.get(key)}"
-            if (key in refunds) != (known.outcome in ("rejected", "expired")):
-                yield f"refund of {key}", f"the order is {known.outcome or 'unpaid'}, but {site.name} has the refund {refunds.get(key)}"
-            expected[status] += known.request["quantity"]
-        balances = site.listing("shop_stock", "balances")
-        for status, location in (("reserved", "RESERVED"), ("shipped", "CUSTOMER")):
-            if (found := sum(float(row["quantity"]) for row in balances if row["location"] == location)) != expected[status]:
-                yield f"{status} stock", f"it should be {expected[status]}, but {site.name} has {found}"
+            if known.is_removed:
+                if key in states or (site.ask(f"/v1/actors/order/{key}") or {}).get("timers"):
+                    yield key, f"it was removed, but {site.name} has its state or its timer"
+                continue
+            status, is_refunded = known.status(world), known.outcome in ("rejected", "expired")
+            if (states.get(key, {}).get("status"), key in refunds) != (status, is_refunded) and not was_reported(world, f"order/{key}"):
+                yield key, f"it should be {status}, refunded: {is_refunded}, but {site.name} has {states.get(key)} and {refunds.get(key)}"
+            location = {"reserved": "RESERVED", "shipped": "CUSTOMER"}.get(status)
+            expected = {location: known.request["quantity"]} if location else {}
+            if stock[key] != expected and not was_reported(world, f"shop_stock/{key}"):
+                yield key, f"its stock should be {expected}, but {site.name} has {stock[key]}"
 
 
-@check(RECOVERS, "actors")
+@check(RECOVERS)
 def actors_have_no_dead_letters(world):
-    for kind in ACTOR_KINDS:
-        for letter in world.site.ask(f"/v1/services/{kind}/letters")["letters"]:
-            yield f"{kind}/{letter['key']}", f"{letter['method']} failed: {letter['error']}"
+    for definition in world.site.cluster.services.glob("actors/*.toml"):
+        for letter in (world.site.ask(f"/v1/services/{definition.stem}/letters") or {}).get("letters", ()):
+            yield f"{definition.stem}/{letter['key']}", f"{letter['method']} failed: {letter['error']}"

@@ -1,6 +1,5 @@
 """Changes to declarations, adapters and secrets."""
 import contextlib
-import datetime
 import json
 import re
 
@@ -11,10 +10,9 @@ from ..clock import HOUR
 from ..partners import Depot
 from ..properties import WORKING
 from ..sequence import event
-from .application import SAFE
 
 
-def change_declaration(world, collection, path, value):
+def write_declaration(world, collection, path, value):
     """Reads the declaration and writes it back with one change, which every release supports."""
     declaration = world.read(f"/v1/collections/{collection}")["declaration"]
     section, _, field = path.rpartition("/")
@@ -24,28 +22,32 @@ def change_declaration(world, collection, path, value):
     else:
         (declaration[section] if section else declaration)[field] = value
     world.request("PUT", f"/v1/collections/{collection}", declaration)
+
+
+def change_declaration(world, collection, path, value):
+    world.perform("settings", [f"{collection} {path}"], lambda: write_declaration(world, collection, path, value))
     world.model.settings[collection, path] = value
     return f"{collection} {path} {value}"
 
 
-@event(SAFE)
+@event()
 def add_index(world, dice):
     field = dice.choice(["route", "region", "season"])
     return change_declaration(world, dice.choice(["orders", "items", "shipments"]), f"indexes/{field}", f"/extension/{field}")
 
 
-@event(SAFE)
+@event()
 def bound_stock(world, _):
     """The bound is below the balance of the suppliers, so that it rejects none of the warehouse's moves."""
     return change_declaration(world, "stock_moves", "ledger/never_below", "-1000000.000000")
 
 
-@event(SAFE)
+@event()
 def set_conflict_rule(world, dice):
     return change_declaration(world, dice.choice(["orders", "items"]), "conflict", dice.choice(["home_region", "keep_both"]))
 
 
-@event(SAFE, weight=3)
+@event(weight=3)
 def lengthen_history(world, dice):
     collection = dice.choice(["recipes", "recipes", "orders"])
     days = 20 if world.model.history_hours(collection) < 20 * 24 else 7 * 365
@@ -65,7 +67,7 @@ def change_mapping(world, _):
     world.define(definitions.shop(world.flags, world.shop.directory, 1 + next(world.numbers)))
 
 
-@event("!definitions-differ !link-cut", sets="definitions-differ", weight=0.5)
+@event("!definitions-differ", sets="definitions-differ", weight=0.5)
 def add_adapter(world, _):
     """The administrator forgets the standby region at first."""
     name = f"report-{len(world.reports) + 1}"
@@ -80,22 +82,22 @@ def copy_definitions(world, _):
         world.define(definitions.report(name, receiver.directory))
 
 
-@event(SAFE)
-def rotate_token(world, _, **lifetime):
-    tokens, wanted = world.model.tokens, {"role": "writer", "collections": ["recipes"], **lifetime}
+@event()
+def rotate_token(world, _, seconds=0):
+    token, former = {"subject": f"token {len(world.model.tokens) + 1}"}, world.model.tokens[-1:]
 
-    def create():
-        """Only the first response has the secret, so a retry needs a new token."""
-        made = world.request("POST", "/v1/tokens", {"name": f"mixer-{next(world.numbers)}", **wanted}, also=[409, 422]).json()
-        return made.get("token") and made
-    tokens.append(world.wait(create, "a token is created"))
-    for token in tokens[-2:-1]:
-        world.request("DELETE", f"/v1/tokens/{token['id']}")
+    def rotate():
+        token.update(world.create_token("mixer", role="writer", collections=["recipes"],
+                                        **({"expires": world.clock.text(seconds)} if seconds else {})))
+        for one in former:
+            world.request("DELETE", f"/v1/tokens/{one['id']}")
+    world.perform("tokens", [one["subject"] for one in (token, *former)], rotate)
+    world.model.tokens.append(token)
 
 
-@event(SAFE, weight=0.5)
+@event(weight=0.5)
 def token_nears_expiry(world, dice):
-    rotate_token(world, dice, expires=f"{datetime.datetime.fromtimestamp(world.clock.now() + HOUR, datetime.UTC):%Y-%m-%dT%H:%M:%SZ}")
+    rotate_token(world, dice, HOUR)
 
     def differences():
         if world.model.tokens[-1]["name"] not in json.dumps(world.site.findings()):

@@ -1,18 +1,20 @@
 """The plant sends alerts to a webhook."""
+import collections
 import contextlib
-import time
 
 from clients.demo.plant.files import write_whole
 from tests.system.alerts.receivers import WebServer
 
-from ..clock import DAY
-from ..properties import check, complaints
+from ..clock import DAY, HOUR
+from ..properties import check, complaints, is_reported, mentions, shop_orders, verify
 from ..sequence import event
+from .business import place_order
+from .environment import step_clock
 
 HEARD = "people hear of it"
 
 
-@event("!alerting", sets="alerting", weight=3)
+@event("!alerting", sets="alerting", weight=6)
 def define_alerts(world, dice):
     world.pager = world.enter_context(contextlib.closing(WebServer()))
     language = dice.choice(["en", "zh"])
@@ -22,11 +24,11 @@ def define_alerts(world, dice):
     return language
 
 
-@event("alerting !link-cut !peer-down !repository-away")
+@event("alerting")
 def token_raises_an_alert(world, _):
     """The administrator revokes the token after the alert has arrived, and is told that the problem has ended."""
     name = f"scanner-{next(world.numbers)}"
-    expires = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(world.clock.now() + 3 * DAY))
+    expires = world.clock.text(3 * DAY)
     token = world.request("POST", "/v1/tokens", {"name": name, "role": "reader", "expires": expires}).json()["id"]
 
     def is_open():
@@ -34,6 +36,60 @@ def token_raises_an_alert(world, _):
     world.expect(HEARD, lambda: [] if is_open() else [(name, "no alert names the token")])
     world.request("DELETE", f"/v1/tokens/{token}")
     world.expect(HEARD, lambda: [(name, "the alert is not resolved")] if is_open() else [])
+
+
+def waiting_work(world):
+    """Yields each adapter or actor kind that holds up work, with the document. The partners know this without asking doctor."""
+    for path in world.shop.directory.glob("in/*.json"):
+        yield "shop", path.name
+    for number in shop_orders(world.site):
+        if not world.depot.order(number):
+            yield "depot", number
+    for number in world.model.supplies:
+        if not world.supplier.controls(number):
+            yield "supplier", number
+    for key in world.model.picks.keys() - world.site.postings("picked").keys():
+        yield "tally", key
+
+
+def unheard(world):
+    last = {alert["id"]: alert for body in list(world.pager.accepted[world.site.name]) for alert in body["alerts"]}
+    alerts = [alert for alert in last.values() if alert["status"] != "resolved"]
+    for owner, document in waiting_work(world):
+        if not any(mentions(alert, owner) and (alert["code"] != "dead-letters" or is_reported(world, document)) for alert in alerts):
+            yield f"work of {owner}", f"{document} has waited for an hour, and no alert tells of it"
+    for adapter, count in collections.Counter(letter["adapter"] for letter in world.site.letters().values()).items():
+        told = max((int(one["params"]["count"]) for one in alerts if one["code"] == "dead-letters" and mentions(one, adapter)), default=0)
+        if told < count:
+            yield f"dead letters of {adapter}", f"{count} have waited for an hour, but people have heard of {told}"
+    if world.pair and world.site.undecided() and not any("conflict" in alert["code"] for alert in alerts):
+        yield "conflicts", "they have waited for an hour, and no alert tells of them"
+
+
+def wait_an_hour(world, dice):
+    place_order(world, dice)
+    token_raises_an_alert(world, dice)  # This proves that the nodes have looked at the plant before their clocks jump.
+    step_clock(world, HOUR + 60)
+    world.expect(HEARD, lambda: unheard(world))
+
+
+@event("alerting !old-release !soaking", weight=4)
+def hour_passes(world, dice):
+    world.repeat_lost()
+    verify(world)
+    wait_an_hour(world, dice)
+
+
+@event("alerting !old-release !soaking !shop-paused", weight=0.7)
+def definition_is_lost(world, dice):
+    world.repeat_lost()
+    verify(world)
+    text = (world.site.adapters / "shop.toml").read_text(encoding="utf-8")
+    for site in world.sites:
+        (site.adapters / "shop.toml").unlink()
+    world.wait(lambda: not world.site.ask("/v1/adapters/shop").get("kind"), "no node has the definition")
+    wait_an_hour(world, dice)
+    world.define({"shop.toml": text})
 
 
 @check(HEARD, "alerting")

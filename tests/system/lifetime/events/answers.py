@@ -3,7 +3,6 @@ from tests.system.answers import plant_books
 
 from ..properties import TRUE, check, shop_orders
 from ..sequence import event
-from .application import SAFE
 
 
 @check(TRUE, audit_only=True)
@@ -24,7 +23,7 @@ def the_shops_confirmed_orders_are_open(world):
         yield "open orders", f"the list is wrong about {sorted(found ^ expected)}"
 
 
-@event(SAFE, weight=0.3)
+@event(weight=0.3)
 def close_month(world, dice):
     """Posts an entry on each side of a past midnight in Shanghai. Its lot names the quantity that the month must show from now on."""
     item, quantity = f"P-{next(world.numbers)}", str(dice.randint(1, 99))

@@ -1,16 +1,31 @@
 """What programs and the console's users do through the API."""
+import dataclasses
+import functools
 import urllib.parse
 
+from tests.system.lab.regions import MARKERS
+
 from ..partners import order_of
-from ..properties import STAYS, TRUE, verify
-from ..sequence import event, holds
+from ..properties import STAYS, TRUE, check, verify
+from ..sequence import KINDS, event
 from ..site import record_path
 from ..world import RECIPES
 from .business import change_order, place_order, sell
 
-SAFE = "!link-cut !peer-down !repository-away"
-WITHDRAWALS_SURVIVE = "two-regions|!repository-away"
-WITHDRAWAL = {"quantity": "1", "from": {"location": "STORE"}, "to": {"location": "LINE"}}
+CONNECTED = "!link-cut !peer-down"
+DAILY = []
+
+
+@dataclasses.dataclass
+class Withdrawal:
+    entry: str             # It gets a new ID when the application replaces it.
+    operation: str = None  # The idempotency key, for as long as the application may retry.
+
+
+def daily(action):
+    """Makes an event a part of each busy hour in which it is possible."""
+    DAILY.extend(kind for kind in KINDS.values() if kind.action is action)
+    return action
 
 
 def edit_order(world, dice, edit, from_history=False):
@@ -64,21 +79,25 @@ def restore_order(world, dice):
     return edit_order(world, dice, restore, from_history=True)
 
 
-@event(SAFE)
+@event()
 def clean_up(world, dice):
     """Deletes the receipt of a purchase that the ERP has closed."""
     receipts = {("receipts", f"wms/R-{number}") for number, _ in world.plant.store.all("erp", "purchase", "closed")}
     if not (left := sorted(receipts - world.model.cleaned_up)):
         return "no receipt suits"
     receipt = dice.choice(left)
-    world.wait(lambda: (world.site.ask(record_path(*receipt)) or {}).get("status") == "put_away", "the hub has the final receipt")
-    world.request("DELETE", record_path(*receipt))
+
+    def delete():
+        world.wait(lambda: (world.site.ask(record_path(*receipt)) or {}).get("status") == "put_away", "the hub has the final receipt")
+        world.request("DELETE", record_path(*receipt))
+    world.perform("receipts", ["/".join(receipt)], delete, "!system-away")
     world.model.cleaned_up.add(receipt)
     return receipt[1]
 
 
-@event("!link-cut")
+@event()
 def declare_at_start(world, _):
+    world.repeat_lost("settings")
     world.request("PUT", "/v1/collections/recipes", RECIPES)
 
 
@@ -115,43 +134,70 @@ def edit_in_both_regions(world, dice):
     return key
 
 
-def post_withdrawal(world, entry, **headers):
-    return world.request("POST", "/v1/collections/tools/entries", {"id": entry, **WITHDRAWAL}, headers)
+def post_withdrawal(world, name, **headers):
+    withdrawal = world.model.withdrawals[name]
+    entry = {"id": withdrawal.entry, "item": name, "quantity": "1", "from": {"location": "STORE"}, "to": {"location": "LINE"}}
+    withdrawal.operation = world.request("POST", "/v1/collections/tools/entries", entry, headers).json()["operation"]
 
 
-@event(WITHDRAWALS_SURVIVE)
+@daily
+@event()
 def withdraw_tool(world, _):
-    entry = f"withdrawal-{next(world.numbers)}"
-    world.model.withdrawals.append((entry, post_withdrawal(world, entry).json()["operation"]))
-    world.model.withdrawn += 1
+    name = f"withdrawal-{next(world.numbers)}"
+    world.model.withdrawals[name] = Withdrawal(name)
+    world.perform(name, [name], functools.partial(post_withdrawal, world, name))
 
 
-@event("!link-cut !peer-down")
+@event()
 def retry_writes(world, _):
-    for entry, operation in world.model.withdrawals:
-        post_withdrawal(world, entry, **{"Idempotency-Key": operation})
+    for name, withdrawal in world.model.withdrawals.items():
+        if withdrawal.operation:
+            post_withdrawal(world, name, **{"Idempotency-Key": withdrawal.operation})
 
 
 @event(weight=2)
 def fence_writes(world, _):
     """The application has missed the responses to its withdrawals. It replaces those that the cluster promises never to apply."""
-    while world.model.withdrawals:
-        entry, operation = world.model.withdrawals.pop()
-        answer = world.wait(lambda: world.site.call("POST", f"/v1/operations/{operation}/fence", undecided_too=world.is_apart()),
-                            "the fence gets a response")
-        if answer.json().get("state") == "fenced":
-            post_withdrawal(world, f"{entry}-again")
-            world.model.replacements += 1
+    for name, withdrawal in world.model.withdrawals.items():
+        if withdrawal.operation and world.fence(withdrawal.operation) == "fenced":
+            withdrawal.entry += "-again"
+            post_withdrawal(world, name)
+            world.repeat_lost(name)
+        withdrawal.operation = None
 
 
-@event(sets="needs-repair", weight=6)
+@event("!old-version", weight=2)
+def fence_delayed_write(world, _):
+    operation = f"delayed-{next(world.numbers)}"
+
+    def fence():
+        world.model.fenced[operation] = world.fence(operation) == "fenced"
+    world.perform("fences", [operation], fence)
+
+
+@check(STAYS, "!old-version")
+def fenced_writes_stay_out(world):
+    missing = world.model.journal.missing()
+    for operation, is_fenced in world.model.fenced.items():
+        if is_fenced and operation not in missing:
+            if world.site.call("PUT", record_path(MARKERS, operation), 1, {"Idempotency-Key": operation}).status != 409:
+                yield operation, f"it was fenced, but {world.site.name} applies it"
+
+
+@event("needs-repair", weight=2)
+def repeat_lost_work(world, _):
+    world.repeat_lost()
+
+
+@event(sets="needs-repair", weight=8)
 def busy_hour(world, dice):
     """A little of all daily work, so that most outages and disasters meet each kind of write."""
     for work in (sell, change_order, place_order, correct_order, correct_order, edit_recipe, edit_recipe):
         work(world, dice)
         verify(world)
-    if holds(WITHDRAWALS_SURVIVE, world.flags):
-        withdraw_tool(world, dice)
+    for kind in DAILY:
+        if kind.is_possible(world.flags):
+            kind.action(world, dice)
 
 
 @event(weight=2)

@@ -5,7 +5,7 @@ from tests.system.lab.backups import time_of
 from tests.system.lab.regions import MARKERS
 
 from ..clock import DAY, HOUR
-from ..properties import RESTORABLE
+from ..properties import RESTORABLE, verify
 from ..sequence import event
 from ..site import Refused, record_path
 from .business import place_order
@@ -59,14 +59,14 @@ def system_returns(world, _):
         world.plant.clear(system)
 
 
-@event("!repository-away", sets="repository-away")
+@event("!repository-away", sets="repository-away", weight=2)
 def repository_fails(world, _):
     world.wait_protected()
     for site in world.sites:
         site.backups.take_away()
 
 
-@event(ends="repository-away", weight=3)
+@event(ends="repository-away", weight=5)
 def repository_returns(world, _):
     for site in world.sites:
         site.backups.bring_back()
@@ -113,17 +113,21 @@ def step_clock(world, seconds):
 
 @event("!soaking")
 def night_passes(world, _):
+    world.repeat_lost()
+    verify(world)
     step_clock(world, 12 * HOUR)
     world.model.age(world.clock.now())
 
 
-@event("!link-cut !peer-down !soaking", weight=2)
+@event("!link-cut !peer-down !soaking !tally-paused", weight=2)
 def weeks_pass(world, dice):
     """Crosses the retention window and the hub's memory of messages. A pair would have to join again after so long a separation."""
     step = dice.choice([11, 25]) * HOUR
     steps = [step + HOUR] * JUMPS_DISCOUNTED + [step] * (RETENTION_WINDOW // step + 1)
     if world.clock.ahead + sum(steps) > LIFE_MAX:
         return "the plant is old enough"
+    world.repeat_lost()
+    verify(world)
     path = record_path(MARKERS, f"aging-{next(world.numbers)}")
     for value in ("old", "new"):
         world.request("PUT", path, value)

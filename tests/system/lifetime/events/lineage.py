@@ -33,8 +33,8 @@ def refusal(world, *words):
     return ""
 
 
-def retire(world, cluster):
-    world.site.tool("backup", "retire", world.site.backups.repository, "--cluster", cluster)
+def retire(site, cluster):
+    site.tool("backup", "retire", site.backups.repository, "--cluster", cluster)
 
 
 @event("one-node restored !repository-away !old-version", clears="restored")
@@ -50,7 +50,7 @@ def old_site_boots(world, _):
         world.violation(RESTORABLE, "old kit", refused or "it restores the abandoned cluster")
     if "Choose one with --cluster" not in refusal(world):
         return "it stays replaced"
-    retire(world, former)
+    retire(world.site, former)
     return "it is retired"
 
 
@@ -64,4 +64,4 @@ def restore_for_a_test(world, _):
     world.wait_protected()
     if "Choose one with --cluster" not in refusal(world):
         world.violation(RESTORABLE, "test restore", "a restore guesses which cluster is production")
-    retire(world, copy)
+    retire(world.site, copy)

@@ -1,12 +1,21 @@
 """The procedures of the operations manual and of the disaster recovery runbook."""
 import shutil
 
+from ..journal import AT_ONCE
 from ..model import Order
-from ..properties import RESTORABLE, WORKING, complaints, differences_from_model, is_reported, verify
+from ..properties import RECOVERS, RESTORABLE, WORKING, complaints, differences_from_model, open_reports, the_shop_is_read, verify
 from ..sequence import event
 from ..site import quote
-from .application import SAFE, write_recipe
+from .application import write_recipe
 from .business import some_order
+
+PROCEDURES = []
+
+
+def part_of_repair(procedure):
+    """Registers `procedure(world)` for the reports that need more than being closed."""
+    PROCEDURES.append(procedure)
+    return procedure
 
 
 @event("!node-down", weight=2)
@@ -32,26 +41,40 @@ def switch(world, adapter, action):
     world.request("POST", f"/v1/adapters/{adapter}/{action}")
 
 
-@event(f"{SAFE} !shop-paused", sets="shop-paused", weight=0.7)
+def set_switch(world, adapter, action):
+    world.set_up(lambda: switch(world, adapter, action), f"{action} {adapter}")
+
+
+@event("!shop-paused", sets="shop-paused", weight=0.7)
 def pause_shop(world, _):
-    switch(world, "shop", "pause")
+    set_switch(world, "shop", "pause")
 
 
-@event(SAFE, ends="shop-paused", weight=5)
+@event(ends="shop-paused", weight=5)
 def resume_shop(world, _):
-    switch(world, "shop", "resume")
+    set_switch(world, "shop", "resume")
     for record in world.model.orders.values():
         record.read()
 
 
-@event(f"{SAFE} !depot-paused", sets="depot-paused", weight=0.7)
+@event("!depot-paused", sets="depot-paused", weight=0.7)
 def pause_depot(world, _):
-    switch(world, "depot", "pause")
+    set_switch(world, "depot", "pause")
 
 
-@event(SAFE, ends="depot-paused", weight=5)
+@event(ends="depot-paused", weight=5)
 def resume_depot(world, _):
-    switch(world, "depot", "resume")
+    set_switch(world, "depot", "resume")
+
+
+def resume_work(world):
+    """Ends each recovery. If the shop was paused only in the lost time, it first has to read that time again."""
+    has_lost_orders = world.has("shop-paused") and "pause shop" in world.model.journal.missing()
+    world.repeat_lost(AT_ONCE)
+    if has_lost_orders:
+        resume_shop(world, None)
+        world.expect(RECOVERS, lambda: [*the_shop_is_read(world), *differences_from_model(world, world.site)])
+        pause_shop(world, None)
 
 
 @event(weight=2)
@@ -65,36 +88,21 @@ def resync(world, dice):
 @event("!repository-away")
 def back_up_and_prune(world, dice):
     world.command("backup", "run", "--wait", *dice.choice([[], ["--full"]]))
-    world.site.tool("backup", "prune", world.site.backups.repository, "--keep", "7d")
+    world.site.tool("backup", "prune", world.site.backups.repository, "--keep", "400d" if world.moment else "7d")
 
 
-@event("!two-regions !old-release !soaking", sets="restored needs-repair", clears="node-down repository-away", weight=2)
-def restore_cluster(world, _):
-    """The site is lost. If the repository was away, the writes of that time are lost with it."""
-    site, abandoned = world.site, world.directory / "abandoned"
-    if world.is_safe():
-        world.wait_protected()
-    site.cluster.kill_all()
-    if not world.is_safe():
-        site.backups.bring_back()
-    shutil.rmtree(abandoned, ignore_errors=True)
-    abandoned.mkdir()
-    for node in site.cluster.ids:
-        site.data(node).rename(abandoned / str(node))
-    site.restore(site.backups)
-    world.boot(site)
-    world.command("restore", "resume")
-    world.model.disaster()
-    world.model.all_is_safe()
-
-
-@event(f"{SAFE} !shop-paused !depot-paused !depot-away", clears="needs-repair")
+@event("!shop-paused !depot-paused !depot-away", clears="needs-repair")
 def repair(world, dice):
-    """Works through the dead letters and conflicts, and asks the shop to send each affected order again."""
+    """Repeats the lost work, and works through the reports. The shop sends an order again only if it was lost, or a report names it."""
     model, site = world.model, world.site
-    again = world.wait(lambda: [[number for number, record in model.orders.items()
-                                 if number in model.bad_files or record.tolerated or (record.disputed and is_reported(world, number))]],
-                       "the open cases are listed")[0]
+    world.repeat_lost()
+    verify(world)
+    for procedure in PROCEDURES:
+        procedure(world)
+    named, = world.wait(lambda: [open_reports(world)], "the open reports are listed")
+    again = [number for number, record in model.orders.items() if number in model.bad_files or record.tolerated or number in named]
+    model.decided |= named
+    world.receive(*model.bad_files.values())
     for name in model.bad_files.values():
         (world.shop.directory / "in" / name).unlink(missing_ok=True)
 
@@ -107,8 +115,6 @@ def repair(world, dice):
         return not paths
     world.wait(close_cases, "no dead letter and no conflict is open")
     model.bad_files.clear()
-    model.withdrawn += model.replacements
-    model.replacements = 0
     for number in again:
         # Without a sequence, only this status is certain not to be a step back.
         world.send_order(number, some_order(dice)._replace(status="confirmed" if world.has("sequence") else "cancelled"))
@@ -137,9 +143,10 @@ def audit(world, _):
         if world.site.ask("/v1/recovery")["exposure"]["state"] == "protected":
             yield "repository", "it is away, but the state is protected"
     if not world.site.backups.repository.is_dir():
-        return world.expect(RESTORABLE, overstated)
+        world.expect(RESTORABLE, overstated)
+        return
     world.wait_protected()
     with world.spare_host() as spare:
         spare.restore(world.site.backups)
         world.boot(spare)
-        return world.expect(RESTORABLE, lambda: differences_from_model(world, spare))
+        world.expect(RESTORABLE, lambda: differences_from_model(world, spare))

@@ -3,11 +3,11 @@ from tests.system.lab.flood import Flood
 
 from ..properties import STAYS, TRUE
 from ..sequence import event
-from .application import SAFE, write_recipe
+from .application import write_recipe
 from .business import place_order
 
 
-@event(SAFE, weight=0.3)
+@event(weight=0.3)
 def overload(world, dice):
     """The usual checks then show that the adapters, the backup and the region link have lost nothing."""
     collection = f"flood-{next(world.numbers)}"
@@ -23,6 +23,6 @@ def overload(world, dice):
     if stored > tally.offered - tally.rejected:
         world.violation(TRUE, collection, f"rejected writes were applied: {stored} records are stored after {tally}")
     world.wait_replicated()
-    if world.pair:
+    if world.pair and not world.is_apart():
         world.wait(lambda: (world.standby.ask(path) or {}).get("records") == stored, "the peer region has the batches")
     return str(tally)

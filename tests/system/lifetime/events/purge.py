@@ -1,4 +1,4 @@
-"""Shrinking and purging. The previous release understands neither, so these events stay out of runs that can return to it."""
+"""Shrinking, purging and erasing."""
 import json
 import re
 
@@ -6,10 +6,11 @@ from ..model import Order
 from ..partners import order_of
 from ..properties import AGREE, DEPOT_WORKS, STAYS, check
 from ..sequence import event
-from .application import SAFE
-from .operator import switch
+from ..site import Refused, record_path
+from .application import CONNECTED
+from .operator import pause_depot
 
-FLOWING = f"{SAFE} {DEPOT_WORKS} !shop-paused"
+FLOWING = f"{CONNECTED} {DEPOT_WORKS} !shop-paused"
 
 
 def deliver(world, number):
@@ -26,12 +27,12 @@ def purge_order(world, dice, pause=False):
     purge = ("purge", "orders", "--key", f"shop/{number}", "--archive", world.directory / "purged")
     if pause:
         world.command(*purge, "--dry-run")
-        switch(world, "depot", "pause")
-    world.command(*purge)
-    if world.pair:
-        world.wait_replicated()
-    else:
-        world.wait_protected()
+        pause_depot(world, dice)
+
+    def remove():
+        world.wait(lambda: world.site.ask(record_path("orders", f"shop/{number}")), f"the hub has {number}")
+        world.command(*purge)
+    world.perform(number, [number], remove, FLOWING)
     return number
 
 
@@ -40,18 +41,59 @@ def purge_during_pause(world, dice):
     return purge_order(world, dice, pause=True)
 
 
-@event(f"{SAFE} !shop-paused")
+@event("!shop-paused")
 def deliver_purged_again(world, _):
     for number in world.model.purged:
         deliver(world, number)
 
 
-@event(SAFE)
+@event()
 def shrink_operations(world, dice):
     age = dice.choice(["1s", "1d"])
     for adapter in ("depot", "erp", "mes", "wms"):
         world.command("flow", "shrink", adapter, "--after", age)
     return age
+
+
+@event("!customers", sets="customers", weight=4)
+def register_customers(world, _):
+    world.declare(customers={})
+    world.model.customers = {f"+1-555-01{number:02}": False for number in range(8)}
+    world.set_up(lambda: [world.request("PUT", record_path("customers", phone[-2:]), {"phone": phone}) for phone in world.model.customers])
+
+
+@event("customers !old-version", weight=2)
+def erase_customer(world, dice):
+    """While the regions are apart, the purge may be refused. The peer then counts a visit of the customer, if it still has the record."""
+    phone = next((phone for phone, is_erased in world.model.customers.items() if not is_erased), None)
+    if not phone:
+        return "all are erased"
+    path = record_path("customers", phone[-2:])
+
+    def erase():
+        run = world.site.tool if world.is_apart() else world.command
+        run("purge", "customers", "--key", phone[-2:], "--archive", world.directory / "purged")
+        world.command("erase", phone)
+    try:
+        world.perform(phone, [phone], erase, CONNECTED)
+    except Refused as error:
+        if "link" not in str(error):
+            raise
+        return "the purge is refused"
+    world.model.customers[phone] = True
+    world.wait_replicated()
+    if world.pair and not world.has("peer-down") and (customer := world.read(path, world.standby)):
+        world.request("PUT", path, {**customer, "visits": dice.randint(1, 9)}, site=world.standby)
+    return phone
+
+
+@check(STAYS, "customers")
+def erased_customers_stay_away(world):
+    for site in world.current_sites():
+        stored = {customer["phone"] for customer in site.records("customers").values()}
+        for phone, is_erased in world.model.customers.items():
+            if is_erased == (phone in stored):
+                yield phone, f"the customer was erased, but {site.name} has the record" if is_erased else f"{site.name} lacks the customer"
 
 
 @check(AGREE)

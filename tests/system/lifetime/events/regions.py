@@ -3,8 +3,33 @@ from ..properties import WORKING
 from ..sequence import event
 from ..site import Refused
 from ..world import Stuck
+from .operator import resume_work
 
 TOGETHER = "two-regions !link-cut !peer-down"
+# The previous release doubles the work of actors and of the SQL, EDI and MQTT adapters when it moves them. They set the flag `extended`.
+CAN_MOVE = "!definitions-differ !old-version|!extended"
+
+
+def wait_for_arbiter(world):
+    world.wait(lambda: all((site.ask("/v1/region")["arbiter"] or {}).get("state") == "ready" for site in world.sites),
+               "the arbiter is ready")
+
+
+def lose_primary(world):
+    world.site.cluster.kill_all()
+    world.model.lost_periods.append((world.parted, world.clock.now()))
+    world.sites.reverse()
+    world.flags |= {"peer-down"}
+
+
+def take_over_by_hand(world):
+    world.wait(lambda: world.site.ask("/v1/region")["is_primary"] or not world.site.tool("region", "take-over", "--peer-is-stopped"),
+               "the standby has taken over")
+
+
+def recover(world):
+    world.model.disaster()
+    resume_work(world)
 
 
 def reunite(world):
@@ -16,9 +41,9 @@ def reunite(world):
     world.model.all_is_safe()
 
 
-@event(TOGETHER, sets="link-cut", weight=5)
+@event(TOGETHER, sets="link-cut", weight=9)
 def link_fails(world, _):
-    world.wait_replicated()
+    world.part()
     world.pair.cut()
 
 
@@ -33,31 +58,41 @@ def standby_fails(world, _):
     world.standby.cluster.kill_all()
 
 
-@event("two-regions !peer-down !definitions-differ", sets="peer-down needs-repair taken-over", weight=4)
+@event(f"two-regions !peer-down {CAN_MOVE}", sets="peer-down needs-repair", weight=7)
 def take_over(world, _):
-    """The primary fails. If the link was cut, the standby lacks the writes of that time."""
-    world.wait_replicated()
-    world.site.cluster.kill_all()
-    world.sites.reverse()
-    world.wait(lambda: world.site.ask("/v1/region")["is_primary"] or not world.site.tool("region", "take-over", "--peer-is-stopped"),
-               "the standby has taken over")
-    world.model.disaster()
+    """The primary fails. If the link was cut, the standby lacks the writes of that time, and an arbiter leaves the decision to a person."""
+    is_automatic = world.has("arbiter") and not world.is_apart()
+    if is_automatic:
+        wait_for_arbiter(world)
+    world.part()
+    lose_primary(world)
+    if is_automatic:
+        world.wait(lambda: world.site.ask("/v1/region")["is_primary"], "the standby takes over automatically")
+    else:
+        take_over_by_hand(world)
+    recover(world)
     return f"to {world.site.name}"
 
 
-@event(ends="peer-down", clears="link-cut", weight=6)
+@event(ends="peer-down", clears="link-cut", weight=20)
 def region_returns(world, _):
     world.pair.heal()
     world.boot(world.standby)
     reunite(world)
 
 
-@event(f"{TOGETHER} !definitions-differ !depot-away !system-away", weight=3)
+@event(f"{TOGETHER} {CAN_MOVE} !depot-away !system-away", weight=7)
 def hand_over(world, _):
     world.wait(lambda: not world.site.ask("/v1/region")["is_primary"] or not world.site.tool("region", "hand-over"), "the homes are given")
     world.sites.reverse()
     world.wait(lambda: world.site.ask("/v1/region")["is_primary"], "the peer is the primary")
     return f"to {world.site.name}"
+
+
+@event(f"{TOGETHER} {CAN_MOVE} !depot-away !system-away !soaking", weight=2)
+def drill(world, _):
+    peer = world.standby.cluster
+    world.command("drill", "region", "--peer-endpoint", peer.endpoint(1), "--peer-ca", peer.ca)
 
 
 @event("two-regions link-cut|peer-down|definitions-differ")

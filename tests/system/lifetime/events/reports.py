@@ -1,10 +1,9 @@
 """A planner imports a stock report as the plant prints it."""
 from ..properties import TRUE
 from ..sequence import event
-from .application import SAFE
 
 
-@event(SAFE, weight=0.3)
+@event(weight=0.3)
 def import_report(world, dice):
     collection, first, second = f"report-{next(world.numbers)}", dice.randint(1, 99), dice.randint(1, 99)
     path, file = f"/v1/collections/{collection}", world.directory / f"{collection}.csv"

@@ -5,10 +5,9 @@ import uuid
 from ..properties import TRUE, check
 from ..sequence import event
 from ..site import record_path
-from .application import SAFE
 
 
-@event(f"{SAFE} !old-release !soaking !node-down !service-has-hung", sets="service-has-hung", weight=0.5)
+@event("!old-release !soaking !node-down !service-has-hung", sets="service-has-hung", weight=0.5)
 def service_hangs(world, _):
     """The hung thread stays, so later events meet a node that cannot stop its service."""
     for name in ("requests", "answers"):
@@ -20,6 +19,7 @@ def service_hangs(world, _):
     world.request("PUT", record_path("requests", "hang-once"), str(world.directory / f"hung-{uuid.uuid4()}"))
     world.wait(lambda: world.site.ask(record_path("answers", "hang-once")) is not None, "the hung service is replaced")
     definition.unlink()
+    world.command("service", "forget", "careless")
 
 
 @check(TRUE, audit_only=True)

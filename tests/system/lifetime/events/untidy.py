@@ -8,11 +8,10 @@ from ..partners import Depot
 from ..portal import DEPOTS, Portal
 from ..properties import AGREE, check, is_reported
 from ..sequence import event
-from .application import SAFE
 from .business import send_wrong_unit, some_order
 
 
-@event(f"untidy !old-version !shop-paused {SAFE}", sets="needs-repair")
+@event("untidy !old-version !shop-paused", sets="needs-repair")
 def reuse_file_name(world, dice):
     """Another order arrives under the name of a rejected one, whose dead letter must stay open."""
     number = world.new_order_number()
@@ -22,26 +21,26 @@ def reuse_file_name(world, dice):
     return world.send_order(world.new_order_number(), some_order(dice), name)
 
 
-@event(f"untidy !portal !old-version {SAFE}", sets="portal", weight=4)
+@event("untidy !portal !old-version", sets="portal", weight=4)
 def connect_portal(world, dice):
     world.portal = world.enter_context(contextlib.closing(Portal()))
     for _ in range(4):
         call_off(world, dice)
     world.branches = {name: world.enter_context(contextlib.closing(Depot(world.directory / name))) for name in DEPOTS}
-    world.request("PUT", "/v1/collections/call_offs", {})
+    world.declare(call_offs={})
     world.define(definitions.portal(world.portal.port, world.branches))
 
 
-@event(f"portal {SAFE}")
+@event("portal")
 def call_off(world, dice):
     world.portal.add(dice.randint(1, 999))
     world.portal.change(dice.choice(list(world.portal.rows().values())), dice.randint(1, 999))
 
 
-@event(f"portal {SAFE}")
+@event("portal")
 def restore_portal(world, dice):
     """The new call-off lies behind the hub's read position."""
-    world.portal.restore(dice.randint(2, 4))
+    world.receive(*world.portal.restore(dice.randint(2, 4)))
     world.portal.add(dice.randint(1, 999))
 
 
@@ -59,8 +58,11 @@ def the_hub_has_each_call_off(world):
 
 @check(AGREE, "portal")
 def each_depot_has_only_its_call_offs(world):
+    """If both the portal and the hub have lost a change, only its depot knows of it."""
     records = world.site.records("call_offs")
     for name, depot in world.branches.items():
         found = {key: document["quantity"] for (_, key), document in depot.documents.items()}
-        if found != (expected := {key: record["quantity"] for key, record in records.items() if record["depot"] == name}):
-            yield f"depot {name}", f"it has {found} instead of {expected}"
+        expected = {key: record["quantity"] for key, record in records.items() if record["depot"] == name}
+        for key in (found.keys() | expected.keys()) - world.model.journal.doubtful:
+            if found.get(key) != expected.get(key):
+                yield f"{key} in depot {name}", f"the depot has {found.get(key)} instead of {expected.get(key)}"

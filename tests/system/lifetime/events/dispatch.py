@@ -1,0 +1,58 @@
+"""Two parcels race for one dock, and the winner is booked with a carrier. See programs/dispatch_actor.py."""
+import contextlib
+import functools
+
+from .. import definitions
+from ..partners import Depot
+from ..properties import AGREE, check, was_reported
+from ..sequence import event
+from ..site import record_path
+from .actors import deploy
+from .application import daily
+from .rights import EXACT, bearer
+
+
+@event("!dispatch !old-version", sets="dispatch extended", weight=4)
+def deploy_dispatch(world, dice):
+    world.carrier = world.enter_context(contextlib.closing(Depot(world.directory / "carrier")))
+    world.declare(dock_claims={"conflict": "home_region", "indexes": [{"name": "dock", "pointer": "/dock"}]}, bookings={})
+    world.define(definitions.carrier(world.carrier.port))
+    deploy(world, "parcel")
+    world.set_up(lambda: world.model.dispatcher.update(world.create_token("dispatcher", calls=["parcel/dispatch"])))
+    dispatch_parcels(world, dice)
+
+
+def race(world, dock):
+    token = world.model.dispatcher
+    world.model.docks[dock] = token["name"]
+    world.wait(lambda: world.site.ask("/v1/actors/parcel/any"), "the actors start")
+    for key in (f"{dock}-a", f"{dock}-b"):
+        world.request("POST", f"/v1/actors/parcel/{key}/dispatch", {"dock": dock},
+                      {**bearer(token), "Idempotency-Key": key, "Prefer": "respond-async"})
+
+
+@daily
+@event("dispatch")
+def dispatch_parcels(world, _):
+    dock = f"DOCK-{len(world.model.docks) + 1}"
+    world.perform("parcels", [dock], functools.partial(race, world, dock))
+    return dock
+
+
+@check(AGREE, "dispatch")
+def one_parcel_gets_each_dock(world):
+    states = world.site.records("parcel")
+    for dock, caller in world.model.docks.items():
+        keys = [f"{dock}-a", f"{dock}-b"]
+        found = [(states.get(key), ("dock_claims", key) in world.carrier.documents) for key in keys]
+        expected = [({"caller": caller, "answers": [dock], "results": ["acknowledged"]}, True),
+                    ({"caller": caller, "answers": ["refused"], "results": []}, False)]
+        if expected not in (found, found[::-1]) and not any(was_reported(world, f"parcel/{key}") for key in keys):
+            yield dock, f"one parcel should be booked and one refused, but their states and bookings are {found}"
+
+
+@check(EXACT, "dispatch")
+def the_dispatcher_may_only_dispatch(world):
+    for method, path in (("POST", "/v1/actors/parcel/any/claim"), ("PUT", record_path("parcel", "any"))):
+        if (status := world.site.call(method, path, {}, bearer(world.model.dispatcher)).status) != 403:
+            yield "dispatcher", f"{method} {path} gets status {status}"

@@ -1,0 +1,85 @@
+"""A press and its terminal, connected through Mosquitto. The press has counted before go-live. The terminal forgets each report that the
+hub has acknowledged, so nothing here can be read again."""
+import collections
+
+from .. import definitions
+from ..properties import AGREE, check, was_reported
+from ..sequence import event
+from .application import daily
+from .operator import part_of_repair
+
+
+@event("!press", sets="press extended", weight=6)
+def connect_press(world, dice):
+    from tests.system.integration.mosquitto import broker, plant  # Only the stage installs their modules.
+    server = broker.Broker()
+    world.callback(server.stop)
+    server.start()
+    world.press, world.terminal = plant.Edge(server.port, order="JOB-1"), plant.Mes(server.port, resend=1)
+    world.callback(world.press.stop)
+    world.callback(world.terminal.stop)
+    world.press.produce(5000)
+    world.declare(output={})
+    world.define(definitions.press(server.port))
+    produce(world, dice)
+
+
+def counted(site):
+    totals = collections.Counter()
+    for record in site.records("output").values():
+        totals[record["order"]] += int(record["good"])
+    return totals
+
+
+def note(world, job, pieces):
+    world.model.jobs[job] = pieces
+    world.receive(job)
+
+
+@daily
+@event("press")
+def produce(world, dice):
+    """Half of the time, the press first restarts with a new job and cleared counters."""
+    press = world.press
+    if world.model.jobs and dice.random() < 0.5:
+        press.break_off()
+        press.order = f"JOB-{len(world.model.jobs) + 1}"
+        press.connect()
+        world.wait(press.client.is_connected, "the press is connected")
+    press.produce(dice.randint(100, 400))
+    world.wait(lambda: counted(world.site)[press.order] >= press.good or press.produce(0), f"the hub has the count of {press.order}")
+    note(world, press.order, press.good)
+    return f"{press.order} {press.good}"
+
+
+@daily
+@event("press")
+def report_rework(world, dice):
+    job, pieces = f"REWORK-{len(world.model.jobs) + 1}", dice.randint(1, 40)
+    world.terminal.say({"id": job, "order": job, "good": pieces})
+    world.wait(lambda: job in world.terminal.acknowledged, f"the hub acknowledges {job}")
+    note(world, job, pieces)
+
+
+def lost_in_reported_period(world):
+    """The hub cannot name what it has lost. A notice about the lost period excuses only the jobs of that period that lack pieces."""
+    notices = (world.site.ask("/v1/adapters/press/notices") or {}).get("notices", ())
+    types, totals = {one["document"] for one in notices if one["kind"] in ("lost_period", "unsent_period")}, counted(world.site)
+    return {job for job, pieces in world.model.jobs.items()
+            if job in world.model.journal.doubtful and totals[job] < pieces and ("count" if job.startswith("JOB") else "report") in types}
+
+
+@part_of_repair
+def write_off_lost_pieces(world):
+    if world.press and not world.is_apart():
+        world.model.decided |= world.wait(lambda: [lost_in_reported_period(world)], "the notices are listed")[0]
+        world.end_verification("press")
+        world.command("flow", "notices", "press", "--kind", "lost_period", "--dismiss")
+
+
+@check(AGREE, "press")
+def each_piece_counts_once(world):
+    totals = counted(world.site)
+    for job, pieces in world.model.jobs.items():
+        if totals[job] != pieces and not was_reported(world, job) and job not in lost_in_reported_period(world):
+            yield job, f"{pieces} pieces were made, the hub counts {totals[job]}, and nothing reports it"
