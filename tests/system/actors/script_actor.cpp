@@ -12,8 +12,8 @@ namespace {
 using mainstay::actor::Json;
 using mainstay::actor::Sandbox;
 using mainstay::actor::Turn;
-using mainstay::json::Array;
 using mainstay::actor::script::run_step;
+using mainstay::json::Array;
 
 void on_run(Turn& turn) {
   Array seen{Json(turn.sender), turn.caller.text("kind", "") == "actor" ? turn.caller : Json{}};

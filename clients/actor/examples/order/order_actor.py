@@ -6,6 +6,7 @@
 An order with a `customer` is on account, and needs approval above a certain amount. An order with a `postcode` needs a carrier.
 An order that ends as expired, cancelled or rejected returns its stock, and releases its credit or refunds its payment.
 """
+import re
 from decimal import Decimal
 
 from mainstay_actor import Kind, Turn, serve
@@ -66,9 +67,11 @@ def use_payment(turn: Turn, payment: str) -> None:
     record = turn.get("payments", payment) or {}
     if str(record.get("order")) != turn.key or turn.get("packing", f"payment/{payment}") or turn.get("refunds", payment):
         return
-    amount, status = record.get("amount", 0), turn.state.get("status", "unplaced")
-    if not isinstance(amount, (int, Decimal)) or amount < 0:
-        turn.refuse(f"the field 'amount' of the payment {payment} must be a number that is not negative")
+    if not re.fullmatch(r"[0-9]+(\.[0-9]+)?", str(record.get("amount", 0))):
+        if turn.sender == f"payments/{payment}":
+            turn.refuse("the field 'amount' must be a number that is not negative")
+        return  # The edit that spoiled an early payment has its own dead letter.
+    amount, status = Decimal(record.get("amount", 0)), turn.state.get("status", "unplaced")
     if status == "unplaced":
         turn.state = {"status": status, "early": {*turn.state.get("early", []), payment}}
         turn.set_timer("expire", turn.settings["hold_seconds"])
@@ -184,7 +187,7 @@ def set_limit(turn: Turn) -> None:
 def hold(turn: Turn) -> None:
     held = turn.state.setdefault("held", {})
     held[turn.field("order", str)] = turn.field("amount", Decimal)
-    if sum(held.values()) > turn.state.get("limit", 0):
+    if "limit" not in turn.state or sum(held.values()) > turn.state["limit"]:
         turn.refuse("the credit limit is exceeded")
 
 

@@ -21,7 +21,7 @@ class OrderTest(unittest.TestCase):
     def place(self, key: str = "A", **fields: object) -> None:
         self.sandbox.call("order", key, "place", {"item": "GLUE", "quantity": 4, "amount": 20, **fields})
 
-    def pay(self, payment: str, key: str = "A", amount: int = 20) -> None:
+    def pay(self, payment: str, key: str = "A", amount: int | str = 20) -> None:
         self.sandbox.put("payments", payment, {"order": key, "amount": amount})
         self.sandbox.send("order", key, "pay", sender=f"payments/{payment}")
 
@@ -89,7 +89,7 @@ class OrderTest(unittest.TestCase):
         self.pay("P1")
         self.sandbox.run(60)
         self.expect(None, 10, "P1")
-        self.pay("P2")
+        self.pay("P2", amount="20.00")
         self.place()
         self.expect("shipped", 6, "P1")
 
