@@ -233,8 +233,8 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft) {
     TRY(draft.remove(collection_, item.name));
     return true;
   }
-  // The sender may have been updated before this kind.
-  if (message.is(mail::Lane::message))
+  // The sender may have been updated before this kind. A client's mistake must not block the actor.
+  if (message.is(mail::Lane::message) && message.hash.empty())
     if (const auto known = check_known(options_.kind, program_, message.method); !known)
       return fail(
           Errc::not_ready,

@@ -89,7 +89,9 @@ Result<std::string> subject_of_user(const json::Array& tokens, const std::string
   for (const json::Value& token : tokens) {
     const std::string subject = text_of(token, "subject");
     if (subject == user || text_of(token, "creator_subject") == user) return user;
-    if (!subject.empty() && text_of(token, "name") == user) subjects.insert(subject);
+    const std::string name = text_of(token, "name");
+    if (!subject.empty() && (name == user || name.ends_with(" (" + user + ")")))
+      subjects.insert(subject);
   }
   if (subjects.size() == 1) return *subjects.begin();
   const std::string advice =

@@ -77,15 +77,14 @@ class CallersTest(ClerkCase):
         self.tool("service", "pause", "clerk")
         wait_until(lambda: self.call("first/note").status == 503, 30, "the kind is paused")
         self.fence("late")
-        for status, method, key, body in ((202, "note", "z", 1), (202, "typo", "t", 0), (202, "note", "a", 2), (202, "note", "z", 1),
-                                          (422, "note", "z", 3), (409, "note", "late", 4), (202, "deny", "d", 0)):
+        for status, method, key, body in ((202, "note", "z", 1), (202, "note", "t", 0), (202, "note", "a", 2), (202, "note", "z", 1),
+                                          (422, "note", "z", 3), (409, "note", "late", 4), (202, "typo", "d", 0)):
             self.assertEqual(status, self.call(f"A/{method}", body, Idempotency_Key=key, Prefer="respond-async").status, key)
+        self.tool("service", "discard", "clerk", "A/t")
         self.tool("service", "resume", "clerk")
-        wait_until(lambda: "mainstay service discard clerk t" in self.tool("service", "list"), 60, "the unknown method is named")
-        self.tool("service", "discard", "clerk", "t")
         wait_until(lambda: self.show("A")["dead_letters"], 60, "the last message has run")
         self.assertEqual({"seen": [1, 2]}, self.show("A")["state"])
-        self.assertRegex(self.tool("service", "dead-letters", "clerk"), "METHOD +SENDER.*\n.* deny ")
+        self.assertRegex(self.tool("service", "dead-letters", "clerk"), "METHOD +SENDER.*\n.* typo ")
 
     def test_a_call_goes_around_a_cut_link(self):
         self.prepare(OPTIONS.build, 3)
