@@ -74,6 +74,19 @@ bool is_source(const record::StateReader& view, std::string_view adapter) {
          find_value(view, hub::paths, path_key(adapter, source_path)).has_value();
 }
 
+// A source that is "unstarted" begins now, or began in the lost time.
+Action put_recovery(const record::StateReader& view, const CommandRow& doubt,
+                    const std::string& lost_since) {
+  CommandRow sweep = row_of_restore(doubt.adapter, sweep_id, "sweep");
+  sweep.asked_by = doubt.asked_by;
+  bool is_unstarted = !has_position(view, doubt.adapter, "source");
+  scan_rows(view, hub::fingerprints, doubt.adapter + "/",
+            [&is_unstarted](std::string_view, const Value&) { return is_unstarted = false; });
+  sweep.arguments = Value::object(
+      {{"lost_since", Value::string(lost_since)}, {"unstarted", Value::boolean(is_unstarted)}});
+  return put_command(sweep);
+}
+
 // The doubt that a take-over requires, if the stored row does not say so yet.
 struct DueDoubt {
   CommandRow row;
@@ -111,13 +124,11 @@ std::optional<DueDoubt> due_doubt(const record::StateReader& view, std::string_v
   return due;
 }
 
-std::vector<Action> actions_of(const DueDoubt& due, bool has_source) {
+std::vector<Action> actions_of(const record::StateReader& view, const DueDoubt& due,
+                               bool has_source) {
   std::vector<Action> actions{put_command(due.row)};
   if (!due.needs_sweep || !has_source) return actions;
-  CommandRow sweep = row_of_restore(due.row.adapter, sweep_id, "sweep");
-  sweep.asked_by = due.row.asked_by;
-  sweep.arguments = Value::object({{"lost_since", Value::string(due.lost_since)}});
-  actions.push_back(put_command(sweep));
+  actions.push_back(put_recovery(view, due.row, due.lost_since));
   return actions;
 }
 
@@ -127,7 +138,7 @@ std::vector<Action> note_take_over(const record::StateReader& view,
   if (!due) return {};
   // Reconciliations must pass again after the peer has returned.
   due->row.at = time_text(now);
-  return actions_of(*due, definition.source.has_value());
+  return actions_of(view, *due, definition.source.has_value());
 }
 
 bool waits_for_peer(const record::StateReader& view) {
@@ -201,12 +212,9 @@ std::vector<Action> begin_doubt(const record::StateReader& view,
     doubt.state = "running";
     actions.push_back(put_command(doubt));
     if (!defined.contains(adapter) || !is_source(view, adapter)) continue;
-    CommandRow sweep = row_of_restore(adapter, sweep_id, "sweep");
     // Everything that had arrived before the source's last heartbeat is stored.
     const auto path = find_value(view, hub::paths, path_key(adapter, source_path));
-    if (path)
-      sweep.arguments = Value::object({{"lost_since", Value::string(text_of(*path, "sent"))}});
-    actions.push_back(put_command(sweep));
+    actions.push_back(put_recovery(view, doubt, text_of(path.value_or(Value{}), "sent")));
   }
   return actions;
 }
@@ -224,7 +232,7 @@ std::vector<Action> prepare_adapter(const record::StateReader& view,
   const auto doubt = doubt_of(view, definition.name);
   if (doubt && doubt->asked_by == "restore" && doubt->at.empty() && definition.source &&
       !is_source(view, definition.name))
-    actions.push_back(put_command(row_of_restore(definition.name, sweep_id, "sweep")));
+    actions.push_back(put_recovery(view, *doubt, ""));
   for (Action& action : note_take_over(view, definition, now)) actions.push_back(std::move(action));
   return actions;
 }
@@ -266,7 +274,7 @@ Result<record::Command> end_doubt(const record::StateReader& view, const std::st
     due->row.state = "done";
     due->row.detail = "ended by " + who;
     record::Command command;
-    command.actions = actions_of(*due, is_source(view, adapter));
+    command.actions = actions_of(view, *due, is_source(view, adapter));
     return command;
   }
   const std::string key = adapter + "/" + doubt_id;

@@ -75,6 +75,14 @@ std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const 
     if (precedes_beginning(view, definition.name, message))
       return was_never_read(view, definition, message);
     bool may_be_old = lacks_old_rows(view, definition, message.type);
+    if (may_be_old && json::flag_at(sweep.arguments, "unstarted") &&
+        marks_rows(definition, message.type) && was_never_read(view, definition, message)) {
+      notices.push_back(
+          {"skipped_row", message.id,
+           "this row was done before the adapter's first known start, so it was not imported. If "
+           "the adapter read it in the lost time, import it with `mainstay flow backfill`"});
+      return true;
+    }
     scan_rows(view, hub::states, old_id_prefix(definition.name, message),
               [&may_be_old](std::string_view, const Value&) { return may_be_old = true; });
     if (may_be_old && was_never_read(view, definition, message))

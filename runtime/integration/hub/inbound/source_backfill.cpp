@@ -108,6 +108,10 @@ Result<Step> Source::backfill() {
   // The saved position recovers the lost changes, without the messages that were forgotten.
   if (is_recovery(command) && memory_.has_gaps && only_polls(definition_))
     return has_caught_up_ ? finish_backfill("done", "") : Result<Step>{Step::idle};
+  // The pending rows come first, so that they are not taken for old ones.
+  if (definition_.kind == "odbc" && json::flag_at(command.arguments, "unstarted") &&
+      !has_caught_up_)
+    return Step::idle;
   const bool sweeps = command.command == "sweep";
   Range range{text_of(command.arguments, "type"), text_of(command.arguments, "from"),
               text_of(command.arguments, "to")};

@@ -246,5 +246,16 @@ TEST_F(ArchiveReviewTest, ARecoverySkipsFilesFromBeforeTheFirstStartAndNamesTheO
   EXPECT_EQ(noticed(), "recovered_file lost;");
 }
 
+TEST_F(ReviewTest, ASourceThatIsNewerThanTheBackupNamesDoneRowsAndImportsOnlyPendingOnes) {
+  poll(R"(,"done":"Y")");
+  set("done", "confirmed", "1");
+  announce("a pending", "confirmed", "1");
+  write(begin_doubt(cluster.state, {"erp"}));
+  write(prepare_adapter(cluster.state, definition, cluster.wall()));
+  work();
+  EXPECT_EQ(state_of("done") + "|" + state_of("a pending"), "|confirmed");
+  EXPECT_EQ(noticed(), "skipped_row done;");
+}
+
 }  // namespace
 }  // namespace mainstay::integration
