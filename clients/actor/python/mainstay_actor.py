@@ -6,19 +6,16 @@ sorted array, an Enum as its value and a UUID as a string. They are read back in
 """
 from __future__ import annotations
 
-import dataclasses
 import json
 import os
 import re
 import sys
 import threading
-import traceback
 from collections.abc import Callable, Coroutine, Mapping, Set
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from typing import Any, NamedTuple, NoReturn
-from uuid import UUID
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _MILLISECOND = timedelta(milliseconds=1)
@@ -56,6 +53,8 @@ def _simplified(value: Any) -> Any:
         return value.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
     if isinstance(value, date):
         return value.isoformat()
+    import dataclasses  # These would slow down the start of every worker.
+    from uuid import UUID
     if isinstance(value, UUID):
         return str(value)
     if isinstance(value, Enum):
@@ -299,5 +298,5 @@ def serve(*kinds: Kind) -> NoReturn:
         except (SystemExit, KeyboardInterrupt):
             raise
         except BaseException as error:  # A cancelled task of asyncio is no Exception.
-            sys.stderr.write(traceback.format_exc())
+            sys.excepthook(type(error), error, error.__traceback__)
             last = {"end": "failed", "reason": f"{type(error).__name__}: {error}"}
