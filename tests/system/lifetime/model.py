@@ -77,7 +77,7 @@ class Model:
         self.feed_position, self.feed_copy = {}, {}
         self.journal = Journal()
         self.lost_periods = []    # The beginning and the end of each period that a take-over has lost.
-        self.decided = set()      # The documents that were named by the reports that the operator has closed.
+        self.reported = set()     # Each document that a report has named, with its difference at that time.
         self._history_at_moment = set()
 
     def records(self):

@@ -13,6 +13,7 @@ class Portal:
     def __init__(self):
         self._changes, self._created = [], 0
         self.undone = set()  # The call-offs that a restore has changed or removed.
+        self.lost = set()    # The ID, depot and quantity of each change that a restore has undone.
         self.port = free_ports(1)[0]
         self._server = http.server.ThreadingHTTPServer(("127.0.0.1", self.port), PortalRequest)
         self._server.portal = self
@@ -37,6 +38,7 @@ class Portal:
         """Returns the undone call-offs. The next changes get the counter values of the lost ones."""
         undone = {row["id"] for row in self._changes[-lost:]}
         self.undone |= undone
+        self.lost.update((row["id"], row["depot"], row["quantity"]) for row in self._changes[-lost:])
         del self._changes[-lost:]
         return undone
 

@@ -70,9 +70,21 @@ def is_reported(world, name):
     return name in open_reports(world)
 
 
-def was_reported(world, name):
-    """For a document that no partner can send again. The operator corrects it outside the model."""
-    return name in world.model.decided or is_reported(world, name)
+def noticed(world, adapter, *kinds):
+    notices = (world.site.ask(f"/v1/adapters/{adapter}/notices?limit=1000") or {}).get("notices", ())
+    return names_in(*(notice["document"] for notice in notices if notice["kind"] in kinds))
+
+
+def surplus(found, expected):
+    return {name: more for name in sorted({*found, *expected}) if (more := found.get(name, 0) - expected.get(name, 0))}
+
+
+def was_reported(world, name, difference, is_noticed=False):
+    """For a document that no partner can send again. A closed report still excuses this difference, but no other."""
+    case = name, repr(difference)
+    if case not in world.model.reported and (is_noticed or is_reported(world, name)):
+        world.model.reported.add(case)
+    return case in world.model.reported
 
 
 def shop_orders(site):
@@ -149,7 +161,7 @@ def exports_are_complete(world):
 def each_withdrawal_counts_once(world):
     posted = world.site.postings("tools")
     for name, withdrawal in world.model.withdrawals.items():
-        if posted[name] != {"LINE": 1} and not (withdrawal.entry != name and was_reported(world, f"tools/{name}")):
+        if posted[name] != {"LINE": 1} and not (withdrawal.entry != name and was_reported(world, f"tools/{name}", posted[name])):
             yield name, f"one tool was withdrawn, but the ledger says {posted[name]}"
 
 

@@ -6,11 +6,11 @@ from clients.demo.shop import kill_worker
 
 from .. import definitions
 from ..clock import DAY, HOUR
-from ..properties import AGREE, RECOVERS, STAYS, TRUE, check, was_reported
+from ..properties import AGREE, RECOVERS, STAYS, TRUE, check, surplus, was_reported
 from ..sequence import event
 from ..site import Refused, record_path
 from ..world import STOCK
-from .application import CONNECTED, daily
+from .application import CONNECTED, daily, fence_unused
 
 ACTOR_KINDS = ("order", "packing")
 RACE_SECONDS = 120
@@ -113,7 +113,7 @@ def fence_calls(world, dice):
     applied, delayed = reserve(world, dice, DAY), f"LATE-{next(world.numbers)}"
     if (state := world.fence(applied)) != "committed":
         world.violation(TRUE, f"fence of {applied}", f"the call has run, but the fence says {state}")
-    if world.fence(delayed) == "fenced" and call(world, delayed, world.model.reservations[applied].request, also=[409]).status != 409:
+    if fence_unused(world, delayed) and call(world, delayed, world.model.reservations[applied].request, also=[409]).status != 409:
         world.violation(TRUE, f"fence of {delayed}", "the call is fenced, but it runs")
 
 
@@ -158,11 +158,12 @@ def each_turn_counts_once(world):
                     yield key, f"it was removed, but {site.name} has its state or its timer"
                 continue
             status, is_refunded = known.status(world), known.outcome in ("rejected", "expired")
-            if (states.get(key, {}).get("status"), key in refunds) != (status, is_refunded) and not was_reported(world, f"order/{key}"):
+            found = states.get(key, {}).get("status"), key in refunds
+            if found != (status, is_refunded) and not was_reported(world, f"order/{key}", found):
                 yield key, f"it should be {status}, refunded: {is_refunded}, but {site.name} has {states.get(key)} and {refunds.get(key)}"
             location = {"reserved": "RESERVED", "shipped": "CUSTOMER"}.get(status)
             expected = {location: known.request["quantity"]} if location else {}
-            if stock[key] != expected and not was_reported(world, f"shop_stock/{key}"):
+            if stock[key] != expected and not was_reported(world, f"shop_stock/{key}", surplus(stock[key], expected)):
                 yield key, f"its stock should be {expected}, but {site.name} has {stock[key]}"
 
 

@@ -12,6 +12,12 @@ from .business import place_order
 from .environment import step_clock
 
 HEARD = "people hear of it"
+OUTAGE = {"adapter-without-node", "heartbeat-overdue", "counterpart-left-alone"}
+LINK = {"region-taken-over", "region-link-down", "region-link-stopped"}
+# A finding needs no alert of its own if one of these causes has an alert with the same subject.
+CAUSES = {"heartbeat-overdue": OUTAGE, "counterpart-left-alone": OUTAGE, "lane-stuck": {*OUTAGE, "work-stopped"},
+          "reconciliation-old": {*OUTAGE, "work-stopped"}, "service-lagging": {"work-stopped"}, "backup-overdue": {"backup-stands-still"},
+          "region-link-down": {"region-taken-over"}, "region-lag": LINK, "region-unacknowledged": LINK}
 
 
 @event("!alerting", sets="alerting", weight=6)
@@ -97,5 +103,5 @@ def findings_are_sent(world):
     for site in world.current_sites():
         told = world.pager.open_alerts(site.name)
         for finding in complaints(site):
-            if (finding["code"], finding["subject"]) not in told:
+            if told.isdisjoint((code, finding["subject"]) for code in (finding["code"], *CAUSES.get(finding["code"], ()))):
                 yield finding["code"], f"{site.name} has sent no alert about {finding['subject']}: {finding['evidence']}"

@@ -166,12 +166,19 @@ def fence_writes(world, _):
         withdrawal.operation = None
 
 
+def fence_unused(world, operation):
+    """Returns whether the key is fenced. A region that cannot ask its peer may leave that open."""
+    if (state := world.fence(operation)) != "fenced" and not world.is_apart():
+        world.violation(TRUE, f"fence of {operation}", f"nobody has used the key, but the fence says {state}")
+    return state == "fenced"
+
+
 @event("!old-version", weight=2)
 def fence_delayed_write(world, _):
     operation = f"delayed-{next(world.numbers)}"
 
     def fence():
-        world.model.fenced[operation] = world.fence(operation) == "fenced"
+        world.model.fenced[operation] = fence_unused(world, operation)
     world.perform("fences", [operation], fence)
 
 

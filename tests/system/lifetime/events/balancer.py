@@ -41,6 +41,8 @@ class Application:
             self._counters.put("pallets", value, timeout=timeout)
             return [getattr(self._counters.get("pallets", timeout=timeout), "value", None)]
         except self._library.MainstayError as error:
+            if isinstance(error, self._library.Refused) and not isinstance(error, self._library.WrongRegion):
+                raise
             raise Unavailable(str(error)) from None
 
 

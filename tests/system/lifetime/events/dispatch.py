@@ -47,7 +47,8 @@ def one_parcel_gets_each_dock(world):
         found = [(states.get(key), ("dock_claims", key) in world.carrier.documents) for key in keys]
         expected = [({"caller": caller, "answers": [dock], "results": ["acknowledged"]}, True),
                     ({"caller": caller, "answers": ["refused"], "results": []}, False)]
-        if expected not in (found, found[::-1]) and not any(was_reported(world, f"parcel/{key}") for key in keys):
+        wrong = [key for key, one in zip(keys, found) if one not in expected or found[0] == found[1]]
+        if not all(was_reported(world, f"parcel/{key}", found) for key in wrong):
             yield dock, f"one parcel should be booked and one refused, but their states and bookings are {found}"
 
 

@@ -2,7 +2,7 @@
 import collections
 import dataclasses
 
-from ..properties import AGREE, check, was_reported
+from ..properties import AGREE, check, surplus, was_reported
 from ..sequence import event
 from ..site import record_path
 from ..world import STOCK
@@ -65,8 +65,8 @@ def each_change_is_counted_once(world):
         posted, states, bins = site.postings("picked"), site.records("tally"), collections.defaultdict(collections.Counter)
         for key, known in world.model.picks.items():
             bins[known.bin].update(known.counts)
-            if posted[key] != known.counts and not was_reported(world, f"picked/{key}"):
+            if posted[key] != known.counts:  # A repeated write has the same idempotency key, so no report excuses this.
                 yield key, f"it should be posted as {known.counts}, but {site.name} has {posted[key]}"
         for name, counts in bins.items():
-            if states.get(name) != counts and not was_reported(world, f"tally/{name}"):
+            if states.get(name) != counts and not was_reported(world, f"tally/{name}", surplus(states.get(name, {}), counts)):
                 yield name, f"it should have counted {dict(counts)}, but {site.name} has {states.get(name)}"

@@ -3,7 +3,7 @@ hub has acknowledged, so nothing here can be read again."""
 import collections
 
 from .. import definitions
-from ..properties import AGREE, check, was_reported
+from ..properties import AGREE, check, noticed, was_reported
 from ..sequence import event
 from .application import daily
 from .operator import part_of_repair
@@ -61,25 +61,26 @@ def report_rework(world, dice):
     note(world, job, pieces)
 
 
-def lost_in_reported_period(world):
-    """The hub cannot name what it has lost. A notice about the lost period excuses only the jobs of that period that lack pieces."""
-    notices = (world.site.ask("/v1/adapters/press/notices") or {}).get("notices", ())
-    types, totals = {one["document"] for one in notices if one["kind"] in ("lost_period", "unsent_period")}, counted(world.site)
-    return {job for job, pieces in world.model.jobs.items()
-            if job in world.model.journal.doubtful and totals[job] < pieces and ("count" if job.startswith("JOB") else "report") in types}
+def is_in_noticed_period(world, job, kind):
+    """The hub cannot name a message that it has lost, but only its type."""
+    types = noticed(world, "press", kind)
+    return job in world.model.journal.doubtful and ("count" if job.startswith("JOB") else "report") in types
 
 
 @part_of_repair
 def write_off_lost_pieces(world):
     if world.press and not world.is_apart():
-        world.model.decided |= world.wait(lambda: [lost_in_reported_period(world)], "the notices are listed")[0]
         world.end_verification("press")
-        world.command("flow", "notices", "press", "--kind", "lost_period", "--dismiss")
+        if world.wait(lambda: [noticed(world, "press", "lost_period")], "the notices are listed")[0]:
+            world.command("flow", "notices", "press", "--kind", "lost_period", "--dismiss")
 
 
 @check(AGREE, "press")
 def each_piece_counts_once(world):
     totals = counted(world.site)
     for job, pieces in world.model.jobs.items():
-        if totals[job] != pieces and not was_reported(world, job) and job not in lost_in_reported_period(world):
+        excess = totals[job] - pieces
+        if excess < 0 and is_in_noticed_period(world, job, "unsent_period") and world.is_apart():
+            continue
+        if excess and not was_reported(world, job, excess, excess < 0 and is_in_noticed_period(world, job, "lost_period")):
             yield job, f"{pieces} pieces were made, the hub counts {totals[job]}, and nothing reports it"

@@ -101,7 +101,6 @@ def repair(world, dice):
         procedure(world)
     named, = world.wait(lambda: [open_reports(world)], "the open reports are listed")
     again = [number for number, record in model.orders.items() if number in model.bad_files or record.tolerated or number in named]
-    model.decided |= named
     world.receive(*model.bad_files.values())
     for name in model.bad_files.values():
         (world.shop.directory / "in" / name).unlink(missing_ok=True)

@@ -63,6 +63,7 @@ def each_depot_has_only_its_call_offs(world):
     for name, depot in world.branches.items():
         found = {key: document["quantity"] for (_, key), document in depot.documents.items()}
         expected = {key: record["quantity"] for key, record in records.items() if record["depot"] == name}
-        for key in (found.keys() | expected.keys()) - world.model.journal.doubtful:
-            if found.get(key) != expected.get(key):
+        for key in found.keys() | expected.keys():
+            is_forgotten = key in world.model.journal.doubtful and (key, name, found.get(key)) in world.portal.lost
+            if found.get(key) != expected.get(key) and not is_forgotten:
                 yield f"{key} in depot {name}", f"the depot has {found.get(key)} instead of {expected.get(key)}"

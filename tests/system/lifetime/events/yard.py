@@ -3,7 +3,7 @@ has fetched."""
 import collections
 
 from .. import definitions
-from ..properties import AGREE, check
+from ..properties import AGREE, check, noticed, was_reported
 from ..sequence import event
 from ..site import record_path
 from ..world import STOCK
@@ -39,6 +39,7 @@ def connect_yard(world, dice):
     world.yard = Yard(server.start().connect("postgres"))
     world.declare(yard_stock=STOCK, yard_tasks={})
     world.define(definitions.yard(server.odbc("postgres")))
+    world.receive("go-live of the yard")
     work_in_yard(world, dice)
 
 
@@ -51,6 +52,12 @@ def work_in_yard(world, dice):
     world.receive(world.yard.move(dice.randint(1, 99)))
 
 
+def is_skipped(world, move, posted):
+    """If the go-live itself was lost, the hub cannot tell the rows of the lost time from older ones. It must then name them."""
+    return (not posted and {move, "go-live of the yard"} <= world.model.journal.doubtful
+            and was_reported(world, move, posted, move.removeprefix("MOVE-") in noticed(world, "yard", "skipped_row")))
+
+
 @check(AGREE, "yard")
 def the_yard_agrees(world):
     for site in world.current_sites():
@@ -58,7 +65,7 @@ def the_yard_agrees(world):
         for move in posted.keys() | world.yard.moves.keys():
             if move not in world.yard.moves:
                 yield move, f"it is from before go-live, but {site.name} has posted {posted[move]}"
-            elif posted[move] != world.yard.moves[move]:
+            elif posted[move] != world.yard.moves[move] and not is_skipped(world, move, posted[move]):
                 yield move, f"it should be posted as {world.yard.moves[move]}, but {site.name} has {posted[move]}"
     for task in world.model.tasks:
         if world.yard.fetched[task] != 1:
