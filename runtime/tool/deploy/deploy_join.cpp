@@ -55,6 +55,15 @@ Result<void> check_region_ready(const SiteClient& region, bool needs_arbiter) {
   return fail(Errc::not_ready, "the pair is not ready:\n" + region_screen(document));
 }
 
+bool has_default_times(const json::Value& status) {
+  record::PairingTimes times;
+  if (json::find(status, "arbiter", json::Type::object) != nullptr)
+    times = {times.hold_ms, record::arbiter_lease_ms, record::arbiter_silence_ms};
+  const json::Value* lease = status.find("lease");
+  return lease != nullptr && number_at(*lease, "duration_ms") == times.lease_ms &&
+         number_at(*lease, "silence_ms") == times.silence_ms;
+}
+
 class SiteJoin {
  public:
   SiteJoin(SiteRebuild& rebuild, DeployedSite peer, SiteClient client)
@@ -228,6 +237,8 @@ class SiteJoin {
                                           {"--lease", "/lease/duration_ms"},
                                           {"--silence", "/lease/silence_ms"}})
         site_.times.push_back(fmt::format("{}={}ms", option, cell_of(json::find(status_, field))));
+      // Default times must stay defaults, which change when an arbiter comes or goes.
+      if (has_default_times(status_)) site_.times.resize(1);
       TRY(site_.save());
     }
     for (const RegionStatus::Home& home : pair_.homes)
