@@ -75,6 +75,15 @@ std::string restore_command_of(const RecordRestore& restore, record::Revision re
       {"restore", "record", "--revision", number, "--", restore.collection, restore.key});
 }
 
+std::string actor_objection(const record::StateReader& view, const RecordRestore& restore,
+                            const record::Record& target) {
+  const RecordMoment& moment = restore.moment;
+  const auto point =
+      moment.millis ? record::revision_at_time(view, *moment.millis) : moment.revision;
+  return objection_to_restore(view, restore.collection, restore.key,
+                              point.value_or(target.revision));
+}
+
 Result<PlannedChange> plan_record_restore(const Call& call, const record::StateReader& view,
                                           const RecordRestore& restore) {
   TRY_ASSIGN(const record::Record target,
@@ -101,8 +110,7 @@ Result<PlannedChange> plan_record_restore(const Call& call, const record::StateR
                                {{"adapter", Value::string(exporter->name)}},
                                "adapter " + exporter->name +
                                    " exports this collection, so it may send the restored value"});
-  if (const std::string objection =
-          objection_to_restore(view, restore.collection, restore.key, target.revision);
+  if (const std::string objection = actor_objection(view, restore, target);
       !is_same && !objection.empty())
     plan.warnings.push_back({"actor_effects", {}, objection});
   plan.more = {{"action", action},
@@ -123,8 +131,7 @@ void restore_record(const CallPtr& call) {
                                                          asked.key, asked.moment));
         if (const auto current = view.find_record(asked.collection, asked.key);
             !asked.is_state_only && current && !have_equal_values(*current, target))
-          if (const std::string objection =
-                  objection_to_restore(view, asked.collection, asked.key, target.revision);
+          if (const std::string objection = actor_objection(view, asked, target);
               !objection.empty())
             return fail(Errc::conflict, objection +
                                             ". To restore the state alone, add --state-only to the "

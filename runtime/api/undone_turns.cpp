@@ -39,11 +39,9 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
     return {};
   const std::string actor = kind + "/" + key;
   std::set<std::string> effects;
-  record::Revision first = UINT64_MAX;
   bool is_unknown = false;
   const auto undo = [&](const record::Record& version) {
     if (version.revision <= target) return false;
-    first = version.revision;
     const auto author = record::decode_author(version.author.view());
     if (author && author->kind != record::AuthorKind::actor) return true;
     is_unknown = version.revision <= view.counters().floor;
@@ -58,8 +56,8 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
   // A timer that has fired or was cancelled is still there as a tombstone.
   view.scan_records(mail::collection_of(kind), mail::timer_name(key, ""), "",
                     [&](std::string_view, const record::Record& timer) {
-                      if (timer.revision >= first) effects.insert("timers");
-                      return timer.revision < first;
+                      if (timer.revision > target) effects.insert("timers");
+                      return timer.revision <= target;
                     });
   if (!effects.empty())
     return fmt::format("the later turns of the actor {} had {}, which a restore does not undo",

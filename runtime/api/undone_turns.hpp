@@ -7,7 +7,7 @@
 
 namespace mainstay::api {
 
-// Why the record should not go back to its version of revision `target`. It is "" for a record that
+// Why the record should not go back to its state at revision `target`. It is "" for a record that
 // is no actor's state, and if the later turns had no timers, messages or postings.
 std::string objection_to_restore(const record::StateReader& view, const std::string& kind,
                                  const std::string& key, record::Revision target);

@@ -27,6 +27,10 @@ bool is_site_setting(const json::Member& setting, bool is_in_list) {
     return true;
   if (text.starts_with('/') && has_last_word(name, {"directory"})) return true;
   if (is_in_list || setting.second.is(json::Type::object)) return false;
+  // These words also name streets and harbours.
+  if (has_last_word(name, {"port", "address"}) && !text.empty())
+    return text.find(' ') == std::string::npos &&
+           text.find_first_of(".:0123456789") != std::string::npos;
   return name == "directory" ||
          (text.starts_with('/') && has_last_word(name, {"file", "folder"})) ||
          has_last_word(name, {"url",         "host",     "hosts",      "port",      "listen",

@@ -30,7 +30,8 @@ TEST(ContentHashTest, IgnoresSecretsAndSiteAddresses) {
 
 TEST(ContentHashTest, CoversWhatChangesTheResults) {
   for (const char* setting :
-       {"values.price = {}", "program = ['python3', 'a{}.py']", "out = [{{path = '/v{}/orders'}}]",
+       {"values.price = {}", "values.ship_to_address = 'Dock Road {}'",
+        "program = ['python3', 'a{}.py']", "out = [{{path = '/v{}/orders'}}]",
         "out = [{{columns = {{user = '/field{}'}}}}]", "poll = [{{body = {{plant = {}}}}}]",
         "follow = [{{key = '/field{}'}}]"})
     EXPECT_TRUE(depends_on_value(setting)) << setting;
