@@ -155,6 +155,8 @@ void Shard::fill(Batch& batch, Draft& draft, Box box) {
     item.has_run = false;
     Draft turn{records_, &draft};
     const Result<bool> ran = item.call ? run_call(item, turn) : run_stored(item, turn);
+    // No condition guards the response to a postponed call, so it needs current, committed data.
+    if (!ran && item.call && !std::exchange(item.runs_alone, true) && records_.catch_up()) continue;
     if (!ran) {
       obstruct(own, ran.error());
     } else if (!*ran) {
@@ -229,10 +231,6 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft) {
   // The cluster time may have stepped back since the scan.
   const bool is_early = message.is(mail::Lane::timer) && item.millis > now_millis();
   if (is_early && !MUTANT(actor_timer_fires_early)) return true;
-  if (message.method.empty()) {  // The report of a gap in the change feed was retried.
-    TRY(draft.remove(collection_, item.name));
-    return true;
-  }
   // The sender may have been updated before this kind. A client's mistake must not block the actor.
   if (message.is(mail::Lane::message) && message.hash.empty())
     if (const auto known = check_known(options_.kind, program_, message.method); !known)

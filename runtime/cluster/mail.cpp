@@ -11,6 +11,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/cluster/actor_effects.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/rows.hpp"
@@ -189,7 +190,9 @@ Answer answer_to(std::string_view kind, const Row& request, std::string_view rep
                  const Order& order, std::uint64_t now_millis) {
   const std::size_t slash = request.sender.find('/');
   const std::string key = request.sender.substr(slash + 1);
-  const std::string id = hex_of(xxh3_128(fmt::format("{}/{}", kind, request.name))) + "-answer";
+  std::string id = hex_of(xxh3_128(fmt::format("{}/{}", kind, request.name))) + "-answer";
+  const std::string prefix = effect_prefix(kind, address_of(request.name).key);
+  id.replace(0, prefix.size(), prefix);
   Row row{.name = message_name(key, id),
           .queue = message_queue(key, order),
           .method = request.reply_to,
@@ -380,6 +383,8 @@ json::Value letter_value(const std::string& kind, const Row& letter) {
 }
 
 record::Command retry(const record::StateReader& view, std::string_view kind, Row letter) {
+  // The report of a gap in the change feed has nothing to run, and stays until it is discarded.
+  if (letter.method.empty()) return replacement(kind, letter, letter);
   const HlcStamp stamp = view.counters().stamp;
   std::swap(letter.queue, letter.former_queue);
   // Release 0.7.0 did not remember the place.

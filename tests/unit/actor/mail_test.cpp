@@ -7,6 +7,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/fences.hpp"
+#include "runtime/record/rows.hpp"
 
 namespace mainstay::actor {
 namespace {
@@ -175,6 +176,25 @@ TEST_F(ActorMailTest, CallsAndOlderDeadLettersPassHeldMailButLaterMessagesDoNot)
   begin("place", "call");
   settle(2);
   EXPECT_EQ(seen("id"), (Texts{"old", "call", "held", "after"}));
+}
+
+TEST_F(ActorMailTest, ACallIsPostponedOnlyOnCurrentData) {
+  struct Lagging final : MemoryRecords {
+    Result<void> catch_up() override {
+      TRY(apply(record::declare_rows("rules", "{}"), 1));
+      return {};
+    }
+  } lagging;
+  Shard behind{{"sale"}, lagging, program, clock};
+  on_effect("set", R"({"do":"put","collection":"rules","key":"R","value":"1"})");
+  behind.call({"sale", "A", "set", "1", "null", false, 1'000},
+              [this](const wire::ActorReply& reply) { replies["1"] = reply; });
+  for (int round = 0; round < 5; ++round) {
+    behind.scan(lagging.state(), clock.millis);
+    if (const auto made = behind.next())
+      behind.finish(made->ticket, lagging.apply(made->command, clock.millis));
+  }
+  EXPECT_FALSE(replies.at("1").error);
 }
 
 TEST_F(ActorMailTest, AFailedTimerCanStillBeCancelled) {
