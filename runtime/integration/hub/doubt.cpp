@@ -76,9 +76,15 @@ bool is_source(const record::StateReader& view, std::string_view adapter) {
 
 // A source that is "unstarted" begins now, or began in the lost time.
 Action put_recovery(const record::StateReader& view, const CommandRow& doubt,
-                    const std::string& lost_since) {
+                    std::string lost_since) {
   CommandRow sweep = row_of_restore(doubt.adapter, sweep_id, "sweep");
   sweep.asked_by = doubt.asked_by;
+  // A take-over does not bring back what an earlier loss has left missing.
+  if (const auto earlier = incomplete_recovery(view, doubt.adapter);
+      earlier && earlier->asked_by == "restore" && open_row(view, doubt.adapter, doubt_id)) {
+    sweep.asked_by = earlier->asked_by;
+    lost_since = text_of(earlier->arguments, "lost_since");
+  }
   bool is_unstarted = !has_position(view, doubt.adapter, "source");
   scan_rows(view, hub::fingerprints, doubt.adapter + "/",
             [&is_unstarted](std::string_view, const Value&) { return is_unstarted = false; });
@@ -211,10 +217,8 @@ std::vector<Action> begin_doubt(const record::StateReader& view,
     CommandRow doubt = row_of_restore(adapter, doubt_id, "doubt");
     doubt.state = "running";
     actions.push_back(put_command(doubt));
-    if (!defined.contains(adapter) || !is_source(view, adapter)) continue;
-    // Everything that had arrived before the source's last heartbeat is stored.
-    const auto path = find_value(view, hub::paths, path_key(adapter, source_path));
-    actions.push_back(put_recovery(view, doubt, text_of(path.value_or(Value{}), "sent")));
+    if (defined.contains(adapter) && is_source(view, adapter))
+      actions.push_back(put_command(row_of_restore(adapter, sweep_id, "sweep")));
   }
   return actions;
 }
@@ -228,12 +232,22 @@ std::optional<CommandRow> doubt_of(const record::StateReader& view, std::string_
 std::vector<Action> prepare_adapter(const record::StateReader& view,
                                     const AdapterDefinition& definition, WallTime now) {
   std::vector<Action> actions = path_changes(view, definition, now);
-  // The restore could not know of a source that is newer than the backup.
+  if (const auto noted = note_take_over(view, definition, now); !noted.empty())
+    actions.insert(actions.end(), noted.begin(), noted.end());
+  if (std::ranges::count(actions, definition.name + "/" + sweep_id, &Action::key) != 0)
+    return actions;
+  // The restore could not know of a source that is newer than the backup. It also leaves the
+  // arguments out, because the tools of all releases must restore the same rows.
   const auto doubt = doubt_of(view, definition.name);
-  if (doubt && doubt->asked_by == "restore" && doubt->at.empty() && definition.source &&
-      !is_source(view, definition.name))
-    actions.push_back(put_recovery(view, *doubt, ""));
-  for (Action& action : note_take_over(view, definition, now)) actions.push_back(std::move(action));
+  const auto sweep = open_row(view, definition.name, sweep_id);
+  const bool is_new = doubt && doubt->asked_by == "restore" && doubt->at.empty() &&
+                      definition.source && !is_source(view, definition.name);
+  if (is_new || (sweep && sweep->state == "asked" && sweep->arguments.is(json::Type::null))) {
+    // Everything that had arrived before the source's last heartbeat is stored.
+    const auto path = find_value(view, hub::paths, path_key(definition.name, source_path));
+    actions.push_back(
+        put_recovery(view, is_new ? *doubt : *sweep, text_of(path.value_or(Value{}), "sent")));
+  }
   return actions;
 }
 

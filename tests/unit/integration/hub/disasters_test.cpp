@@ -146,6 +146,7 @@ struct LostPeriodTest : RereadTest {
     const std::string since = time_text(cluster.wall());
     cluster.advance(Millis{5'000});
     restore();
+    write(prepare_adapter(cluster.state, definition, cluster.wall()));
     run();
     for (int i = 0; i < 3; ++i) {
       write(tend_doubt(cluster.state, definition, cluster.wall()));
