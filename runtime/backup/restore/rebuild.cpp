@@ -45,18 +45,19 @@ bool merges_operation(const record::Command& command, const std::string& operati
          });
 }
 
-// Whether one of its commands belongs to the operation.
+// Whether one of its commands belongs to the operation, or has it as a step.
 Result<bool> asks_for(const Entry& entry, const std::string& operation) {
   if (entry.kind != consensus::EntryKind::batch) return false;
   // A page is split over several actions, and a split can fall inside the key.
   const std::string_view payload = entry.payload.view();
-  if (payload.find(operation) == std::string_view::npos &&
+  if (payload.find(operation.substr(0, operation.rfind('/'))) == std::string_view::npos &&
       payload.find(record::system_collection::regions) == std::string_view::npos)
     return false;
   TRY_ASSIGN(const record::LogBatch log_batch, wire::decode_log_batch(entry.payload));
   for (const record::Batch& batch : log_batch.batches)
     for (const record::Command& command : batch.commands)
-      if (is_part_of(command.operation, operation) || merges_operation(command, operation))
+      if (is_part_of(command.operation, operation) || merges_operation(command, operation) ||
+          (!command.steps.empty() && is_part_of(operation, command.operation)))
         return true;
   return false;
 }

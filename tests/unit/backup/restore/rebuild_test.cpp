@@ -157,6 +157,21 @@ TEST_F(RebuildTest, BeforeAnOperationIsBeforeItWasCarriedOutFirst) {
                                            "' has no operation with the idempotency key 'mist'");
 }
 
+TEST_F(RebuildTest, BeforeAStepIsBeforeItsCommand) {
+  save();
+  write_more(3);
+  record::Command turns = store::put("turns", "A", "1");
+  turns.actions.push_back(turns.actions.front());
+  turns.steps = {1};
+  const record::Batch batch{NodeId{1}, BootId{1}, 1, {turns}, 5};
+  Entry entry = store::batch_entry(5, 1, {}, 0);
+  entry.payload =
+      Bytes{wire::encode_log_batch(sys::millis_of(time_of_entry(5)), {Bytes{wire::encode(batch)}})};
+  commit(entry);
+  archive(2, 5);
+  EXPECT_EQ(rebuild({{}, {}, "turns/1"}).value(), counters_at(4));
+}
+
 TEST_F(RebuildTest, AMomentIsRehearsedUpToTheNextStateHash) {
   const SetName first = save();
   write_more(10);
