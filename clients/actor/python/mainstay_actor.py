@@ -2,7 +2,8 @@
 
 A handler may run more than once, but its effects commit once. It must therefore change nothing except through its Turn.
 JSON numbers with a fraction are Decimal. A datetime is written as an RFC 3339 string, a dataclass as an object, a set as a
-sorted array, an Enum as its value and a UUID as a string. They are read back in these forms.
+sorted array, an Enum as its value and a UUID as a string. They are read back in these forms. A key that the module json
+rejects is written as str(key).
 """
 from __future__ import annotations
 
@@ -91,19 +92,17 @@ def _end_in(error: BaseException) -> _Ended | None:
     return error if isinstance(error, _Ended) else None
 
 
-class Page(dict[str, Any]):
-    """Records by their keys. If `more` is set, pass the last key as `after` to get the next page."""
-
-    more = False
-
-
-class Balance(NamedTuple):
-    at: dict[str, str]
-    quantity: Decimal
-
-
 class Turn:
     """One message to one actor. Its state and all its effects commit together after the handler returns."""
+
+    class Page(dict[str, Any]):
+        """Records by their keys. If `more` is set, pass the last key as `after` to get the next page."""
+
+        more = False
+
+    class Balance(NamedTuple):
+        at: dict[str, str]
+        quantity: Decimal
 
     def __init__(self, request: Message, settings: Any, ask: Callable[[Message], Message], decimals: bool = False) -> None:
         self._loads = _loads_decimals if decimals else loads
@@ -153,7 +152,7 @@ class Turn:
     def balances(self, ledger: str, at: Mapping[str, str]) -> list[Balance]:
         """Returns the balances that match `at` and are not zero, sorted by the ledger's dimensions."""
         rows = self._read(read="balances", collection=ledger, at=dict(at))["value"]
-        return [Balance(row["at"], _Fraction(row["quantity"])) for row in rows]
+        return [Turn.Balance(row["at"], _Fraction(row["quantity"])) for row in rows]
 
     def find(self, collection: str, index: str, value: Any) -> dict[str, Any]:
         """Returns all records that have this value in the index, in the order of their keys."""
@@ -162,7 +161,7 @@ class Turn:
     def list(self, collection: str, prefix: str = "", after: str = "", limit: int = 100) -> Page:
         """Returns records in the order of their keys."""
         response = self._read(read="list", collection=collection, prefix=prefix, after=after, limit=limit)
-        page = Page(self._records(response))
+        page = Turn.Page(self._records(response))
         page.more = response.get("more", len(page) == limit)  # Release 0.7.0 does not tell.
         return page
 

@@ -170,7 +170,8 @@ def packed(turn: Turn) -> None:
 
 @order.on
 def booked(turn: Turn) -> None:
-    require(turn, "booking")
+    if turn.state.get("status") != "booking":
+        return  # The adapter can report again after a restore.
     if "tracking" in turn.body:
         turn.state["tracking"] = turn.body["tracking"]
         ship(turn)
@@ -206,13 +207,11 @@ def pack(turn: Turn) -> None:
 
 @shipping.on
 def report(turn: Turn) -> None:
-    """Translates the adapter's first final result. A parked booking is not final, because an operator can still replay it."""
-    if turn.state or turn.body["state"] == "parked":
-        return
-    turn.state = {"result": turn.body["state"]}
+    """Translates the adapter's final result. A parked booking is not final, because an operator can still replay it."""
     if turn.body["state"] == "acknowledged":
-        turn.state["tracking"] = turn.body["receipt"]["body"]["tracking"]
-    turn.send("order", turn.key, "booked", turn.state)
+        turn.send("order", turn.key, "booked", {"tracking": turn.body["receipt"].get("body", {}).get("tracking")})
+    elif turn.body["state"] == "discarded":
+        turn.send("order", turn.key, "booked", {})
 
 
 if __name__ == "__main__":
