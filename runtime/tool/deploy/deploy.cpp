@@ -6,6 +6,8 @@
 
 #include "runtime/tool/deploy/deploy_clients.hpp"
 #include "runtime/tool/deploy/deploy_rebuild.hpp"
+#include "runtime/tool/deploy/site_client.hpp"
+#include "runtime/tool/region/region_status.hpp"
 
 namespace mainstay::tool {
 
@@ -19,9 +21,24 @@ struct DeployOptions {
   RebuildOptions rebuild;
 };
 
+// The other region may be lost, so only its objection counts.
+Result<void> check_peer_allows_start(const Run& run, const DeployedSite& site) {
+  const auto peer = SiteClient::open(run, site.peer);
+  if (!peer) return {};
+  const json::Value status =
+      get_region(peer->run(), "?level=local").value_or(json::Value::object());
+  for (const json::Value& problem : items_at(status, "problems"))
+    if (text_of(problem, "code") == "region-arbiter-unmarked")
+      return fail(Errc::conflict,
+                  "no node was started, because the arbiter does not know that the other region "
+                  "has taken over. This region could become a second primary. Restore the other "
+                  "region's connection to the arbiter first");
+  return {};
+}
+
 // Nodes that all start without data form a new, empty cluster, whose adapters import everything
 // again.
-Result<void> check_hosts_may_start(const Deployment& own, const DeployedSite& site,
+Result<void> check_hosts_may_start(const Run& run, const Deployment& own, const DeployedSite& site,
                                    bool has_backup) {
   const bool is_new = site.cluster.empty() && site.unfinished.empty() && site.peer.empty();
   if (is_new && !has_backup) return {};
@@ -31,6 +48,7 @@ Result<void> check_hosts_may_start(const Deployment& own, const DeployedSite& si
       !std::ranges::all_of(hosts, &HostSurvey::has_data))
     return fail(Errc::conflict, "a deployment with " + site.unfinished +
                                     " was interrupted. Run that command again");
+  if (!site.peer.empty() && own.is_repair()) TRY(check_peer_allows_start(run, site));
   if (std::ranges::any_of(hosts, &HostSurvey::has_data)) return {};
   if (is_new) return check_clocks_and_ports(hosts);
   return fail(
@@ -69,7 +87,7 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site) {
 
 Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site, bool has_backup) {
   TRY(own.look_at_hosts(NodeStart::all));
-  TRY(check_hosts_may_start(own, site, has_backup));
+  TRY(check_hosts_may_start(run, own, site, has_backup));
   auto other = look_at_other_region(run, site);
   if (!other && !own.is_repair()) return Failure{other.error()};
   Deployment* peer = other && *other ? &**other : nullptr;

@@ -219,6 +219,10 @@ class SiteJoin {
       add(fmt::format("save the writes of {} that did not reach {}", pair_.peer, peer_name_),
           &SiteJoin::save_unsent);
     rebuild_.add_installation("--join " + rebuild_.options.join);
+    if (holds_cluster(rebuild_.hosts, pair_.peer_cluster) &&
+        std::ranges::any_of(rebuild_.hosts, &HostSurvey::is_running))
+      add("save those writes again, because " + name_ + " is still running",
+          &SiteJoin::save_unsent);
     rebuild_.steps.emplace_back(rebuild_.stop_text(), [this] { return rebuild_.stop_nodes(); });
     if (pair_.paired) add("end the old pairing in " + peer_name_, &SiteJoin::unpair);
     add(fmt::format("pair {} with {}", peer_name_, name_), &SiteJoin::pair);
@@ -310,6 +314,10 @@ class SiteJoin {
     }));
     TRY_ASSIGN(const json::Value status, get_region(own.run()));
     tell_notice(run_, region_summary(status));
+    if (!site_.arbiter.empty() && !has_default_times(status))
+      tell_notice(run_,
+                  "the pair keeps its lease and silence. For a take-over within 20 seconds, run "
+                  "this in the primary: mainstay region set --lease 7s --silence 14s");
     return {};
   }
 

@@ -75,6 +75,10 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const SiteBackup& backup,
     return fail(work.error().code, work.error().message +
                                        "\nno host was changed. In this command, the option that "
                                        "selects another cluster's backups is --from-cluster");
+  if (request != latest_restore_request)
+    tell_notice(rebuild.run,
+                "if a bad file or row caused the restore, remove it before the adapters resume, or "
+                "they import it again");
   rebuild.add_installation(request);
   // The old nodes keep running until the backup has proved to be intact.
   rebuild.steps.emplace_back(
