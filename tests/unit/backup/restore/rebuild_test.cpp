@@ -7,6 +7,7 @@
 #include "runtime/consensus/formation.hpp"
 #include "runtime/store/row_export.hpp"
 #include "runtime/sys/clock.hpp"
+#include "runtime/wire/codec.hpp"
 #include "tests/unit/store/random_commands.hpp"
 
 namespace mainstay::backup {
