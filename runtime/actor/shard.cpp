@@ -282,6 +282,7 @@ Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft) {
 }
 
 Result<void> Shard::answer(const Item& item, const mail::Row& request, Draft& draft) {
+  TRY(draft.remove(collection_, item.name));  // A refusal has discarded the first removal.
   sequence_.witness(draft.stamp());
   mail::Answer made =
       mail::answer_to(options_.kind, request, item.reply.text, sequence_.next(), now_millis());

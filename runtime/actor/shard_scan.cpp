@@ -6,6 +6,8 @@
 
 #include "runtime/actor/shard.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/placement/quarantine.hpp"
+#include "runtime/placement/shards.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::actor {
@@ -24,6 +26,11 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   sequence_.witness(view.counters().stamp);
   is_set_up_ = set_up(view);
   if (!is_set_up_) return;
+  // The host needs a moment to stop a paused shard. Mail from after the pause must already wait.
+  if (placement::find_placement(view, placement::services,
+                                placement::shard_name(options_.kind, options_.shard))
+          .paused)
+    return;
   dead_letters_ = 0;
   mail::scan(view, options_.kind, queue_prefix(mail::Lane::dead),
              [this](std::string_view queue, std::string_view) {

@@ -108,6 +108,8 @@ TEST_F(ActorMailTest, TheLargestReplyAndARefusalComeBackAsAnswers) {
   on("check", R"({"end":"refused","reason":"no credit"})");
   call("ask", "2");
   EXPECT_EQ(seen("body").back(), R"({"error":{"code":"conflict","message":"no credit"}})");
+  EXPECT_EQ(seen("method"), (Texts{"ask", "check", "checked", "ask", "checked"}));
+  EXPECT_TRUE(rows(mail::Lane::message).empty());
   EXPECT_TRUE(rows(mail::Lane::dead).empty());
 }
 
