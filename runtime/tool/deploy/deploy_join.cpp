@@ -26,7 +26,8 @@ Result<void> tell_default_conflict_rules(const SiteClient& peer) {
                   const std::string name = text_of(collection, "name");
                   const json::Value* declared = collection.find("declaration");
                   if (declared != nullptr && !name.starts_with('_') && !name.starts_with("hub-") &&
-                      declared->find("conflict") == nullptr && declared->find("ledger") == nullptr)
+                      text_of(*declared, "conflict") == "last_writer_wins" &&
+                      declared->find("ledger") == nullptr)
                     names.push_back(name);
                   return true;
                 }));

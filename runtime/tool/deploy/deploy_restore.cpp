@@ -75,6 +75,7 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const SiteBackup& backup,
     return fail(work.error().code, work.error().message +
                                        "\nno host was changed. In this command, the option that "
                                        "selects another cluster's backups is --from-cluster");
+  if (rebuild.run.plan) tell_notice(rebuild.run, "would restore " + *work);
   if (request != latest_restore_request)
     tell_notice(rebuild.run,
                 "if a bad file or row caused the restore, remove it before the adapters resume, or "
@@ -82,7 +83,7 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const SiteBackup& backup,
   rebuild.add_installation(request);
   // The old nodes keep running until the backup has proved to be intact.
   rebuild.steps.emplace_back(
-      fmt::format("restore {} on this machine, {}, and send the data to node 1", *work,
+      fmt::format("restore the backup on this machine, {}, and send the data to node 1",
                   rebuild.stop_text()),
       [&rebuild, source] {
         return restore_to_host(rebuild.run, source, rebuild.hosts.front(),
@@ -116,6 +117,12 @@ Result<int> restore_site(SiteRebuild& rebuild) {
   const std::string request = restore_request_of(rebuild.options.source);
   const std::string& name = rebuild.draft->name();
   std::string result = "restored the cluster " + name;
+  const bool resumes = rebuild.options.resume;
+  if (!resumes)
+    result +=
+        "\nA restore pauses the adapters and services. When the old site is shut down, run: "
+        "mainstay --context " +
+        name + " restore resume";
   if (site.unfinished == request && holds_cluster(rebuild.hosts, site.restored))
     tell_notice(rebuild.run, "continuing an interrupted restore");
   else if (request == latest_restore_request && still_serves(rebuild))
@@ -123,16 +130,10 @@ Result<int> restore_site(SiteRebuild& rebuild) {
   else
     TRY(add_site_restore(rebuild, backup, request));
   rebuild.add_start();
-  const bool resumes = rebuild.options.resume;
   rebuild.steps.emplace_back(
       fmt::format("resume {}, and wait for a backup",
                   resumes ? "the adapters and services" : "the backup service"),
       [&] { return resume_restored_site(rebuild, backup.service); });
-  if (!resumes)
-    result +=
-        "\nA restore pauses the adapters and services. When the old site is shut down, run: "
-        "mainstay --context " +
-        name + " restore resume";
   return rebuild.carry_out(result);
 }
 
