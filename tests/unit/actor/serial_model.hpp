@@ -29,8 +29,12 @@ class SerialTurn {
   static constexpr std::int64_t n_max = 93;  // The schema of `things` rejects more.
 
   SerialTurn(const Store& before, const Json& steps) : after{before} {
-    for (const auto& step : steps.items())
-      if (!error) seen.push_back(run(step.items()));
+    // A worker sends its effects with its next read, so a refusal before that hides their errors.
+    static const std::set<std::string> reads{"get", "list", "find", "balance", "balances"};
+    for (const auto& step : steps.items()) {
+      if (error && reads.contains(step.items()[0].text())) break;
+      seen.push_back(run(step.items()));
+    }
     for (const std::string& key : written_) {
       const Json value = get(key);
       if (!error && value.integer("n", 0) > n_max) error = Errc::invalid_argument;
