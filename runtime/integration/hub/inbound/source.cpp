@@ -336,14 +336,18 @@ Result<Step> Source::look_for_requests() {
   std::optional<CommandRow> asked;
   std::vector<Incoming> letters;
   bool has_returned = false;
-  ActionGroups overlaps;
+  ActionGroups after_take_over;
   {
     TRY_ASSIGN(const auto view, port_.view());
     intake_.follow(*view);
     letters = intake_.due(*view);
     look_for_reviews(*view);
-    overlaps = watch_overlaps(*view, definition_, port_.wall());
+    after_take_over = watch_overlaps(*view, definition_, port_.wall());
     has_returned = return_watch_.is_due(*view, port_.monotonic());
+    // The host notes the return only once a minute, and the homes may be handed back before that.
+    if (has_returned && incomplete_recovery(*view, tenure_.adapter))
+      if (auto actions = tend_doubt(*view, definition_, port_.wall()); !actions.empty())
+        after_take_over.push_back(std::move(actions));
     asked = backfill_ ? find_command(*view, tenure_, {"replay"})
                       : find_command(*view, tenure_, {"replay", "backfill", "sweep"});
   }
@@ -351,7 +355,7 @@ Result<Step> Source::look_for_requests() {
     TRY_ASSIGN(const Step step, restore_lost_changes(port_, tenure_));
     if (step == Step::ended) return step;
   }
-  if (!overlaps.empty()) return commit_groups(port_, tenure_, std::move(overlaps));
+  if (!after_take_over.empty()) return commit_groups(port_, tenure_, std::move(after_take_over));
   for (const Incoming& one : letters) {
     // The error's code begins the reason only if decode() has failed.
     if (files_ == nullptr || one.letter->kind != to_string(LetterClass::unparsable) ||

@@ -99,10 +99,13 @@ TEST_F(TakeOverTest, MessagesThatCannotBeReadAgainAreMissingOnlyUntilThePeerRetu
   lose_north();
   read_in(south);
   EXPECT_EQ(notices_of(south.state, "erp").at(0).kind, "unsent_period");
+  Source source{definition, start(south), adapter, south, random};
   return_north();
-  for (int i = 0; i < 2; ++i) write(south, tend_doubt(south.state, definition, south.wall()));
-  EXPECT_FALSE(doubt_of(south.state, "erp"));
-  EXPECT_THAT(notices_of(south.state, "erp"), testing::IsEmpty());
+  drain(source);
+  hand_over(south);
+  write(north, tend_doubt(north.state, definition, north.wall()));
+  EXPECT_FALSE(doubt_of(north.state, "erp"));
+  EXPECT_THAT(notices_of(north.state, "erp"), testing::IsEmpty());
 }
 
 TEST_F(TakeOverTest, AnOrderThatEachRegionCountedInAnotherSessionIsNamedOnce) {

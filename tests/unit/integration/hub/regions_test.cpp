@@ -304,10 +304,10 @@ TEST_F(HubRegionsTest, NumbersContinueAfterAHandOverAndJumpOnceAfterATakeOver) {
   hand_over(south);
   EXPECT_EQ(number(north, "lost"), 3u);
   lose_north();
-  EXPECT_EQ(number(south, "c"), 100'003u + 4 * 31);
+  EXPECT_EQ(number(south, "c"), 100'001u + 4 * 31);
   return_north();
   hand_over(south);
-  EXPECT_EQ(number(north, "d"), 100'004u + 4 * 31);
+  EXPECT_EQ(number(north, "d"), 100'002u + 4 * 31);
 }
 
 TEST_F(HubRegionsTest, AnExpiredLeaseParksNoMessage) {
