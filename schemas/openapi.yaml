@@ -4541,6 +4541,9 @@ components:
       properties:
         more: {type: boolean}
         after: {type: string}
+        plan: {type: string}
+        command: {type: string}
+        effects: {type: array, items: {type: object}}
         states: {type: integer}
         timers: {type: integer}
         messages: {type: integer}

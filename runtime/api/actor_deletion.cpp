@@ -97,6 +97,17 @@ json::Value deletion_counts(const record::StateReader& view, const ActorDeletion
   return counts;
 }
 
+PlannedChange plan_actor_deletion(const record::StateReader& view, const ActorDeletion& deletion) {
+  const bool is_one = !deletion.key.empty();
+  const std::string subject = is_one ? "the actor " + deletion.kind + "/" + deletion.key
+                                     : "all actors of the kind " + deletion.kind;
+  return {is_one ? tool_command({"actor", "delete", "--", deletion.kind, deletion.key})
+                 : tool_command({"actor", "delete", deletion.kind}),
+          {{"delete_actors", {}, "delete " + subject}},
+          {},
+          deletion_counts(view, deletion).members()};
+}
+
 record::Command delete_one_actor(const record::StateReader& view, ActorDeletion& deletion) {
   auto removal = integration::ActorMail{view, deletion.kind}.remove(deletion.key);
   deletion.has_more = !removal.is_complete;
@@ -167,7 +178,7 @@ Result<void> serve_actor_deletion(const CallPtr& call) {
   deletion.is_standby = placement::region_role(*view).is_standby;
   TRY(check_actor_deletion(*call, *view, deletion));
   if (is_dry_run) {
-    call->answer(http::json_response(200, json::to_text(deletion_counts(*view, deletion))));
+    call->answer(plan_actor_deletion(*view, deletion).response());
     return {};
   }
   record::Command command =

@@ -154,8 +154,10 @@ Result<int> delete_actors(Run& run, const ActorOptions& options, bool is_one) {
   if (is_one) {
     TRY_ASSIGN(target, actor_target(options, ""));
   }
-  TRY_ASSIGN(const json::Value counts,
+  TRY_ASSIGN(json::Value counts,
              delete_actor_page(run, target + (is_one ? "&" : "?") + "dry_run=true"));
+  if (!run.plan)
+    for (const char* name : {"plan", "command", "effects"}) counts.erase(name);
   std::string after;
   for (bool has_more = !run.plan; has_more;) {
     TRY_ASSIGN(const json::Value page, delete_actor_page(run, target + after));
