@@ -94,7 +94,7 @@ def on_node(client, calls):
             yield client.call("script", key, "run", steps)
         except mainstay.Refused as refused:
             yield refused.kind
-        wait_until(lambda: set(queues()) <= {"d"}, 60, "only dead letters are left", pause=0.01)
+        wait_until(lambda: set(queues()) <= {"d"}, 60, lambda: f"only dead letters are left after {steps}", pause=0.01)
     yield len(queues())
 
 
