@@ -180,7 +180,9 @@ void Tracker::advance(Alert& alert, bool present, Millis step, const Reading& re
     alert.gone_for.reset();
   else
     alert.gone_for = alert.gone_for ? *alert.gone_for + step : Millis{0};
-  if (present || alert.gone_for) alert.resize(present ? extent_of(alert.problem) : 0);
+  if (present) alert.resize(extent_of(alert.problem));
+  // Counted items that return are new ones, but an outage that comes and goes has not grown.
+  if (alert.gone_for && alert.problem.params.find("count") != nullptr) alert.resize(0);
   // The backlog of a dead channel must leave room for new warnings.
   if (present && alert.lasted >= delay && alerts_.size() < alerts_max / 2)
     note_owed(alert.sent, definition);
