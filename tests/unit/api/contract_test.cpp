@@ -392,7 +392,7 @@ TEST_F(ContractTest, ThePlansOfActionsOnRegionsAreAsTold) {
     check_answer(operation, answer);
     ++asked;
   }
-  EXPECT_EQ(asked, 10U);
+  EXPECT_EQ(asked, 11U);
 }
 
 TEST_F(ContractTest, PlansAreAsToldAndChangeNothing) {
@@ -408,7 +408,8 @@ TEST_F(ContractTest, PlansAreAsToldAndChangeNothing) {
       node.add_target_of(operation);
       node.backend.commands.clear();
       const auto answer =
-          node.ask(operation.method, operation.target() + "?dry_run=true", example.text);
+          node.ask(operation.method, node.with_real_names(operation.target()) + "?dry_run=true",
+                   example.text);
       EXPECT_THAT(Node::text_of(answer, "command"), testing::StartsWith("mainstay "))
           << operation.text() << answer.body.view();
       EXPECT_TRUE(node.backend.commands.empty()) << operation.text();
@@ -516,7 +517,7 @@ TEST_F(ContractTest, HeaderParametersAreRead) {
       node.add_target_of(operation);
       const bool is_free_text = name == "Idempotency-Key" || name == "Mainstay-Note";
       Node::Fields fields{{name, is_free_text ? std::string(129, 'x') : "nonsense"}};
-      std::string target = operation.target();
+      std::string target = node.with_real_names(operation.target());
       if (name == "Mainstay-Session")
         target +=
             (target.find('?') == std::string::npos ? "?" : "&") + std::string{"level=session"};
