@@ -27,7 +27,8 @@ Result<void> write_site_context(const Run& run, const fs::path& folder) {
   if (const json::Value* known = contexts.find(name)) {
     std::string ca = text_of(*known, "ca");
     if (ca.starts_with("~/")) ca.replace(0, 1, variable(run.world.environment, "HOME"));
-    if (std::error_code error; !fs::equivalent(ca, flags.ca, error))
+    TRY_ASSIGN(const std::string authority, read_optional_text(flags.ca));
+    if (read_optional_text(ca).value_or("") != authority)
       return fail(Errc::conflict, file.string() + " already has another context [" + name + "]");
   } else {
     options = {{"token_file", text(flags.token_file)}, {"ca", text(flags.ca)}};

@@ -39,8 +39,10 @@ std::string command_there(const std::string& arguments) {
 std::vector<std::string> told_lines(const fs::path& file) {
   std::vector<std::string> lines;
   std::istringstream text{sys::read_file(file, output_bytes_max).value_or("")};
-  for (std::string line; std::getline(text, line);)
+  for (std::string line; std::getline(text, line);) {
+    if (line.ends_with('\r')) line.pop_back();  // as in the messages of ssh
     if (!line.empty()) lines.push_back(on_one_line(line));
+  }
   return lines;
 }
 
