@@ -68,7 +68,8 @@ class Worker final : public Program {
   std::string last_end_;
   MonotonicTime output_since_;
   std::size_t output_lines_ = 0;
-  std::string traceback_;  // The lines that have arrived so far.
+  std::string traceback_;   // The lines that have arrived so far.
+  std::string last_place_;  // The last file and line that Python has named since the start.
   // These are last, because they log while they are destroyed.
   std::unique_ptr<sys::ChildProcess> running_, starting_;
 };

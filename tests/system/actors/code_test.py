@@ -61,7 +61,7 @@ class CodeTest(unittest.TestCase):
     def test_a_broken_update_is_reported_and_the_old_version_survives_a_restart(self):
         self.assertEqual(self.check_config().returncode, 0)
         self.install("import absent", "USD")
-        self.assertRegex(self.check_config().stderr, "pricing.toml: .*No module named 'absent'")
+        self.assertRegex(self.check_config().stderr, "pricing.toml: .*No module named 'absent' .*pricing.py., line 1")
         # During an upgrade, the check is a child of the process that holds the lock.
         (self.place / "lock").write_text(f"{os.getpid()}\n")
         self.assertEqual(self.check_config("--data-directory", self.place).returncode, 0)
