@@ -11,6 +11,7 @@ NODE_PATH=/usr/share/nodejs esbuild console=src/main.tsx --bundle --minify --cha
   --target=chrome105,firefox115,safari15.4 --define:process.env.NODE_ENV='"production"' --legal-comments=eof --tsconfig=build.json \
   --outdir="$output"
 cp src/index.html src/icon.svg src/licenses.txt "$output"
+cat src/pages/integration/causes/*.txt > "$output/causes-zh.txt"
 
 # The pages of the manual that findings name as their runbooks. A plant's network often has no way to the internet.
 # The console has its own language switch, so the pages' links to each other's language are left out.

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
-import { test } from '../harness.mjs';
+import { api, test } from '../harness.mjs';
 
 async function load(module) {
   const options = ['--bundle', '--format=esm', '--define:process.env.NODE_ENV="production"', '--define:navigator.language="en"'];
@@ -24,7 +24,8 @@ test('base: numbers, key order and escapes survive parsing, formatting and sendi
 });
 
 test('base: each cause of a dead letter is translated, and the words of users and external systems are not', async () => {
-  const { chineseCause, rows } = await load('../pages/integration/causes/index');
+  const { chineseCause, setCatalog } = await load('../pages/integration/causes/index');
+  const rows = setCatalog((await api('GET', 'console/causes-zh.txt')).text);
   const misread = rows.filter((row) => !row.isPhrase).flatMap(({ parts, chinese }) => {
     let next = 0;
     const english = parts.reduce((text, part, index) => `${text}${index}#${part}`);

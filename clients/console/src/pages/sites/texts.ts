@@ -211,7 +211,10 @@ export const useTexts = defineTexts(
     cause: '原因',
     writtenIn: '落选方',
     detected: '发现时间',
-    kinds: { concurrent_write: '两个地域同时写入', bound_broken: '余额低于下限', reversed_twice: '分录被重复冲销', fenced_write: '已取消的写入生效', late_turn: '迟到的 Actor 分录' },
+    kinds: {
+      concurrent_write: '两个地域同时写入', bound_broken: '余额低于下限', reversed_twice: '分录被重复冲销', fenced_write: '已取消的写入生效',
+      late_turn: '迟到的 Actor 分录',
+    },
     kindHelp: {
       concurrent_write: '两个地域写入时都不知道对方的写入，较晚的一个胜出。你可以采用落选版本，也可以将其丢弃。',
       bound_broken: '这条分录在接管之后才到达，已经入账。请先过账一条更正分录，再丢弃该冲突。',

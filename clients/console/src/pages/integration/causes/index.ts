@@ -3,14 +3,6 @@
 // A row of the catalog is `English => Chinese`. With `->`, it is a phrase that counts only inside another row, because an external system
 // could use the same words. In English, {} stands for a value. In Chinese, {} copies the next value and {2} the second, while {*} and {2*}
 // translate it too. tests/tidy/causes_test.py finds missing rows. If you reword a cause, move its old row to earlier.txt.
-import actors from './actors.txt';
-import earlier from './earlier.txt';
-import edi from './edi.txt';
-import files from './files.txt';
-import hub from './hub.txt';
-import mapping from './mapping.txt';
-import records from './records.txt';
-import systems from './systems.txt';
 
 const distinctiveLength = 16;
 const depthMax = 16;
@@ -33,12 +25,20 @@ function parseRow(line: string) {
 
 type Row = ReturnType<typeof parseRow>;
 
-export const rows = [actors, earlier, edi, files, hub, mapping, records, systems]
-  .flatMap((file) => file.split('\n').filter((line) => line !== '' && !line.startsWith('# ')))
-  .map(parseRow)
-  .sort((a, b) => Number(b.encloses) - Number(a.encloses) || b.length - a.length);
-const outerRows = rows.filter((row) => row.encloses || row.continues);
-const innerRows = rows.filter((row) => !row.encloses && !row.continues);
+let outerRows: Row[] = [];
+let innerRows: Row[] = [];
+
+/** The catalog is large, so it is a file of its own that only readers of Chinese load. Until then, causes stay in English. */
+export function setCatalog(text: string): Row[] {
+  const rows = text
+    .split('\n')
+    .filter((line) => line !== '' && !line.startsWith('# '))
+    .map(parseRow)
+    .sort((a, b) => Number(b.encloses) - Number(a.encloses) || b.length - a.length);
+  outerRows = rows.filter((row) => row.encloses || row.continues);
+  innerRows = rows.filter((row) => !row.encloses && !row.continues);
+  return rows;
+}
 
 function valuesIn(text: string, [first = '', ...others]: string[]): string[] | undefined {
   if (!text.startsWith(first)) return undefined;
