@@ -286,7 +286,8 @@ Parsers response_parsers() {
 
 Parsers message_parsers() {
   const std::string end = divider + R"({"end":"done","reply":"1","state":"{}"})";
-  const doctor::AlertStatus status{"h", "e", true, {{"mail", {"p", 1, true}}}, 5, {}};
+  const doctor::AlertStatus status{
+      "h", "e", true, {{"mail", {"p", 1, true}}}, 5, {}, 3, {{"adapter a", 1}}, {"r", 1, "s"}};
   cluster::NodeReport report;
   report.view.members.emplace_back();
   report.checks.emplace_back();
