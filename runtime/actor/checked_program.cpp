@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "runtime/base/checksum.hpp"
@@ -21,6 +22,9 @@ constexpr Millis check_again_min{5'000}, check_again_max{60'000};
 // A deployment that was killed leaves its mark behind.
 constexpr Millis deployment_max{600'000};
 constexpr const char* deployment_mark = ".deploying";
+
+// An idle runner notices within this time that its worker shall end.
+constexpr Millis worker_ends_within{500};
 
 Settings settings_in(const json::Value& definition) {
   const json::Value* table = definition.find("settings");
@@ -89,28 +93,63 @@ Millis CheckedProgram::look(const std::stop_token& stop) {
 }
 
 Result<void> CheckedProgram::try_out(const json::Value& definition,
-                                     std::vector<std::string> command,
-                                     const std::stop_token& stop) const {
+                                     std::vector<std::string> command, const std::stop_token& stop,
+                                     bool* runs_alone) const {
   if (command.empty()) return fail(Errc::invalid_argument, "the definition is invalid");
   Settings settings = settings_in(definition);
   settings.program = std::move(command);
   const auto log = [this](LogLevel level, std::string_view text) {
     if (level != LogLevel::info && retry_after_ == Millis{0}) log_at(level, kind_, "{}", text);
   };
-  return Worker{kind_, std::move(settings), directory_.string(), log}.try_out(
-      [&stop] { return !stop.stop_requested(); });
+  const MonotonicTime began = sys::monotonic_now();
+  Worker first{kind_, settings, directory_.string(), log};
+  TRY(first.try_out([&stop] { return !stop.stop_requested(); }));
+  if (runs_alone == nullptr) return {};
+  // The second process may wait for the lock instead of failing.
+  const MonotonicTime end = began + 5 * (sys::monotonic_now() - began) + Millis{3'000};
+  Worker second{kind_, settings, directory_.string(), [](LogLevel, std::string_view) {}};
+  *runs_alone =
+      !second.try_out([&] { return !stop.stop_requested() && sys::monotonic_now() < end; });
+  return {};
+}
+
+// The worker first finishes its turn. Calls wait until the check has chosen the next version.
+Result<void> CheckedProgram::try_instead_of_worker(const json::Value& definition,
+                                                   const std::stop_token& stop, bool* runs_alone) {
+  Current paused = *current();
+  const Millis turn = settings_in(paused.definition).turn_within;
+  paused.launch = {{}, "", paused.launch.serial + 1};
+  publish(std::move(paused));
+  Result<void> started;
+  for (const Millis pause : {worker_ends_within, turn}) {
+    const MonotonicTime end = sys::monotonic_now() + pause;
+    while (!stop.stop_requested() && sys::monotonic_now() < end)
+      std::this_thread::sleep_for(Millis{20});
+    started = try_out(definition, settings_in(definition).program, stop, runs_alone);
+    if (started) break;
+  }
+  return started;
 }
 
 void CheckedProgram::check(const std::stop_token& stop) {
+  const sys::Path alone = options_.kept / "alone";
+  bool runs_alone = !sys::file_stamp(alone).empty();
+  const bool must_stop = runs_alone && !current()->content.hash.empty();
+  if (must_stop && retry_after_ != Millis{0})
+    return;  // Only changed files justify an interruption.
   const ProgramFiles before = list();
   const std::string files_hash = hash_program(seen_);
   const Version version{installed_.table, files_hash,
                         hex_of(xxh3_128(installed_.hash + files_hash)).substr(0, 16)};
-  const auto started = try_out(version.definition, settings_in(version.definition).program, stop);
+  bool* const to_learn = passed_ && passed_->hash == version.hash ? nullptr : &runs_alone;
+  const auto started = must_stop ? try_instead_of_worker(version.definition, stop, to_learn)
+                                 : try_out(version.definition,
+                                           settings_in(version.definition).program, stop, to_learn);
   if (stop.stop_requested()) return;
   auto kept = started ? stage(version) : Result<void>{};
   if (is_being_deployed() || !has_stayed_unchanged(before)) return;
   if (started) {
+    if (kept) kept = runs_alone ? sys::write_file_durably(alone, "") : sys::remove_durably(alone);
     if (kept) kept = keep(version);
     if (!kept) log_warn(kind_, "cannot keep a copy of the program: {}", kept.error().message);
     accept(version);

@@ -7,6 +7,7 @@
 //   KEPT/passed    the hashes and the definition of the last version that passed
 //   KEPT/HASH/     its files
 //   KEPT/checked   the problem that the last check found, for the deployment script
+//   KEPT/alone     exists if the passed version cannot run twice, as when it takes a lock
 #pragma once
 
 #include <functional>
@@ -57,8 +58,11 @@ class CheckedProgram {
   ProgramFiles list() const;
   bool is_being_deployed() const;
   void check(const std::stop_token& stop);
+  // If `runs_alone` is given, a second process is started beside the first to set it.
   Result<void> try_out(const json::Value& definition, std::vector<std::string> command,
-                       const std::stop_token& stop) const;
+                       const std::stop_token& stop, bool* runs_alone = nullptr) const;
+  Result<void> try_instead_of_worker(const json::Value& definition, const std::stop_token& stop,
+                                     bool* runs_alone);
   bool has_stayed_unchanged(const ProgramFiles& before);
   Result<void> stage(const Version& version) const;
   Result<void> keep(const Version& version) const;

@@ -20,6 +20,20 @@ namespace fs = std::filesystem;
 constexpr std::size_t program_directories_max = 10'000;
 constexpr std::uintmax_t program_data_bytes_max = 16 * limits::mib;
 
+// Python loads this at its start. It sends imports from the working directory to the copy.
+constexpr std::string_view import_redirection = R"(import os, sys
+installed, copy, hooks = os.getcwd(), os.path.dirname(os.path.dirname(__file__)), sys.path_hooks[:]
+def find_in_copy(path):
+    name = os.path.relpath(path or ".", installed)
+    for hook in [] if name.startswith("..") else hooks:
+        try:
+            return hook(os.path.normpath(os.path.join(copy, name)))
+        except ImportError:
+            pass
+    raise ImportError
+sys.path_hooks.insert(0, find_in_copy)
+)";
+
 std::vector<fs::directory_entry> entries_of(const sys::Path& directory) {
   std::vector<fs::directory_entry> entries;
   std::error_code error;
@@ -184,6 +198,14 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
                           fs::exists(copy / name / "__main__.py", ignored)))
       word = (copy / name).string();
   }
+  const bool is_python = std::ranges::any_of(command, [](const sys::Path& word) {
+    return word.filename().string().starts_with("python") || word.extension() == ".py";
+  });
+  const sys::Path hook = copy / ".python/sitecustomize.py";
+  std::error_code ignored;
+  if (is_python) fs::create_directory(hook.parent_path(), ignored);
+  if (is_python && (fs::exists(hook, ignored) || sys::write_file_durably(hook, import_redirection)))
+    command.insert(command.begin(), {"env", "PYTHONPATH=" + hook.parent_path().string()});
   return command;
 }
 

@@ -103,6 +103,7 @@ Result<void> Worker::advance_start(const Launch& launch) {
     const bool is_retry_due =
         retry_after_ != Millis{0} && sys::monotonic_now() - started_at_ >= retry_after_;
     const bool is_new = launch.serial != launched_.serial;
+    if (launch.command.empty() && launch.serial > launched_.serial) running_.reset();
     if (launch.command.empty() || (running_ && !is_new && !is_retry_due)) return {};
     if (is_new) retry_after_ = Millis{0};
     launched_ = launch;

@@ -22,7 +22,7 @@ namespace mainstay::actor {
 struct Launch {
   std::vector<std::string> command;  // While it is empty, no process starts.
   std::string hash = {};
-  std::uint64_t serial = 0;  // A process that was started with another number is replaced.
+  std::uint64_t serial = 0;  // A process that was started with a lower number ends.
 };
 
 class Worker final : public Program {

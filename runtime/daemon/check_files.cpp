@@ -38,11 +38,20 @@ bool access_is_denied(const std::string& path, int access) {
   return ::eaccess(path.c_str(), access) != 0 && errno == EACCES;
 }
 
-// A running node has another release check its files before it switches to that release. A broken
+// A node and its starter have another release check the files before they switch to it. A broken
 // program is no worse there, and must not block an upgrade or a rollback.
 bool is_asked_by_node(const config::Config& config) {
+  const auto parent =
+      sys::File::open("/proc/" + std::to_string(::getppid()) + "/comm", sys::File::Mode::read);
+  if (parent && parent->read_at(0, limits::kib).value_or("").starts_with("mainstayd")) return true;
   const auto holder = sys::read_file(sys::Path{config.data_directory} / "lock", limits::kib);
   return holder && std::strtol(holder->c_str(), nullptr, 10) == ::getppid();
+}
+
+// Such a program would fail beside its own worker, so only the node can check it.
+bool runs_alone(const config::Config& config, const std::string& kind) {
+  return sys::read_file(sys::Path{config.data_directory} / "programs" / kind / "alone", 1)
+      .has_value();
 }
 
 }  // namespace
@@ -75,7 +84,9 @@ std::vector<std::string> check_files(const config::Config& config) {
   const service_host::DefinitionsPtr definitions = (*services)->look();
   for (const auto& [name, mistake] : definitions->mistakes) problems.push_back(mistake);
   for (const auto& definition : definitions->usable)
-    if (definition->runs_actors() && !is_asked_by_node(config)) note(check_program(*definition));
+    if (definition->runs_actors() && !is_asked_by_node(config) &&
+        !runs_alone(config, definition->name))
+      note(check_program(*definition));
   return problems;
 }
 

@@ -42,10 +42,10 @@ class CodeTest(unittest.TestCase):
         self.tool = self.cluster.run_tool
         self.wait_price(100, "EUR")
 
-    def install(self, program, unit):
+    def install(self, program, unit, argument="pricing.py", shards=2):
         (self.actors / "pricing.py").write_text(program)
         (self.actors / "pricing.toml").write_text(
-            f'shards = 2\n[settings]\nprogram = ["{sys.executable}", "pricing.py"]\nturn_within = "20s"\nvalues.unit = "{unit}"\n')
+            f'shards = {shards}\n[settings]\nprogram = ["{sys.executable}", "{argument}"]\nturn_within = "5s"\nvalues.unit = "{unit}"\n')
 
     def wait_price(self, price, unit):
         wait_until(lambda: self.tool("actor", "call", "pricing", "A", "price", check=False).stdout == f'[{price},"{unit}"]\n', 60,
@@ -54,15 +54,17 @@ class CodeTest(unittest.TestCase):
     def findings(self):
         return self.tool("doctor", "--json", check=False).stdout
 
-    def check_config(self, *more):
-        return subprocess.run([f"{OPTIONS.build}/bin/mainstayd", "--config", self.cluster.node_directory(1) / "mainstayd.toml",
+    def check_config(self, *more, parent=()):
+        return subprocess.run([*parent, f"{OPTIONS.build}/bin/mainstayd", "--config", self.cluster.node_directory(1) / "mainstayd.toml",
                                "--check-config", *more], capture_output=True, text=True)
 
     def test_a_broken_update_is_reported_and_the_old_version_survives_a_restart(self):
         self.assertEqual(self.check_config().returncode, 0)
         self.install("import absent", "USD")
         self.assertRegex(self.check_config().stderr, "pricing.toml: .*No module named 'absent' .*pricing.py., line 1")
-        # During an upgrade, the check is a child of the process that holds the lock.
+        # During an upgrade, the check is a child of the starter, or of the process that holds the lock.
+        (self.place / "mainstayd").symlink_to("/bin/sh")
+        self.assertEqual(self.check_config(parent=(self.place / "mainstayd", "-c", '"$@"; exit', "-")).returncode, 0)
         (self.place / "lock").write_text(f"{os.getpid()}\n")
         self.assertEqual(self.check_config("--data-directory", self.place).returncode, 0)
         wait_until(lambda: "program-cannot-start" in self.findings(), 60, "the finding")
@@ -74,6 +76,28 @@ class CodeTest(unittest.TestCase):
         self.install(PROGRAM.replace("100", "120"), "USD")
         self.wait_price(120, "USD")
         wait_until(lambda: "program-cannot-start" not in self.findings(), 60, "the finding ends")
+
+    def test_a_program_that_holds_a_lock_is_updated_and_survives_a_broken_update(self):
+        locking = 'import fcntl\nfcntl.flock(held := open("held", "w"), fcntl.LOCK_EX | fcntl.LOCK_NB)\n'
+        for price, unit in ((110, "USD"), (120, "USD"), (120, "CNY")):
+            self.install(locking + PROGRAM.replace("100", str(price)), unit, shards=1)
+            self.wait_price(price, unit)
+        self.assertEqual(self.check_config().returncode, 0)
+        self.install(locking + "import absent", "EUR", shards=1)
+        wait_until(lambda: "so the previous one runs" in self.findings(), 60, "the finding")
+        self.wait_price(120, "CNY")
+
+    def test_imports_from_the_working_directory_come_from_the_copy(self):
+        rates = self.actors / "vendor/rates.py"
+        rates.parent.mkdir()
+        rates.write_text("PRICE = 130")
+        self.install('import sys\nsys.path.insert(0, "vendor")\nimport rates' + PROGRAM.replace("100", "rates.PRICE"), "USD", "-mpricing")
+        self.wait_price(130, "USD")
+        self.cluster.kill(1)
+        for file in (rates, self.actors / "pricing.py"):
+            file.write_text("def (")
+        self.cluster.start()
+        self.wait_price(130, "USD")
 
     def test_a_removed_kind_reports_its_timers_until_it_is_deleted(self):
         for key in "AB":
