@@ -141,10 +141,10 @@ change() {
   esac
 }
 
-# A program may need variables such as PYTHONPATH.
-check_with_unit_variables() {
-  variables=$(systemctl show --property Environment --value mainstayd && unit_settings | sed -n 's/^Environment=//p')
-  [ -n "$variables" ] && printf '%s\n' "$variables" "mainstayd --config $stage/mainstayd.toml --check-config" | as_node xargs env
+# The only variable that an actor's program inherits from the unit is PATH.
+unit_path() {
+  { systemctl show --property Environment mainstayd && unit_settings; } |
+    sed -n '/^Environment=/s/.*[=" ]PATH=\([^" ]*\).*/\1:/p' | tail -n 1
 }
 
 # Has the node's own release check a copy of /etc/mainstay with all changes, as the node's user.
@@ -158,7 +158,7 @@ check_changes() {
     -exec sed -i "s,\\([\"']\\)$settings\\([/\"']\\),\\1$stage\\2,g" {} +
   # The check starts the programs of actors. One that has not changed must not block, for example, new certificates.
   changes_actors || find "$stage" -path "$stage${actors#"$settings"}/*.toml" -delete
-  as_node mainstayd --config "$stage/mainstayd.toml" --check-config >"$work/output" 2>&1 || check_with_unit_variables >/dev/null 2>&1 || {
+  as_node env "PATH=$(unit_path)$PATH" mainstayd --config "$stage/mainstayd.toml" --check-config >"$work/output" 2>&1 || {
     sed "s,$stage,$settings,g" "$work/output" >&2
     refuse "the new configuration is invalid on this host, so it was not installed. Correct node-$node.toml, services/ or adapters/"
   }
@@ -174,7 +174,11 @@ change_with_undo() {
 }
 
 changed_paths() { cut -d ' ' -f 2- "$work/changes" && cat $undo/list 2>/dev/null; }
-changes_actors() { changed_paths | grep -qF "$actors/"; }
+
+# A program also depends on the unit, and may use code in other directories.
+changes_actors() {
+  changed_paths | grep -qF "$actors/" || { [ -d "$actors" ] && changed_paths | grep -qxE -e $drop_in -e '.*\.(py[cz]?|whl|egg|so|sh)'; }
+}
 
 # While the marker exists, the node keeps running the previous programs, so no worker loads a mixture of old and new files.
 hold_actors() {
@@ -339,6 +343,10 @@ wait_for_actors() {
     0.[5-7].*) return 0 ;;
     '') [ -d "$data/programs" ] || return 0 ;;
   esac
+  if [ -n "$start" ]; then # The last result may be from before the restart.
+    hold_actors
+    release_actors
+  fi
   for definition in "$actors"/*.toml; do
     [ -e "$definition" ] || continue
     kind=$(basename "$definition" .toml) patience=600

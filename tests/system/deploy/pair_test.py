@@ -144,7 +144,16 @@ class PairTest(unittest.TestCase):
         # Only the unit forbids memory that is both writable and executable.
         program.write_text("import mmap\nmmap.mmap(-1, 1, prot=7)\n" + good)
         self.changes_nothing(install, "the previous programs keep running", 4)
-        program.write_text(good)
+        library, unit = self.home / "plant/services/shared.py", self.home / "plant/unit.conf"
+        library.touch()
+        program.write_text("import sys\nsys.path.append('..')\nimport shared\n" + good)
+        self.do(install)
+        library.write_text("def broken(:\n")
+        self.changes_nothing(install, "SyntaxError", 4)
+        library.write_text("")
+        unit.write_text("[Service]\nInaccessiblePaths=/etc/mainstay/services/shared.py\n")
+        self.do(install, "the actor my-kind cannot start on node 1", "the node is running again", code=4)
+        unit.unlink()
         self.add_one("plant", 2)
 
         self.changes_nothing(rebuild + " --replace", "nothing was restored")
