@@ -103,6 +103,8 @@ bool takes_place_of(const Problem& next, const Problem& problem) {
 }  // namespace
 
 bool explains(const Problem& cause, const Problem& effect) {
+  // While the previous program runs, a kind that stops has another reason.
+  if (cause.code == "program-cannot-start" && !flag_at(cause.params, "stopped")) return false;
   return are_related(causes_and_effects, cause, effect) || is_same_finding(cause, effect) ||
          is_failing_part(cause, effect);
 }
@@ -125,7 +127,8 @@ std::uint64_t extent_of(const Problem& problem) {
   // A backlog grows with each ordinary document, so it has to double.
   if (problem.params.find("pending") != nullptr)
     return static_cast<std::uint64_t>(std::bit_width(number_at(problem.params, "pending")));
-  return number_at(problem.params, "count") + items_at(problem.params, "down").size();
+  return number_at(problem.params, "count") + items_at(problem.params, "down").size() +
+         (flag_at(problem.params, "stopped") ? 1 : 0);
 }
 
 bool needs_current_records(const std::string& code) {

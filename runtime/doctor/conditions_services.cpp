@@ -96,6 +96,7 @@ void program_cannot_start(const Evidence& evidence, Found& found) {
               {{"service", service.name},
                {"nodes", nodes},
                {"count", nodes.size()},
+               {"stopped", worst.cannot_start},
                {"detail", worst.problem}});
   }
 }

@@ -481,6 +481,11 @@ TEST(Causes, ShardsAndNodesShareANoticeOnlyForTheSameThing) {
   EXPECT_TRUE(
       explains(stuck, finding("actor-restarting", "node 2", {{"actor", "order.1/worker"}})));
   EXPECT_FALSE(explains(stuck, finding("actor-restarting", "node 2", {{"actor", "applier"}})));
+  const auto broken = finding("program-cannot-start", "service order", {{"stopped", false}});
+  const auto down = finding("program-cannot-start", "service order", {{"stopped", true}});
+  EXPECT_FALSE(explains(broken, stuck));
+  EXPECT_TRUE(explains(down, stuck));
+  EXPECT_GT(extent_of(down), extent_of(broken));
   for (const std::string kind : {"api", "ca", "peer"})
     EXPECT_EQ(explains(finding("certificate-expiring", "node 1", {{"certificate", kind}}),
                        finding("certificate-expiring", "node 2", {{"certificate", kind}})),
