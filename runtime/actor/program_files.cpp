@@ -4,6 +4,7 @@
 #include <array>
 #include <deque>
 #include <system_error>
+#include <utility>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/checksum.hpp"
@@ -191,7 +192,9 @@ Result<void> copy_program(const ProgramFiles& files, const sys::Path& copy) {
 std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramFiles& installed,
                                       const sys::Path& copy, std::vector<std::string> command) {
   link_other_files(directory, installed, copy, {});
+  bool is_module = false;
   for (std::string& word : command) {
+    if (std::exchange(is_module, word == "-m")) continue;
     const std::string name = name_within(directory, word);
     std::error_code ignored;
     if (!name.empty() && (fs::is_regular_file(fs::symlink_status(copy / name, ignored)) ||

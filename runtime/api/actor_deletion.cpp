@@ -7,6 +7,7 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/api/services.hpp"
+#include "runtime/cluster/actor_effects.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/integration/hub/purge/actor_mail.hpp"
 #include "runtime/placement/quarantine.hpp"
@@ -186,8 +187,11 @@ Result<void> serve_actor_deletion(const CallPtr& call) {
   view.reset();
   Value page = Value::object({{"more", Value::boolean(deletion.has_more)}});
   record::set_if_any(page, "after", deletion.after);
-  commit_page(call, std::move(command), page, "delete actor",
-              deletion.kind + (deletion.key.empty() ? "" : "/" + deletion.key));
+  // The key may be personal data, so the audit log gets its hash.
+  commit_page(
+      call, std::move(command), page, "delete actor",
+      deletion.kind +
+          (deletion.key.empty() ? "" : " " + cluster::effect_prefix(deletion.kind, deletion.key)));
   return {};
 }
 

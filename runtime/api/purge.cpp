@@ -52,10 +52,11 @@ Result<void> check_may_remove(const Call& call, const record::StateReader& view)
 }
 
 // A peer that has not seen the purge could change the record, and thereby bring all of it back.
+// After a take-over, the peer may never return, and the merge reports a purge that loses.
 Result<void> check_peer_follows(const Call& call, const record::StateReader& view) {
   const region::Status status = region::status_of(view, sys::millis_of(call.context->clock.wall()));
-  if (!status.pairing.is_paired() || !region::peer_exists(status.pairing) ||
-      status.link == region::LinkState::up)
+  if (!status.pairing.is_paired() || status.pairing.awaits_return() ||
+      !region::peer_exists(status.pairing) || status.link == region::LinkState::up)
     return {};
   return fail(Errc::conflict, "cannot purge while the link to region " + status.pairing.peer_name +
                                   " is not up, because a write there could bring a record back. "

@@ -175,9 +175,9 @@ std::string erase_advice(const json::Value& match, bool ends_history) {
                ? "Old versions now expire after the retention window. Repeat the command then"
                : "To drop all old versions of the listed records, add --history";
   if (collection == "hub-people" || collection == "_tokens")
-    return "To erase a person who has signed in, give the whole name or account";
+    return "To erase a person who has signed in, give the whole account name";
   if (collection == "_audit")
-    return "The audit log loses only a person's whole name or account. Other text expires after "
+    return "The audit log loses only a person's whole account name. Other text expires after "
            "400 days";
   if (collection.starts_with("hub-mail-"))
     return "Discard an actor's waiting mail, or run `mainstay actor delete KIND KEY`. The keys of "

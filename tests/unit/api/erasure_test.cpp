@@ -64,7 +64,9 @@ TEST_F(ErasureTest, APersonIsNamedUntilTheWholeAccountIsErased) {
                                         records + "A",
                                         records + "A/history",
                                         "/v1/audit"};
-  EXPECT_THAT(erase("example.org"), Not(HasSubstr(R"("erased":true)")));
+  put_row(backend, "_audit", "9", json::parse(R"({"who":"ci-admin","token":"revoked1"})").value());
+  for (const char* other : {"example.org", "Clerk", "ci-admin"})
+    EXPECT_THAT(erase(other), Not(HasSubstr(R"("erased":true)")));
   for (const std::string& place : places)
     EXPECT_THAT(send(Method::get, place), HasSubstr("clerk17")) << place;
   EXPECT_THAT(erase("clerk17@example.org"), Not(HasSubstr(R"("erased":false)")));

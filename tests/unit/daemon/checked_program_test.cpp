@@ -124,6 +124,12 @@ TEST_F(CheckedProgramTest, TheCopyFindsDataBesideItselfAndInTheWorkingDirectory)
   EXPECT_EQ(settle().content.hash, hash);
 }
 
+TEST_F(CheckedProgramTest, TheNameOfAModuleIsNoPath) {
+  write("../copy/app/__main__.py", "");
+  EXPECT_EQ(prepare_copy(root / "actors", {}, root / "copy", {"python3", "-m", "app"}).back(),
+            "app");
+}
+
 TEST_F(CheckedProgramTest, TheModulesOfAScriptElsewhereAreWatched) {
   write("../app/main.py", greeting);
   define((root / "app/main.py").string());

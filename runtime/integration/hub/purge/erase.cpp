@@ -139,10 +139,10 @@ std::optional<Value> without_copy(const record::StateReader& view, const std::st
   return row;
 }
 
-// A person is named "ACCOUNT" or "NAME (ACCOUNT)". A mere part of either could fit many people.
+// A person is named "ACCOUNT" or "NAME (ACCOUNT)". Only the account rules out a namesake.
 bool is_whole_name(const std::string& given, const std::string& wanted) {
   const std::string name = searchable(given);
-  return name == wanted || name.starts_with(wanted + " (") || name.ends_with(" (" + wanted + ")");
+  return name == wanted || name.ends_with(" (" + wanted + ")");
 }
 
 class Eraser {
@@ -231,14 +231,29 @@ class Eraser {
     return is_erased;
   }
 
-  // The entry keeps its action, its time and the ID of its token.
+  // A revoked token has no row, so only a sign-in proves that it was a person's.
+  bool is_session(const std::string& token) {
+    if (view_.find_record(record::people_collection, token)) return true;
+    if (!sessions_) {
+      sessions_.emplace();
+      view_.scan_records(
+          record::system_collection::audit, "", "",
+          [this](std::string_view, const record::Record& entry) {
+            if (entry.value.view().find(R"("what":"sign in")") != std::string_view::npos)
+              sessions_->insert(
+                  text_of(json::parse(entry.value.view()).value_or(Value{}), "token"));
+            return true;
+          });
+    }
+    return sessions_->contains(token);
+  }
+
+  // The entry keeps its action, its time and the ID of its token. A denied sign-in has no token.
   bool erase_audit_entry(Value row) {
-    const std::string id = text_of(row, "token"), who = text_of(row, "who");
-    const auto token =
-        id.empty() ? std::nullopt : find_value(view_, record::system_collection::tokens, id);
-    const bool is_application =
-        token ? token->find("subject") == nullptr : who == "bootstrap" || who == "anybody";
-    if (is_application || !is_whole_name(who, wanted_)) return false;
+    const std::string id = text_of(row, "token");
+    if (!is_whole_name(text_of(row, "who"), wanted_) ||
+        !(id.empty() ? has_in_values(row, "/v1/sign-in") : is_session(id)))
+      return false;
     for (const char* name : {"who", "from"}) row.set(name, Value::string("(erased)"));
     if (text_of(row, "what") == "sign in") row.set("target", Value::string(id));
     return put(row);
@@ -279,6 +294,7 @@ class Eraser {
   const std::string wanted_;
   const bool ends_history_;
   std::string collection_, key_;  // Of the record that is being looked at.
+  std::optional<std::set<std::string>> sessions_;
   std::size_t rows_ = 0, bytes_ = 0;
 };
 

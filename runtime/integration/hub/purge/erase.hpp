@@ -1,6 +1,6 @@
 // Searches all collections for a text, such as a phone number, and removes it from the hub's
 // finished operations, closed dead letters and resolved discrepancies, and from the receipts of
-// actors. The whole name or account of a person also erases that person as an author. Pure.
+// actors. The whole account name of a person also erases that person as an author. Pure.
 #pragma once
 
 #include <string>
