@@ -65,6 +65,7 @@ class Model:
         self.reservations = {}    # The orders that are durable actors, by key.
         self.price = 100          # The actors' program has this constant.
         self.picks = {}           # By key.
+        self.has_feed_gap = False  # The follower has been paused for longer than the retention window.
         self.docks = {}           # The name of the token that has sent two parcels to it, by dock.
         self.dispatcher = {}      # The token that may dispatch parcels.
         self.supplies = []        # The numbers of the orders for the supplier.

@@ -77,6 +77,9 @@ class Site(HubView):
                 found[row["item"]][row["location"]] = quantity
         return found
 
+    def actor_letters(self, kind):
+        return (self.ask(f"/v1/services/{kind}/letters") or {}).get("letters", [])
+
     def findings(self):
         return self.ask("/v1/doctor")["findings"]
 

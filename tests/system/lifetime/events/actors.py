@@ -170,5 +170,6 @@ def each_turn_counts_once(world):
 @check(RECOVERS)
 def actors_have_no_dead_letters(world):
     for definition in world.site.cluster.services.glob("actors/*.toml"):
-        for letter in (world.site.ask(f"/v1/services/{definition.stem}/letters") or {}).get("letters", ()):
-            yield f"{definition.stem}/{letter['key']}", f"{letter['method']} failed: {letter['error']}"
+        for letter in world.site.actor_letters(definition.stem):
+            if letter["method"] or definition.stem != "tally" or not world.model.has_feed_gap:
+                yield f"{definition.stem}/{letter['key']}", f"{letter['method']} failed: {letter['error']}"

@@ -13,6 +13,7 @@ from .environment import step_clock
 
 HEARD = "people hear of it"
 OUTAGE = {"adapter-without-node", "heartbeat-overdue", "counterpart-left-alone"}
+STOPPED = {*OUTAGE, "work-stopped", "lane-stuck", "files-unread", "service-stuck"}
 LINK = {"region-taken-over", "region-link-down", "region-link-stopped"}
 # A finding needs no alert of its own if one of these causes has an alert with the same subject.
 CAUSES = {"heartbeat-overdue": OUTAGE, "counterpart-left-alone": OUTAGE, "lane-stuck": {*OUTAGE, "work-stopped"},
@@ -44,6 +45,11 @@ def token_raises_an_alert(world, _):
     world.expect(HEARD, lambda: [(name, "the alert is not resolved")] if is_open() else [])
 
 
+def untold(site, told):
+    return [one for one in complaints(site)
+            if told.isdisjoint((code, one["subject"]) for code in (one["code"], *CAUSES.get(one["code"], ())))]
+
+
 def waiting_work(world):
     """Yields each adapter or actor kind that holds up work, with the document. The partners know this without asking doctor."""
     for path in world.shop.directory.glob("in/*.json"):
@@ -54,20 +60,28 @@ def waiting_work(world):
     for number in world.model.supplies:
         if not world.supplier.controls(number):
             yield "supplier", number
-    for key in world.model.picks.keys() - world.site.postings("picked").keys():
-        yield "tally", key
+    posted = world.site.postings("picked")
+    for key, known in world.model.picks.items():
+        if key not in posted and "WITHDRAWN" not in known.counts:
+            yield "tally", key
+    for task in world.model.tasks:
+        if not world.yard.fetched[task]:
+            yield "yard", task
 
 
 def unheard(world):
     last = {alert["id"]: alert for body in list(world.pager.accepted[world.site.name]) for alert in body["alerts"]}
     alerts = [alert for alert in last.values() if alert["status"] != "resolved"]
     for owner, document in waiting_work(world):
-        if not any(mentions(alert, owner) and (alert["code"] != "dead-letters" or is_reported(world, document)) for alert in alerts):
+        codes = {alert["code"] for alert in alerts if mentions(alert, owner)}
+        if codes.isdisjoint(STOPPED) and not ("dead-letters" in codes and is_reported(world, document)):
             yield f"work of {owner}", f"{document} has waited for an hour, and no alert tells of it"
     for adapter, count in collections.Counter(letter["adapter"] for letter in world.site.letters().values()).items():
         told = max((int(one["params"]["count"]) for one in alerts if one["code"] == "dead-letters" and mentions(one, adapter)), default=0)
         if told < count:
             yield f"dead letters of {adapter}", f"{count} have waited for an hour, but people have heard of {told}"
+    if world.site.actor_letters("tally") and not any("letters" in one["code"] and mentions(one, "tally") for one in alerts):
+        yield "dead letters of tally", "they have waited for an hour, and no alert tells of them"
     if world.pair and world.site.undecided() and not any("conflict" in alert["code"] for alert in alerts):
         yield "conflicts", "they have waited for an hour, and no alert tells of them"
 
@@ -79,29 +93,44 @@ def wait_an_hour(world, dice):
     world.expect(HEARD, lambda: unheard(world))
 
 
+def wait_a_day(world):
+    messages = world.pager.accepted[world.site.name]
+    earlier = len(messages)
+    step_clock(world, DAY + 60)
+    world.model.age(world.clock.now())
+
+    def forgotten():
+        told = {(alert["code"], alert["subject"]) for body in messages[earlier:] for alert in body["alerts"]}
+        return [(one["code"], f"{one['subject']} has had no alert for a day") for one in untold(world.site, told)]
+    world.expect(HEARD, forgotten)
+
+
 @event("alerting !old-release !soaking", weight=4)
 def hour_passes(world, dice):
     world.repeat_lost()
     verify(world)
     wait_an_hour(world, dice)
+    if dice.random() < 0.3 and not world.is_apart():
+        wait_a_day(world)
 
 
 @event("alerting !old-release !soaking !shop-paused", weight=0.7)
 def definition_is_lost(world, dice):
     world.repeat_lost()
     verify(world)
+    token_raises_an_alert(world, dice)
     text = (world.site.adapters / "shop.toml").read_text(encoding="utf-8")
     for site in world.sites:
         (site.adapters / "shop.toml").unlink()
     world.wait(lambda: not world.site.ask("/v1/adapters/shop").get("kind"), "no node has the definition")
     wait_an_hour(world, dice)
+    if dice.random() < 0.5:
+        world.command("flow", "forget", "shop")
     world.define({"shop.toml": text})
 
 
 @check(HEARD, "alerting")
 def findings_are_sent(world):
     for site in world.current_sites():
-        told = world.pager.open_alerts(site.name)
-        for finding in complaints(site):
-            if told.isdisjoint((code, finding["subject"]) for code in (finding["code"], *CAUSES.get(finding["code"], ()))):
-                yield finding["code"], f"{site.name} has sent no alert about {finding['subject']}: {finding['evidence']}"
+        for finding in untold(site, world.pager.open_alerts(site.name)):
+            yield finding["code"], f"{site.name} has sent no alert about {finding['subject']}: {finding['evidence']}"

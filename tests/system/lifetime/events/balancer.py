@@ -23,7 +23,9 @@ def start_haproxy(world):
     text = re.sub(r"(?m)^ +server .*\n", "", text.replace("/etc/haproxy", str(place)).replace("bind :7480", f"bind 127.0.0.1:{port}"))
     servers = "".join(f"    server {site.name} {site.cluster.endpoint(1)}\n" for site in world.sites)
     (place / "haproxy.cfg").write_text(text + servers, encoding="utf-8")
-    world.callback(Process(["haproxy", "-db", "-f", place / "haproxy.cfg"], place / "haproxy.log").end)
+    haproxy = Process(["haproxy", "-db", "-f", place / "haproxy.cfg"], place / "haproxy.log")
+    world.callback(haproxy.end)
+    world.wait(lambda: f"{world.standby.name} is DOWN" in haproxy.log_tail(), "HAProxy has checked the standby")
     return port
 
 

@@ -5,6 +5,12 @@ from ..sequence import event
 from .regions import TOGETHER
 
 
+def repair_code(world):
+    world.deploy(definitions.prices(world.model.price))
+    world.wait(lambda: all(one["code"] != "program-cannot-start" for site in world.current_sites() for one in site.findings()),
+               "the program passes its check")
+
+
 @event("actors")
 def change_price(world, _):
     world.model.price += 1
@@ -19,14 +25,14 @@ def deploy_broken_code(world, _):
     world.site.cluster.kill_all()
     world.boot(world.site)
     world.expect(SETTINGS, lambda: the_deployed_code_runs(world))
-    world.deploy(definitions.prices(world.model.price))
+    repair_code(world)
 
 
 @event(f"actors !old-version {TOGETHER}", weight=3)
 def forget_module_in_standby(world, _):
     (world.standby.cluster.services / "actors/prices.py").unlink()
-    expect_finding(world, "region-code-differs", "order", "the standby lacks one of its modules")
-    world.deploy(definitions.prices(world.model.price))
+    expect_finding(world, "program-cannot-start", "order", "the standby lacks one of its modules")
+    repair_code(world)
 
 
 @event(f"!old-version {TOGETHER}", weight=3)

@@ -119,7 +119,7 @@ def night_passes(world, _):
     world.model.age(world.clock.now())
 
 
-@event("!link-cut !peer-down !soaking !tally-paused", weight=2)
+@event("!link-cut !peer-down !soaking", weight=2)
 def weeks_pass(world, dice):
     """Crosses the retention window and the hub's memory of messages. A pair would have to join again after so long a separation."""
     step = dice.choice([11, 25]) * HOUR
@@ -135,6 +135,8 @@ def weeks_pass(world, dice):
         step_clock(world, seconds)
     world.wait(lambda: world.mark(world.site) and len(world.site.ask(f"{path}/history")["versions"]) == 1, "old versions expire")
     world.model.age(world.clock.now())
+    if world.has("tally-paused"):
+        world.model.has_feed_gap = True
     if world.has("depot-paused"):  # A deletion that has expired unsent becomes a dead letter.
         for number, record in world.model.orders.items():
             record.disputed |= record.value is None and world.depot.order(number) is not None

@@ -90,9 +90,20 @@ def hand_over(world, _):
 
 
 @event(f"{TOGETHER} {CAN_MOVE} !depot-away !system-away !soaking", weight=2)
-def drill(world, _):
-    peer = world.standby.cluster
-    world.command("drill", "region", "--peer-endpoint", peer.endpoint(1), "--peer-ca", peer.ca)
+def drill(world, dice):
+    """The operator repeats a drill that cannot start, and hands the homes back if it asks for that."""
+    def attempt():
+        peer = world.standby.cluster
+        try:
+            world.site.tool("drill", "region", "--peer-endpoint", peer.endpoint(1), "--peer-ca", peer.ca)
+        except Refused as error:
+            if "cannot start the drill" not in str(error):
+                raise Stuck(str(error)) from None
+            if "hand-over --back" in str(error):
+                hand_over(world, dice)
+            raise
+        return True
+    world.wait(attempt, "the drill starts")
 
 
 @event("two-regions link-cut|peer-down|definitions-differ")

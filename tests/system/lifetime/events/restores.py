@@ -8,6 +8,7 @@ from ..site import record_path
 from .application import CONNECTED
 from .lineage import retire
 from .operator import resume_work
+from .releases import RELEASED_CLUSTER_VERSION
 
 
 def abandon(world, site):
@@ -22,6 +23,9 @@ def restore(world, *moment):
     abandon(world, world.site)
     world.site.restore(world.site.backups, *moment)
     world.boot(world.site)
+    if world.has("finalized"):  # The restore may have undone the upgrade's last step.
+        world.request("POST", "/v1/cluster/version", {"to": RELEASED_CLUSTER_VERSION + 1})
+        world.wait(lambda: world.site.ask("/v1/cluster")["cluster_version_stored"] > RELEASED_CLUSTER_VERSION, "the cluster version rises")
     world.command("restore", "resume")
     world.flags -= {"node-down", "repository-away"}
     world.model.disaster()

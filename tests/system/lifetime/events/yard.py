@@ -18,6 +18,7 @@ TABLES = """create table moves (id int primary key, quantity int, status char(1)
 class Yard:
     def __init__(self, connection):
         self.cursor, self.moves, self.fetched = connection.cursor(), {}, collections.Counter()
+        self.has_met_old_version = False
         self.cursor.execute(TABLES)
 
     def move(self, quantity):
@@ -52,19 +53,30 @@ def work_in_yard(world, dice):
     world.receive(world.yard.move(dice.randint(1, 99)))
 
 
+def is_noticed(world, move, kind):
+    return move.removeprefix("MOVE-") in noticed(world, "yard", kind)
+
+
 def is_skipped(world, move, posted):
     """If the go-live itself was lost, the hub cannot tell the rows of the lost time from older ones. It must then name them."""
     return (not posted and {move, "go-live of the yard"} <= world.model.journal.doubtful
-            and was_reported(world, move, posted, move.removeprefix("MOVE-") in noticed(world, "yard", "skipped_row")))
+            and was_reported(world, move, posted, is_noticed(world, move, "skipped_row")))
+
+
+def is_recovered(world, move, posted):
+    """The previous cluster version does not store where a source began. The hub must then name the rows that it imports."""
+    return world.yard.has_met_old_version and was_reported(world, move, posted, is_noticed(world, move, "recovered_row"))
 
 
 @check(AGREE, "yard")
 def the_yard_agrees(world):
+    world.yard.has_met_old_version |= world.has("old-version")
     for site in world.current_sites():
         posted = site.postings("yard_stock")
         for move in posted.keys() | world.yard.moves.keys():
             if move not in world.yard.moves:
-                yield move, f"it is from before go-live, but {site.name} has posted {posted[move]}"
+                if not is_recovered(world, move, posted[move]):
+                    yield move, f"it is from before go-live, but {site.name} has posted {posted[move]}"
             elif posted[move] != world.yard.moves[move] and not is_skipped(world, move, posted[move]):
                 yield move, f"it should be posted as {world.yard.moves[move]}, but {site.name} has {posted[move]}"
     for task in world.model.tasks:
