@@ -10,6 +10,8 @@
 
 namespace mainstay::api {
 
+struct Write;
+
 // The thing that the path names. Errors: invalid_argument.
 Result<std::string> placed_name_of(const http::Request& request, const placement::Tables& tables);
 // Errors: not_found: no node has it, nor files for it.
