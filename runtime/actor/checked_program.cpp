@@ -1,8 +1,8 @@
 #include "runtime/actor/checked_program.hpp"
 
 #include <algorithm>
+#include <condition_variable>
 #include <system_error>
-#include <thread>
 #include <utility>
 
 #include "runtime/base/checksum.hpp"
@@ -122,9 +122,9 @@ Result<void> CheckedProgram::try_instead_of_worker(const json::Value& definition
   publish(std::move(paused));
   Result<void> started;
   for (const Millis pause : {worker_ends_within, turn}) {
-    const MonotonicTime end = sys::monotonic_now() + pause;
-    while (!stop.stop_requested() && sys::monotonic_now() < end)
-      std::this_thread::sleep_for(Millis{20});
+    if (std::unique_lock lock{mutex_}; std::condition_variable_any{}.wait_for(
+            lock, stop, pause, [&stop] { return stop.stop_requested(); }))
+      break;
     started = try_out(definition, settings_in(definition).program, stop, runs_alone);
     if (started) break;
   }

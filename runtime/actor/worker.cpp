@@ -1,7 +1,6 @@
 #include "runtime/actor/worker.hpp"
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
@@ -90,15 +89,16 @@ Result<void> Worker::tend(const Launch& launch) {
 }
 
 Result<void> Worker::try_out(const std::function<bool()>& goes_on) {
-  for (; goes_on(); std::this_thread::sleep_for(Millis{5})) {
-    if (const auto started = advance_start({settings_.program}); !started)
+  while (goes_on()) {
+    if (const auto started = advance_start({settings_.program}, sys::monotonic_now() + Millis{50});
+        !started)
       return fail(Errc::unavailable, well_formed(started.error().message));
     if (running_) return {};
   }
   return fail(Errc::unavailable, "the check was interrupted");
 }
 
-Result<void> Worker::advance_start(const Launch& launch) {
+Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline) {
   if (!starting_) {
     const bool is_retry_due =
         retry_after_ != Millis{0} && sys::monotonic_now() - started_at_ >= retry_after_;
@@ -118,7 +118,7 @@ Result<void> Worker::advance_start(const Launch& launch) {
     // If this fails, the missing response tells why.
     static_cast<void>(starting_->send(json::to_text(start), started_at_ + exit_within));
   }
-  const auto hello = receive_from(*starting_, {});
+  const auto hello = receive_from(*starting_, deadline);
   if (!hello && hello.error().code == Errc::deadline_exceeded) {
     if (sys::monotonic_now() - started_at_ < start_within) return {};
     return fail(Errc::unavailable, "the program did not call serve() within 30 s");

@@ -48,7 +48,7 @@ class Worker final : public Program {
   const std::string& last_end() const { return last_end_; }
 
  private:
-  Result<void> advance_start(const Launch& launch);
+  Result<void> advance_start(const Launch& launch, MonotonicTime deadline = {});
   Result<std::set<std::string>> methods_in(const json::Value& hello) const;
   std::string end_running(Errc cause);
   void log_output(std::string_view line);
