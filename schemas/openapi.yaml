@@ -2686,7 +2686,7 @@ paths:
       summary: Find a text in one page of all records, and erase the hub's copies
       description: >-
         Finished outbound operations, closed dead letters and resolved discrepancies that contain the text lose their content. So do
-        the receipts of actors. A person's whole name or account is erased from authors and the audit log. Other
+        the receipts of actors. A person's whole account name is erased from authors and the audit log. Other
         matches are only listed. The search ignores the case of ASCII letters. Requires cluster version 4 and access to all collections.
       tags: [records]
       x-role: admin
