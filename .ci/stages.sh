@@ -182,6 +182,7 @@ stage_upgrades() {
 
 stage_lifetime() {
   step "the previous release" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
+  step "external systems" ensure_counterparts
   step "lifetime tests" run_group lifetime
 }
 

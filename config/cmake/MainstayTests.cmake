@@ -89,7 +89,7 @@ endfunction()
 # Registers one test for mainstay_system_test, whose ARG_ variables it reads. Further arguments are passed to the module.
 function(mainstay_add_system_test NAME TIMED)
   set(python python3)
-  if("integration" IN_LIST ARG_LABELS)
+  if(ARG_LABELS MATCHES "integration|lifetime")
     set(python /usr/bin/python3) # Debian's modules (drivers of databases and brokers) are there for Debian's Python only
   endif()
   set(command ${python} -B -m ${ARG_MODULE} --build ${CMAKE_BINARY_DIR} ${ARG_ARGS} ${ARGN})
