@@ -10,6 +10,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/tls/digest.hpp"
+#include "runtime/tool/cluster/sparing.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/purge_archive.hpp"
@@ -139,9 +140,34 @@ struct PurgeTotals {
   }
 };
 
+// A link counts as up for some seconds after it is cut. Only the acknowledgement of a revision that
+// is newer than this call proves contact. The node itself judges a link that is not up.
+Result<bool> hears_from_peer(Run& run) {
+  if (run.plan) return true;
+  const auto first = run.get("/v1/region");
+  if (!first && first.error().code == Errc::not_found) return true;
+  TRY(first);
+  const json::Value *link = first->find("link"), *lease = first->find("lease");
+  if (link == nullptr || lease == nullptr || text_of(*link, "state") != "up") return true;
+  bool is_heard = false;
+  TRY(poll_until(run, Millis{number_at(*lease, "duration_ms")}, [&](Millis) -> Result<bool> {
+    TRY_ASSIGN(const json::Value now, run.get("/v1/region"));
+    const json::Value* later = now.find("link");
+    is_heard =
+        later == nullptr || number_at(*later, "acknowledged") > number_at(*first, "revision");
+    return is_heard;
+  }));
+  return is_heard;
+}
+
 Result<int> run_purge(Run& run, const PurgeOptions& options) {
   TRY_ASSIGN(json::Value request, purge_request(run, options));
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.collection)));
+  TRY_ASSIGN(const bool is_linked, hears_from_peer(run));
+  if (!is_linked)
+    return fail(Errc::conflict,
+                "cannot purge, because the link to the other region does not respond, and a write "
+                "there could bring a record back. Run `mainstay region status`");
   Progress progress{run.world.err, run.world.err_terminal, "records",
                     number_at(collection, "records")};
   PurgeTotals totals;
@@ -160,6 +186,10 @@ Result<int> run_purge(Run& run, const PurgeOptions& options) {
   }
   progress.finish(totals.records);
   totals.show(run);
+  if (totals.records != 0 && !hears_from_peer(run).value_or(false))
+    return fail(Errc::unavailable,
+                "the other region has not confirmed the purge, so a write there can bring a record "
+                "back. Repeat the command when the link is up");
   if (options.key && totals.unfinished != 0)
     return fail(Errc::conflict, "the record is not finished. To purge it anyway, add --any-status");
   if (totals.refused == 0) return 0;
