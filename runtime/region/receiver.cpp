@@ -23,9 +23,9 @@ void add_duties(const record::StateReader& view, const placement::Tables& tables
     const json::Value placed =
         record::find_value(view, tables.placed, one.name).value_or(json::Value::object());
     const std::uint64_t assigned = one.everywhere ? 0 : json::number_at(placed, "node");
-    if (!placement::runs_in_both_regions(one.kind) && !json::flag_at(placed, "paused") &&
-        (assigned == 0 || assigned == node.node))
-      duties.emplace(fmt::format("{} {}", tables.one, one.name), one.content);
+    if (!placement::runs_in_both_regions(one.kind) && (assigned == 0 || assigned == node.node))
+      duties.emplace(fmt::format("{} {}", tables.one, one.name),
+                     Duty{one.content, json::flag_at(placed, "paused")});
   }
 }
 
@@ -61,9 +61,9 @@ std::optional<Fault> check_receiver(const record::StateReader& view, const recor
   std::vector<std::string> missing;
   for (const auto& [name, content] : needed) {
     // The number of shards is part of the hash, and a differing hash blocks nothing.
-    if (is_further_shard(name)) continue;
+    if (is_further_shard(name) || content.is_paused) continue;
     const auto offer = offered->find(name);
-    if (offer == offered->end())
+    if (offer == offered->end() || offer->second.is_paused)
       missing.push_back(name);
     else if (move.is_planned && offer->second.cannot_start && !content.cannot_start)
       missing.push_back(fmt::format("{} ({})", name, offer->second.problem));

@@ -14,8 +14,8 @@ namespace mainstay::region {
 // A peer whose release knows this cluster version serves GET /v1/region/duties.
 inline constexpr record::ClusterVersion duties_version = 4;
 
-// What this region runs while it is the primary. Paused adapters and services do not count, nor do
-// those whose node fails `is_alive`.
+// What this region runs while it is the primary. Adapters and services do not count if their node
+// fails `is_alive`.
 Duties duties_of(const record::StateReader& view,
                  const std::function<bool(std::uint64_t node)>& is_alive = nullptr);
 

@@ -51,7 +51,7 @@ void set_duties(json::Value& object, const Duties& duties) {
   json::Array items;
   json::Object contents;
   for (const auto& [duty, content] : duties) {
-    items.push_back(json::Value::string(duty));
+    if (!content.is_paused) items.push_back(json::Value::string(duty));
     add_content(contents.emplace_back(duty, json::Value::object()).second, content);
   }
   object.set("contents", json::Value::object(std::move(contents)));
@@ -66,7 +66,7 @@ std::optional<Duties> duties_in(const json::Value& object) {
     if (item.is(json::Type::string)) duties.try_emplace(item.text());
   if (const json::Value* contents = json::find(object, "contents", json::Type::object))
     for (const auto& [duty, content] : contents->members())
-      if (duties.contains(duty)) duties[duty] = placement::content_of(content);
+      duties.insert_or_assign(duty, Duty{placement::content_of(content), !duties.contains(duty)});
   return duties;
 }
 

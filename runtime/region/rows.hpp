@@ -34,8 +34,13 @@ inline bool is_before_acknowledged(const record::Pairing& pairing, record::Revis
 // This region has every write that the peer made up to this long ago. REQUIRES: has_heard_peer().
 std::uint64_t lag_ms_of(const record::Pairing& pairing, std::uint64_t now_millis);
 
+struct Duty : placement::Content {
+  bool is_paused = false;  // Its content is compared, but no region has to run it.
+
+  bool operator==(const Duty&) const = default;
+};
 // Adapters and services, such as "adapter shop".
-using Duties = std::map<std::string, placement::Content>;
+using Duties = std::map<std::string, Duty>;
 // These write and read the fields `duties` and `contents`. Release 0.7 has only the former.
 void set_duties(json::Value& object, const Duties& duties);
 std::optional<Duties> duties_in(const json::Value& object);

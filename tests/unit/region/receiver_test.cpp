@@ -69,6 +69,18 @@ TEST_F(ReceiverTest, ADifferentHashIsReportedInBothRegionsAndBlocksNothing) {
   EXPECT_TRUE(at_south.acts());
 }
 
+TEST_F(ReceiverTest, APausedAdapterIsComparedButNotListedForOlderPeers) {
+  for (TestRegion* region : {&north, &south})
+    put_row(*region, placement::adapters.placed, "shop", json::parse(R"({"paused":true})").value());
+  define(north, placement::adapters, "file", {"new"});
+  define(south, placement::adapters, "file", {"old"});
+  EXPECT_THAT(problems_of(at_north.status()), testing::Contains("region-code-differs"));
+  EXPECT_FALSE(hand_over().refusal);
+  json::Value sent = json::Value::object();
+  set_duties(sent, duties_of(north.state));
+  EXPECT_TRUE(sent.find("duties")->items().empty());
+}
+
 TEST_F(ReceiverTest, AProgramThatCannotStartStopsAHandOverButNoTakeOver) {
   define(north, placement::services, "actor", {"new"});
   define(south, placement::services, "actor", {"", "new", "no module", true});
