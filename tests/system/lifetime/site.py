@@ -27,6 +27,11 @@ def record_path(collection, key):
     return f"/v1/collections/{collection}/records/{quote(key)}"
 
 
+def letter_path(key, action):
+    adapter, _, letter = key.partition("/")
+    return f"/v1/adapters/{adapter}/letters/{quote(letter)}/{action}"
+
+
 class Site(HubView):
     """`cluster` is a Region of the lab, also if it has no peer."""
 

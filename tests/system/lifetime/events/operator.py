@@ -5,7 +5,7 @@ from ..journal import AT_ONCE
 from ..model import Order
 from ..properties import RECOVERS, RESTORABLE, WORKING, complaints, differences_from_model, open_reports, the_shop_is_read, verify
 from ..sequence import event
-from ..site import quote
+from ..site import letter_path, quote
 from .application import write_recipe
 from .business import some_order
 
@@ -67,10 +67,23 @@ def resume_depot(world, _):
     set_switch(world, "depot", "resume")
 
 
+def replay_early_messages(world):
+    """An adapter of the lost time can read messages before the operator has declared its collection again."""
+    def are_replayed():
+        world.mark(world.site)
+        early = {key: letter for key, letter in world.site.letters().items() if "there is no collection" in letter["reason"]}
+        for key, letter in early.items():
+            if letter["state"] == "parked":
+                world.site.call("POST", letter_path(key, "replay"))
+        return not early
+    world.wait(are_replayed, "the early messages are replayed")
+
+
 def resume_work(world):
     """Ends each recovery. If the shop was paused only in the lost time, it first has to read that time again."""
     has_lost_orders = world.has("shop-paused") and "pause shop" in world.model.journal.missing()
     world.repeat_lost(AT_ONCE)
+    replay_early_messages(world)
     if has_lost_orders:
         resume_shop(world, None)
         world.expect(RECOVERS, lambda: [*the_shop_is_read(world), *differences_from_model(world, world.site)])
@@ -106,8 +119,7 @@ def repair(world, dice):
         (world.shop.directory / "in" / name).unlink(missing_ok=True)
 
     def close_cases():
-        paths = [f"/v1/adapters/{letter['adapter']}/letters/{quote(key.partition('/')[2])}/discard"
-                 for key, letter in site.letters().items()]
+        paths = [letter_path(key, "discard") for key in site.letters()]
         paths += [f"/v1/conflicts/{quote(conflict['id'])}/drop" for conflict in (site.undecided() if world.pair else ())]
         for path in paths:
             world.request("POST", path, also=[404, 409])

@@ -4,7 +4,7 @@ import collections
 from .. import definitions
 from ..properties import AGREE, check, is_reported, noticed, was_reported
 from ..sequence import event
-from ..site import quote, record_path
+from ..site import letter_path, record_path
 from .application import daily
 from .operator import part_of_repair
 
@@ -51,7 +51,7 @@ def ask_the_supplier(world):
     def has_all():
         for key, letter in world.site.letters("supplier").items():
             if letter["state"] == "parked" and not world.supplier.controls(letter["subject"]):
-                world.site.call("POST", f"/v1/adapters/supplier/letters/{quote(key.partition('/')[2])}/replay")
+                world.site.call("POST", letter_path(key, "replay"))
         return all(map(world.supplier.controls, world.model.supplies)) and not world.site.ask("/v1/adapters/supplier")["out"]["pending"]
     if world.supplier:
         world.wait(has_all, "the supplier has each order")
