@@ -11,8 +11,8 @@ elseif(MAINSTAY_SANITIZE)
   set(checks Address)
   mainstay_system_test(soak_test MODULE tests.system.memory.soak_test EACH_CASE LABELS system TIMEOUT 600)
   # A sanitized build has no service library for the event service-hangs.
-  mainstay_system_test(soak_test.lifetime MODULE tests.system.lifetime ARGS --seed 1 --events 30 --minutes 10 --off service-hangs --no-servers
-                       LABELS system TIMEOUT 600)
+  mainstay_system_test(soak_test.lifetime MODULE tests.system.lifetime ARGS --seed 1 --events 30 --minutes 10 --off service-hangs
+                       --no-servers LABELS system TIMEOUT 600)
 elseif(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
   set(checks Hardened)
 endif()
