@@ -173,12 +173,14 @@ bool feed_turn(const std::string& input) {
   ScriptedWorker worker;
   worker.script = input;
   actor::Sequence sequence;
-  actor::Draft draft{records};
+  actor::Draft batch{records};
+  actor::Draft draft{records, &batch};
   const auto result = actor::run_turn(
       {kind, worker, sequence, 2},
       {.name = cluster::mail::message_name("a", "1"), .method = "m", .body = "{}"}, draft);
   if (result.end != actor::TurnResult::End::done) return false;
-  record::Command command = draft.command();
+  batch.absorb(std::move(draft));
+  record::Command command = batch.command();
   command.operation = "turn";
   return record::validate(command).has_value();
 }
