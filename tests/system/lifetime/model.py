@@ -66,7 +66,7 @@ class Model:
         self.price = 100          # The actors' program has this constant.
         self.picks = {}           # By key.
         self.has_feed_gap = False  # The follower has been paused for longer than the retention window.
-        self.docks = {}           # The name of the token that has sent two parcels to it, by dock.
+        self.docks = {}           # Who has sent two parcels to it, and which of them were booked in a lost time, by dock.
         self.dispatcher = {}      # The token that may dispatch parcels.
         self.supplies = []        # The numbers of the orders for the supplier.
         self.tasks = []           # The keys of the tasks for the yard.

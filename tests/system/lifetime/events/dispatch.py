@@ -22,9 +22,14 @@ def deploy_dispatch(world, dice):
     dispatch_parcels(world, dice)
 
 
+def is_booked(world, key):
+    return ("dock_claims", key) in world.carrier.documents
+
+
 def race(world, dock):
+    """A repeated race may have another winner. The carrier then keeps the booking of the lost time, which the hub cannot know."""
     token = world.model.dispatcher
-    world.model.docks[dock] = token["name"]
+    world.model.docks[dock] = token["name"], {key for key in (f"{dock}-a", f"{dock}-b") if is_booked(world, key)}
     world.wait(lambda: world.site.ask("/v1/actors/parcel/any"), "the actors start")
     for key in (f"{dock}-a", f"{dock}-b"):
         world.request("POST", f"/v1/actors/parcel/{key}/dispatch", {"dock": dock},
@@ -42,9 +47,10 @@ def dispatch_parcels(world, _):
 @check(AGREE, "dispatch")
 def one_parcel_gets_each_dock(world):
     states = world.site.records("parcel")
-    for dock, caller in world.model.docks.items():
+    for dock, (caller, booked_before) in world.model.docks.items():
         keys = [f"{dock}-a", f"{dock}-b"]
-        found = [(states.get(key), ("dock_claims", key) in world.carrier.documents) for key in keys]
+        lost = {key for key in booked_before if states.get(key, {}).get("answers") == ["refused"]}
+        found = [(states.get(key), is_booked(world, key) and key not in lost) for key in keys]
         expected = [({"caller": caller, "answers": [dock], "results": ["acknowledged"]}, True),
                     ({"caller": caller, "answers": ["refused"], "results": []}, False)]
         wrong = [key for key, one in zip(keys, found) if one not in expected or found[0] == found[1]]
