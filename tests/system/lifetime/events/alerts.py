@@ -122,9 +122,10 @@ def definition_is_lost(world, dice):
     text = (world.site.adapters / "shop.toml").read_text(encoding="utf-8")
     for site in world.sites:
         (site.adapters / "shop.toml").unlink()
-    world.wait(lambda: not world.site.ask("/v1/adapters/shop").get("kind"), "no node has the definition")
+    world.wait(lambda: all(one["node"] not in world.site.running() for one in world.site.ask("/v1/adapters/shop")["candidates"]),
+               "no running node has the definition")
     wait_an_hour(world, dice)
-    if dice.random() < 0.5:
+    if dice.random() < 0.5 and not world.has("node-down"):
         world.command("flow", "forget", "shop")
     world.define({"shop.toml": text})
 
