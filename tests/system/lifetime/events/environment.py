@@ -5,6 +5,7 @@ from tests.system.lab.backups import time_of
 from tests.system.lab.regions import MARKERS
 
 from ..clock import DAY, HOUR
+from ..definitions import FOLLOWS
 from ..properties import RESTORABLE, verify
 from ..sequence import event
 from ..site import Refused, record_path
@@ -111,6 +112,16 @@ def step_clock(world, seconds):
     world.wait(lambda: all(map(has_followed, world.current_sites())), "the cluster time follows the clocks")
 
 
+def wait_for_followers(world):
+    """A clock step ends a region's lease, which real time does not. Quick steps would keep its actors stopped for weeks."""
+    def has_run(kind):
+        saved = world.site.ask(record_path("hub-service-positions", kind) + "/history?limit=1")
+        return saved and time_of(saved["versions"][0]["time"]) > world.clock.now() - 20 * HOUR
+    kinds = [file.stem for file in world.site.cluster.services.glob("actors/*.toml")]
+    followers = [kind for kind in kinds if FOLLOWS.get(kind) and not world.has(f"{kind}-paused")]
+    world.wait(lambda: all(map(has_run, followers)), "the followers run again")
+
+
 @event("!soaking")
 def night_passes(world, _):
     world.repeat_lost()
@@ -132,6 +143,8 @@ def weeks_pass(world, dice):
     for value in ("old", "new"):
         world.request("PUT", path, value)
     for seconds in steps:
+        if world.pair and not world.has("old-release"):
+            wait_for_followers(world)
         step_clock(world, seconds)
     world.wait(lambda: world.mark(world.site) and len(world.site.ask(f"{path}/history")["versions"]) == 1, "old versions expire")
     world.model.age(world.clock.now())
