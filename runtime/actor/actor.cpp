@@ -56,6 +56,13 @@ std::map<std::string, Json> records_in(const Json& response) {
 // The connection to the node. The program ends with it.
 class Connection {
  public:
+  Connection() {
+    // The default buffers would split a group of turns into several system calls.
+    static std::array<char, 65'536> input, output;
+    if (!is_open()) return;
+    std::setvbuf(in_, input.data(), _IOFBF, input.size());
+    std::setvbuf(out_, output.data(), _IOFBF, output.size());
+  }
   ~Connection() { std::free(line_); }
   bool is_open() const { return in_ != nullptr && out_ != nullptr; }
 
@@ -77,6 +84,25 @@ class Connection {
   char* line_ = nullptr;
   std::size_t capacity_ = 0;
 };
+
+// Returns one line for each turn. They are sent together, so that the node wakes once.
+std::string run_group(const Kind& kind, const Json& group, const Json& settings) {
+  const auto until = std::chrono::steady_clock::now() + Millis{group.integer("within")};
+  bool needs_read = false;
+  const Turn::Ask decline = [&needs_read](const json::Value&) -> json::Value {
+    needs_read = true;
+    return Json{{"error", "the turn will run again alone"}};
+  };
+  std::string lines;
+  for (const json::Value& request : items_at(group, "turns")) {
+    if (!lines.empty()) lines += '\n';
+    if (std::chrono::steady_clock::now() >= until) return lines + R"({"end":"out_of_time"})";
+    const json::Value last = kind.run(request, settings, decline);
+    lines += std::exchange(needs_read, false) ? R"({"end":"needs_read"})"
+                                              : well_formed(json::to_text(last));
+  }
+  return lines;
+}
 
 }  // namespace
 
@@ -312,14 +338,21 @@ int serve(const std::vector<Kind>& kinds) {
   json::Array methods;
   if (kind != kinds.end())
     for (const auto& [method, handler] : kind->handlers()) methods.push_back(Json::string(method));
-  node.send_value(Json{{"protocol", 1}, {"methods", Json::array(std::move(methods))}});
+  node.send_value(
+      Json{{"protocol", 1}, {"groups", true}, {"methods", Json::array(std::move(methods))}});
   if (kind == kinds.end()) return EXIT_FAILURE;
   const Turn::Ask ask = [&node](const json::Value& request) -> json::Value {
     node.send_value(request);
     return node.receive();
   };
   try {
-    for (;;) node.send_value(kind->run(node.receive(), settings, ask));
+    for (;;) {
+      const Json request = node.receive();
+      if (request.find("turns") != nullptr)
+        node.send(run_group(*kind, request, settings));
+      else
+        node.send_value(kind->run(request, settings, ask));
+    }
   } catch (const std::bad_alloc&) {
     node.send(R"({"end":"out_of_memory"})");
     return EXIT_FAILURE;

@@ -146,6 +146,12 @@ Result<void> Draft::check_size() const {
   return {};
 }
 
+bool Draft::is_current() const {
+  return std::ranges::none_of(reads_, [this](const auto& seen) {
+    return batch_->writes_.contains(seen.first) || batch_->reads_.contains(seen.first);
+  });
+}
+
 bool Draft::can_absorb(const Draft& turn) const {
   for (const auto& [name, change] : turn.movements_)
     if (const auto sum = movements_.find(name);
@@ -191,7 +197,7 @@ Draft::Extent Draft::absorb(Draft&& turn) {
     sum = sum.plus(change).value_or(sum);
   }
   read_bytes_ += turn.read_bytes_;
-  stamp_ = turn.stamp_;
+  stamp_ = std::max(stamp_, turn.stamp_);
   revision_ = std::max(revision_, turn.revision_);
   return {MUTANT(actor_rejected_step_replies) ? 0 : actions_.size(), steps_.size()};
 }

@@ -97,6 +97,8 @@ class Draft {
   record::Revision revision() const { return revision_; }
   // Errors: too_large, if a turn leaves no room in its command for its receipt or dead letter.
   Result<void> check_size() const;
+  // Whether the batch has neither read nor written a record that this turn has read.
+  bool is_current() const;
 
   // The rest is for the draft of a batch.
   bool can_absorb(const Draft& turn) const;

@@ -114,13 +114,15 @@ std::optional<Shard::Submission> Shard::next() {
   const MonotonicTime now = clock_.monotonic();
   while (!sleeping_.empty() && sleeping_.begin()->first <= now)
     ready_.push_back(sleeping_.extract(sleeping_.begin()).mapped());
-  Batch batch;
-  batch.closes_at = now + batch_time_max;
   Draft draft{records_};
+  Group group = run_group(draft);
+  if (!program_.is_ready()) return std::nullopt;
+  Batch batch;
+  batch.closes_at = clock_.monotonic() + batch_time_max;
   while (!ready_.empty() && !batch.is_closed) {
     const Box box = ready_.front();
     ready_.pop_front();
-    fill(batch, draft, box);
+    fill(batch, draft, group, box);
     if (box->second.submitted != 0)
       batch.boxes.push_back(box);
     else if (box->second.pause == Millis{0} && !box->second.items.empty())
@@ -138,7 +140,7 @@ std::optional<Shard::Submission> Shard::next() {
   return std::nullopt;
 }
 
-void Shard::fill(Batch& batch, Draft& draft, Box box) {
+void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
   Mailbox& own = box->second;
   const bool is_contended = own.conflicts >= shared_conflicts_max;
   batch.is_closed = is_contended && batch.turns != 0;
@@ -153,8 +155,9 @@ void Shard::fill(Batch& batch, Draft& draft, Box box) {
     batch.is_closed = item.runs_alone || item.failures != 0 || !draft.has_steps();
     if (batch.is_closed && batch.turns != 0) return;
     item.has_run = false;
-    Draft turn{records_, &draft};
-    const Result<bool> ran = item.call ? run_call(item, turn) : run_stored(item, turn);
+    auto [turn, ahead] = prepare(group, draft, item);
+    const Result<bool> ran =
+        item.call ? run_call(item, turn, ahead) : run_stored(item, turn, ahead);
     // No condition guards the response to a postponed call, so it needs current, committed data.
     if (!ran && item.call && !std::exchange(item.runs_alone, true) && records_.catch_up()) continue;
     if (!ran) {
@@ -177,14 +180,28 @@ void Shard::fill(Batch& batch, Draft& draft, Box box) {
   if (is_contended) batch.is_closed = true;
 }
 
-Result<bool> Shard::run_call(Item& item, Draft& draft) {
+mail::Row Shard::message_of_call(const Item& item) {
   const wire::ActorCall& call = item.call.value();
-  mail::Row message{.name = item.name,
-                    .method = call.method,
-                    .body = call.body,
-                    .sent_millis = item.millis,
-                    .hash = mail::call_hash(call.method, call.body, call.is_async),
-                    .caller = call.caller};
+  return {.name = item.name,
+          .method = call.method,
+          .body = call.body,
+          .sent_millis = item.millis,
+          .caller = call.caller};
+}
+
+bool Shard::is_due(const Item& item, const mail::Row& message) const {
+  const bool is_waiting = message.is(mail::Lane::message) || message.is(mail::Lane::timer);
+  const bool is_replaced = mail::millis_of(message.queue) != item.millis;
+  if (!is_waiting || (is_replaced && !MUTANT(actor_replaced_timer_fires))) return false;
+  // The cluster time may have stepped back since the scan.
+  const bool is_early = message.is(mail::Lane::timer) && item.millis > now_millis();
+  return !is_early || MUTANT(actor_timer_fires_early);
+}
+
+Result<bool> Shard::run_call(Item& item, Draft& draft, TurnAhead& ahead) {
+  const wire::ActorCall& call = item.call.value();
+  mail::Row message = message_of_call(item);
+  message.hash = mail::call_hash(call.method, call.body, call.is_async);
   TRY_ASSIGN(const Bytes stored, draft.get(collection_, item.name));
   if (!stored.empty()) {
     const mail::Row known = mail::row_of(item.name, stored.view());
@@ -211,7 +228,7 @@ Result<bool> Shard::run_call(Item& item, Draft& draft) {
     item.reply = {};
     message.queue = mail::message_queue(call.key, sequence_.next());
   } else {
-    TRY_ASSIGN(const bool has_ended, attempt(item, message, draft));
+    TRY_ASSIGN(const bool has_ended, attempt(item, message, draft, ahead));
     if (!has_ended) return false;
     message = mail::receipt_of(message, std::move(item.reply.text), now_millis());
     if (message.has_failed) message.crashed_code = program_.code_hash();
@@ -221,16 +238,11 @@ Result<bool> Shard::run_call(Item& item, Draft& draft) {
   return true;
 }
 
-Result<bool> Shard::run_stored(Item& item, Draft& draft) {
+Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
   TRY_ASSIGN(const Bytes stored, draft.get(collection_, item.name));
   if (stored.empty()) return true;
   mail::Row message = mail::row_of(item.name, stored.view());
-  const bool is_waiting = message.is(mail::Lane::message) || message.is(mail::Lane::timer);
-  const bool is_replaced = mail::millis_of(message.queue) != item.millis;
-  if (!is_waiting || (is_replaced && !MUTANT(actor_replaced_timer_fires))) return true;
-  // The cluster time may have stepped back since the scan.
-  const bool is_early = message.is(mail::Lane::timer) && item.millis > now_millis();
-  if (is_early && !MUTANT(actor_timer_fires_early)) return true;
+  if (!is_due(item, message)) return true;
   // The sender may have been updated before this kind. A client's mistake must not block the actor.
   if (message.is(mail::Lane::message) && message.hash.empty())
     if (const auto known = check_known(options_.kind, program_, message.method); !known)
@@ -242,7 +254,7 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft) {
               mail::address_of(item.name).id));
   // The row goes first, because a timer may set itself again.
   TRY(draft.remove(collection_, item.name));
-  TRY_ASSIGN(const bool has_ended, attempt(item, message, draft));
+  TRY_ASSIGN(const bool has_ended, attempt(item, message, draft, ahead));
   if (!has_ended) return false;
   if (!message.reply_to.empty() && !message.has_failed)
     TRY(answer(item, message, draft));
@@ -255,11 +267,11 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft) {
 }
 
 // Leaves the reply in the item, or the error in the message.
-Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft) {
+Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead) {
   using End = TurnResult::End;
-  TurnResult result =
-      item.rejection ? TurnResult{End::refused, *item.rejection}
-                     : run_turn({options_.kind, program_, sequence_, now_millis()}, message, draft);
+  TurnResult result = item.rejection ? TurnResult{End::refused, *item.rejection}
+                                     : run_turn({options_.kind, program_, sequence_, now_millis()},
+                                                message, draft, std::move(ahead));
   if (result.end == End::interrupted) return false;
   if (result.end == End::postponed)
     return fail(Errc::not_ready, describe(message) + " cannot run now: " + result.error.message);

@@ -2,7 +2,7 @@
 // its outcome. It holds only work that can run now, so an idle actor costs no memory, and it can be
 // destroyed at any moment. It does no I/O of its own. Use it from one thread.
 //
-// shard.cpp runs turns, and shard_scan.cpp finds stored work.
+// shard.cpp runs turns, shard_group.cpp runs several ahead, and shard_scan.cpp finds stored work.
 #pragma once
 
 #include <cstdint>
@@ -52,6 +52,10 @@ class Shard {
   // Finds stored messages, timers and chores. The view must have all that was committed before
   // `current_millis`, and no later timer fires.
   void scan(const record::StateReader& view, std::uint64_t current_millis);
+  // The collections after whose changes a scan may find new work.
+  std::vector<std::string> inputs() const;
+  // Whether the last scan has left followed changes, so that another is needed without a change.
+  bool is_behind_feed() const { return is_behind_feed_; }
   // Whether next() would do anything.
   bool has_work() const;
   // Runs one batch of turns. The caller submits the command and passes its outcome to finish().
@@ -81,6 +85,7 @@ class Shard {
     bool runs_alone = false;              // A batch that contained it was rejected.
     bool is_in_doubt = false;             // An earlier command with it may still commit.
     std::optional<Error> rejection = {};  // Why the cluster has rejected its turn.
+    std::uint64_t group_ticket = 0;       // It is 0 until the item has been in a group.
     // The results of its last turn, which count after the commit.
     wire::ActorReply reply = {};
     Counts counts = {};
@@ -107,16 +112,23 @@ class Shard {
     bool is_closed = false;
     MonotonicTime closes_at;
   };
+  struct Prepared {
+    Draft draft;
+    TurnAhead ahead;
+  };
+  using Group = std::map<std::uint64_t, Prepared>;  // By the items' tickets.
 
   std::uint64_t now_millis() const { return sys::millis_of(clock_.wall()); }
   Box mailbox(std::string_view key);
   bool is_blocked(std::string_view key) const;
   Result<void> admit(const wire::ActorCall& call) const;
-  void fill(Batch& batch, Draft& draft, Box box);
+  void fill(Batch& batch, Draft& draft, Group& group, Box box);
+  static mail::Row message_of_call(const Item& item);
+  bool is_due(const Item& item, const mail::Row& message) const;
   // These return false if the turn is to be attempted again soon. An error is an obstacle.
-  Result<bool> run_call(Item& item, Draft& draft);
-  Result<bool> run_stored(Item& item, Draft& draft);
-  Result<bool> attempt(Item& item, mail::Row& message, Draft& draft);
+  Result<bool> run_call(Item& item, Draft& draft, TurnAhead& ahead);
+  Result<bool> run_stored(Item& item, Draft& draft, TurnAhead& ahead);
+  Result<bool> attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead);
   Result<void> answer(const Item& item, const mail::Row& request, Draft& draft);
   Result<void> bury(Item& item, mail::Row message, Draft& draft);
   std::string describe(const mail::Row& message) const;
@@ -128,6 +140,10 @@ class Shard {
   void schedule(Box box);
   void wake(std::string_view key);
   void warn(std::string text);
+
+  std::optional<mail::Row> message_for_group(const Item& item, Draft& draft) const;
+  Group run_group(Draft& draft);
+  Prepared prepare(Group& group, Draft& draft, const Item& item);
 
   bool set_up(const record::StateReader& view);
   void scan_slot(const record::StateReader& view, std::uint32_t slot, std::uint64_t timers_before);
@@ -151,6 +167,7 @@ class Shard {
   // The names and times of the stored items in all mailboxes.
   std::unordered_map<std::string, std::uint64_t> loaded_;
   std::size_t calls_ = 0, call_bytes_ = 0;
+  std::uint64_t group_tickets_ = 0;
   MonotonicTime serial_until_;  // Until then, one batch is in flight at most.
 
   // Commands other than turns. One of each kind is in flight at most, and its kind is its ticket.
@@ -167,7 +184,7 @@ class Shard {
   std::vector<std::string> skipped_;  // By the command that routes.
 
   std::string rule_problem_;
-  bool is_set_up_ = false;
+  bool is_set_up_ = false, is_behind_feed_ = false;
   std::uint32_t scans_ = 0;
   std::size_t dead_letters_ = 0;
   std::uint64_t last_letter_millis_ = 0;

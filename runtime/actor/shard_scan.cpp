@@ -22,6 +22,13 @@ constexpr std::size_t sweep_rows_max = 250, sweep_commands_max = 16;
 
 }  // namespace
 
+std::vector<std::string> Shard::inputs() const {
+  std::vector<std::string> all{collection_, record::system_collection::collections,
+                               placement::services.placed};
+  for (const FollowRule& rule : options_.follow) all.push_back(rule.collection);
+  return all;
+}
+
 void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) {
   sequence_.witness(view.counters().stamp);
   is_set_up_ = set_up(view);
@@ -42,6 +49,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   Chore& route = chores_[routing];
   const bool routes = options_.shard == 0 && !route.is_in_flight;
   auto step = following_.next(view, routes, records_.version());
+  is_behind_feed_ = step && step->routed_before != never_millis;
   if (!step) {
     route.problem = "cannot follow the change feed: " + step.error().message;
   } else if (!route.is_in_flight) {

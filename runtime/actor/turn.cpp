@@ -60,13 +60,15 @@ class Execution {
         draft_{draft},
         key_{mail::address_of(message.name).key} {}
 
-  TurnResult run() {
+  TurnResult run(Result<json::Value> last) {
     using End = TurnResult::End;
     const auto state = draft_.get(context_.kind, key_);
     if (!state) return stopped_by(state.error());
     if (!MUTANT(actor_order_forgets_stamp)) context_.sequence.witness(draft_.stamp());
-    const auto last = context_.program.run(
-        request(*state), [this](const json::Value& asked) { return respond(asked); });
+    if (last->is(json::Type::null))
+      last =
+          context_.program.run(turn_request(context_.kind, message_, *state, context_.now_millis),
+                               [this](const json::Value& asked) { return respond(asked); });
     if (error_) return stopped_by(*error_);
     if (!last)
       return ended(last.error().code == Errc::unavailable ? End::interrupted : End::failed,
@@ -82,22 +84,6 @@ class Execution {
 
  private:
   using Value = json::Value;
-
-  Value request(const Bytes& state) const {
-    Value turn = Value::object();
-    turn.members().reserve(10);
-    turn.set("key", Value::string(key_));
-    turn.set("method", Value::string(message_.method));
-    turn.set("id", Value::string(std::string{mail::address_of(message_.name).id}));
-    turn.set("sender", Value::string(message_.sender));
-    turn.set("now", Value::number(context_.now_millis));
-    turn.set("sent", Value::number(message_.sent_millis));
-    turn.set("initial", Value::boolean(message_.is_initial));
-    turn.set("body", Value::string(message_.body));
-    turn.set("state", document_of(state));
-    mail::add_caller(turn, context_.kind, message_);
-    return turn;
-  }
 
   // The first error ends the turn, even if the handler catches it.
   Value respond(const Value& asked) {
@@ -335,10 +321,30 @@ class Execution {
 
 }  // namespace
 
-TurnResult run_turn(const TurnContext& context, const mail::Row& message, Draft& draft) {
+json::Value turn_request(const std::string& kind, const mail::Row& message, const Bytes& state,
+                         std::uint64_t now_millis) {
+  using json::Value;
+  const mail::Address address = mail::address_of(message.name);
+  Value turn = Value::object();
+  turn.members().reserve(10);
+  turn.set("key", Value::string(std::string{address.key}));
+  turn.set("method", Value::string(message.method));
+  turn.set("id", Value::string(std::string{address.id}));
+  turn.set("sender", Value::string(message.sender));
+  turn.set("now", Value::number(now_millis));
+  turn.set("sent", Value::number(message.sent_millis));
+  turn.set("initial", Value::boolean(message.is_initial));
+  turn.set("body", Value::string(message.body));
+  turn.set("state", document_of(state));
+  mail::add_caller(turn, kind, message);
+  return turn;
+}
+
+TurnResult run_turn(TurnContext context, const mail::Row& message, Draft& draft, TurnAhead ahead) {
   if (const auto known = check_known(context.kind, context.program, message.method); !known)
     return stopped_by(known.error());
-  return Execution{context, message, draft}.run();
+  if (!ahead.last.is(json::Type::null)) context.now_millis = ahead.now_millis;
+  return Execution{context, message, draft}.run(std::move(ahead.last));
 }
 
 Result<void> check_known(const std::string& kind, const Program& program,

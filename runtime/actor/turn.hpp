@@ -31,6 +31,14 @@ class Program {
   // Returns the message that ends the turn. The error unavailable means that the turn never began.
   // Any other error is the turn's fault.
   virtual Result<json::Value> run(const json::Value& turn, const Reader& read) = 0;
+
+  // Whether can_group() holds for any method.
+  virtual bool has_groups() const { return false; }
+  // Whether the method's turns are likely to read nothing.
+  virtual bool can_group(const std::string& /*method*/) const { return false; }
+  // Returns the messages that end the first few turns, with null for a turn that needs a read. If
+  // the program dies, no turn is at fault.
+  virtual json::Array run_group(json::Array&& /*turns*/) { return {}; }
 };
 
 // Numbers the messages of one runner. A runner has seen the stamps of all commits of its
@@ -69,8 +77,18 @@ struct TurnContext {
   std::uint64_t now_millis;
 };
 
+// What a group has returned for a turn, and the time that the turn was given.
+struct TurnAhead {
+  json::Value last;  // If it is null, the program must still run the turn.
+  std::uint64_t now_millis = 0;
+};
+
+// The message that begins a turn.
+json::Value turn_request(const std::string& kind, const mail::Row& message, const Bytes& state,
+                         std::uint64_t now_millis);
 // Unless the turn is done, the caller must discard the draft's writes.
-TurnResult run_turn(const TurnContext& context, const mail::Row& message, Draft& draft);
+TurnResult run_turn(TurnContext context, const mail::Row& message, Draft& draft,
+                    TurnAhead ahead = {});
 // Errors: not_found, with the methods that exist.
 Result<void> check_known(const std::string& kind, const Program& program,
                          const std::string& method);

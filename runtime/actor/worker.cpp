@@ -24,6 +24,8 @@ constexpr Millis start_again_after{5'000};
 constexpr Millis exit_within{500};
 // Up to this much of the node's own time for a turn's reads does not count against the turn.
 constexpr Millis reads_within{2'000};
+// After this time, a worker begins no further turn of a group.
+constexpr Millis group_within{10};
 constexpr std::uint32_t early_ends_max = 5;
 constexpr Millis early_end_within{2'000};
 constexpr std::size_t output_lines_per_second_max = 200;
@@ -130,6 +132,8 @@ Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline)
     return fail(Errc::unavailable, "the program " + end + (output.empty() ? "" : ": " + output));
   }
   TRY_ASSIGN(methods_, methods_in(*hello));
+  accepts_groups_ = flag_at(*hello, "groups");
+  is_groupable_.clear();
   hash_ = launched_.hash;
   log_(LogLevel::info,
        fmt::format("{} worker process {}",
@@ -187,6 +191,8 @@ Result<json::Value> Worker::run(const json::Value& turn, const Reader& read) {
     if (!message) return ended_by(message.error().code);
     const std::string end = text_of(*message, "end");
     if (end == "out_of_memory") return ended_by(Errc::storage_full);
+    is_groupable_.try_emplace(text_of(turn, "method"), accepts_groups_).first->second &=
+        !end.empty();
     if (!end.empty()) return message;
     if (message->find("read") == nullptr) return ended_by(Errc::invalid_argument);
     const MonotonicTime asked_at = sys::monotonic_now();
@@ -196,6 +202,43 @@ Result<json::Value> Worker::run(const json::Value& turn, const Reader& read) {
     if (const auto sent = running_->send(std::move(response), deadline); !sent)
       return ended_by(sent.error().code);
   }
+}
+
+bool Worker::has_groups() const {
+  return std::ranges::any_of(is_groupable_, [](const auto& method) { return method.second; });
+}
+
+bool Worker::can_group(const std::string& method) const {
+  const auto known = is_groupable_.find(method);
+  return known != is_groupable_.end() && known->second;
+}
+
+json::Array Worker::run_group(json::Array&& turns) {
+  auto ends = exchange_group(std::move(turns));
+  if (ends) return *std::move(ends);
+  log_(LogLevel::warn,
+       end_running(ends.error().code) + " in a group of turns, which now run alone");
+  return {};
+}
+
+Result<json::Array> Worker::exchange_group(json::Array turns) {
+  const MonotonicTime deadline = sys::monotonic_now() + group_within + settings_.turn_within;
+  json::Value group =
+      json::Value::object({{"within", json::Value::number(std::uint64_t{group_within.count()})}});
+  group.set("turns", json::Value::array(std::move(turns)));
+  TRY(running_->send(json::to_text(group), deadline));
+  json::Array ends;
+  for (const json::Value& turn : items_at(group, "turns")) {
+    TRY_ASSIGN(json::Value last, receive_from(*running_, deadline));
+    const std::string end = text_of(last, "end");
+    if (end == "out_of_time") break;
+    if (end.empty() || end == "out_of_memory")
+      return fail(end.empty() ? Errc::invalid_argument : Errc::storage_full,
+                  "the group has failed");
+    if (end == "needs_read") is_groupable_[text_of(turn, "method")] = false;
+    ends.push_back(end == "needs_read" ? json::Value{} : std::move(last));
+  }
+  return ends;
 }
 
 }  // namespace mainstay::actor

@@ -1,10 +1,11 @@
-// The worker process of one shard. It runs one turn at a time, so a crash identifies its message.
+// The worker process of one shard. Only a turn that runs alone is blamed for a crash.
 // When the program changes, a second process starts, and takes over once it has introduced
 // itself. Use it from one thread, which run() blocks for a turn.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -42,6 +43,9 @@ class Worker final : public Program {
   const std::set<std::string>& methods() const override { return methods_; }
   std::string code_hash() const override { return hash_; }
   Result<json::Value> run(const json::Value& turn, const Reader& read) override;
+  bool has_groups() const override;
+  bool can_group(const std::string& method) const override;
+  json::Array run_group(json::Array&& turns) override;
 
   int pid() const { return running_ ? running_->id() : 0; }
   std::uint64_t restarts() const { return restarts_; }
@@ -50,6 +54,7 @@ class Worker final : public Program {
  private:
   Result<void> advance_start(const Launch& launch, MonotonicTime deadline = {});
   Result<std::set<std::string>> methods_in(const json::Value& hello) const;
+  Result<json::Array> exchange_group(json::Array turns);
   std::string end_running(Errc cause);
   void log_output(std::string_view line);
   void log_traceback();
@@ -59,6 +64,9 @@ class Worker final : public Program {
   const Log log_;
   const std::string directory_;
   std::set<std::string> methods_;
+  bool accepts_groups_ = false;
+  // For each method that this process has run: whether all its turns have ended without a read.
+  std::map<std::string, bool> is_groupable_;
   Launch launched_;   // At the last start.
   std::string hash_;  // Of the running process.
   MonotonicTime started_at_;

@@ -12,6 +12,7 @@ import os
 import re
 import sys
 import threading
+import time
 from collections.abc import Callable, Coroutine, Mapping, Set
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
@@ -262,6 +263,37 @@ class Kind:
         return last
 
 
+def _run_caught(kind: Kind, request: Message, settings: Any, ask: Callable[[Message], Message]) -> Message:
+    try:
+        return kind.run(request, settings, ask)
+    except MemoryError:
+        os.write(_NODE, b'{"end":"out_of_memory"}\n')
+        os._exit(1)
+    except (SystemExit, KeyboardInterrupt):
+        raise
+    except BaseException as error:  # A cancelled task of asyncio is no Exception.
+        sys.excepthook(type(error), error, error.__traceback__)
+        return {"end": "failed", "reason": f"{type(error).__name__}: {error}"}
+
+
+def _run_group(kind: Kind, group: Message, settings: Any) -> list[Message]:
+    until = time.monotonic() + group["within"] / 1000
+    ends: list[Message] = []
+    reads: list[Message] = []
+
+    def decline(read: Message) -> Message:
+        reads.append(read)
+        return {"error": "the turn will run again alone"}
+
+    for request in group["turns"]:
+        if time.monotonic() >= until:
+            return [*ends, {"end": "out_of_time"}]
+        reads.clear()
+        last = _run_caught(kind, request, settings, decline)
+        ends.append({"end": "needs_read"} if reads else last)
+    return ends
+
+
 def serve(*kinds: Kind) -> NoReturn:
     """Runs turns for the node that has started this program, and ends with the connection."""
     try:
@@ -275,8 +307,8 @@ def serve(*kinds: Kind) -> NoReturn:
         message: Message = loads((reader.readline() or sys.exit(0)).decode())
         return message
 
-    def ask(message: Message) -> Message:
-        writer.write(_encode(message).encode(errors="replace") + b"\n")
+    def ask(*messages: Message) -> Message:
+        writer.write("\n".join(map(_encode, messages)).encode(errors="replace") + b"\n")
         writer.flush()
         return receive()
 
@@ -286,16 +318,6 @@ def serve(*kinds: Kind) -> NoReturn:
     # A node of release 0.7.0 watches these files. Later releases watch the whole directory.
     paths = {str(getattr(module, "__file__", "")) for module in list(sys.modules.values())}
     files = sorted(path for path in paths if path.startswith(sys.path[0] + os.sep) and "site-packages" not in path)
-    last: Message = {"protocol": 1, "methods": list(kind.handlers), "files": files}
+    request = ask({"protocol": 1, "groups": True, "methods": list(kind.handlers), "files": files})
     while True:
-        request = ask(last)
-        try:
-            last = kind.run(request, settings, ask)
-        except MemoryError:
-            os.write(_NODE, b'{"end":"out_of_memory"}\n')
-            os._exit(1)
-        except (SystemExit, KeyboardInterrupt):
-            raise
-        except BaseException as error:  # A cancelled task of asyncio is no Exception.
-            sys.excepthook(type(error), error, error.__traceback__)
-            last = {"end": "failed", "reason": f"{type(error).__name__}: {error}"}
+        request = ask(*_run_group(kind, request, settings)) if "turns" in request else ask(_run_caught(kind, request, settings, ask))

@@ -19,9 +19,10 @@ int main() {
   probe.on("pid", [](Turn& turn) { turn.reply(::getpid()); });
   probe.on("misbehave", [&leaked](Turn& turn) {
     turn.state.set("total", -1);
-    turn.get("probe", "other");
+    if (turn.body.flag("reads", true)) turn.get("probe", "other");
     const std::string how = turn.body.text("how");
     if (how == "crash") std::raise(SIGSEGV);
+    if (how == "dawdle") ::usleep(30'000);
     if (how == "throw") throw std::runtime_error{"planted"};
     if (how == "garbage" && ::write(3, "garbage\n", 8) < 0) return;
     while (how == "spin") ::getppid();

@@ -2,6 +2,7 @@
 import os
 import signal
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 from mainstay_actor import Kind, serve
@@ -69,6 +70,10 @@ def misbehave(turn):
     turn.log(f"about to {how}")
     if how == "crash":
         os.kill(os.getpid(), signal.SIGSEGV)
+    if how == "read":
+        turn.get("probe", "other")
+    if how == "dawdle":
+        time.sleep(0.03)
     if how == "throw":
         raise RuntimeError("planted")
     if how == "overwrite":

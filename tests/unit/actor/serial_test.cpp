@@ -36,6 +36,37 @@ Kind script_kind() {
   return kind;
 }
 
+// Unlike a worker, it keeps taking groups after a turn has needed a read.
+class GroupingProgram final : public Program {
+ public:
+  bool is_ready() const override { return true; }
+  const std::set<std::string>& methods() const override { return local_.methods(); }
+  Result<json::Value> run(const json::Value& turn, const Reader& read) override {
+    ++alone;
+    return local_.run(turn, read);
+  }
+  bool has_groups() const override { return true; }
+  bool can_group(const std::string&) const override { return true; }
+  Array run_group(Array&& turns) override {
+    Array ends;
+    for (const json::Value& turn : turns) {
+      bool reads = false;
+      const auto last = local_.run(turn, [&reads](const json::Value&) {
+        reads = true;
+        return json::Value::object();
+      });
+      ends.push_back(reads ? json::Value{} : *last);
+      grouped += reads ? 0 : 1;
+    }
+    return ends;
+  }
+
+  std::size_t alone = 0, grouped = 0;
+
+ private:
+  LocalProgram local_{script_kind(), {}};
+};
+
 // Reads the feed, and runs the turn of each commit in the model.
 class Replay {
  public:
@@ -143,7 +174,8 @@ class Replay {
 
 class ConcurrentRun {
  public:
-  explicit ConcurrentRun(std::uint64_t seed) : scripts_{seed}, random_{~seed} {
+  ConcurrentRun(std::uint64_t seed, Program& program)
+      : scripts_{seed}, random_{~seed}, program_{program} {
     commit(record::declare_rows("hub-mail-script", mail::declaration));
     commit(record::declare_rows("script", R"({"conflict":"home_region"})"));
     commit(record::declare_rows("things", R"({"indexes":[{"name":"by-tag","pointer":"/tag"}],
@@ -255,7 +287,7 @@ class ConcurrentRun {
   Generator scripts_;
   SeededRandom random_;
   SteppedClock clock_;
-  LocalProgram program_{script_kind(), {}};
+  Program& program_;
   Log log_;
   MemoryRecords leader_;
   std::array<Runner, 2> runners_{Runner{*this}, Runner{*this}};
@@ -265,14 +297,34 @@ class ConcurrentRun {
 };
 
 TEST(SerialReplay, ConcurrentTurnsGiveTheRepliesRecordsAndFeedOfOneAtATime) {
+  GroupingProgram program;
   const char* seeds = std::getenv("ACTOR_SEEDS");
   for (std::uint64_t seed = 1; seed <= std::stoull(seeds ? seeds : "150"); ++seed) {
     try {
-      ConcurrentRun{seed}.run();
+      ConcurrentRun{seed, program}.run();
     } catch (const std::logic_error& broken) {
       FAIL() << "seed " << seed << " breaks: " << broken.what();
     }
   }
+  EXPECT_GT(program.grouped, program.alone / 100);
+}
+
+TEST(SerialReplay, ATurnThatRanAheadRunsAgainIfAnEarlierOneWritesItsState) {
+  SteppedClock clock;
+  MemoryRecords records;
+  GroupingProgram program;
+  Shard shard{{"script"}, records, program, clock};
+  const auto commit_next = [&] {
+    shard.scan(records.state(), clock.millis);
+    const auto made = shard.next().value();
+    shard.finish(made.ticket, records.apply(made.command, clock.millis));
+  };
+  for (const auto& [key, steps] :
+       {std::pair{"A", R"([["put","script","B",{"turns":10}]])"}, {"B", "[]"}, {"C", "[]"}})
+    shard.call({"script", key, "run", key, steps, false, 60'000}, [](const wire::ActorReply&) {});
+  for (int count = 0; count < 3; ++count) commit_next();  // Two of them declare collections.
+  EXPECT_EQ(Json(record::find_value(records.state(), "script", "B").value()).integer("turns"), 11);
+  EXPECT_EQ(program.alone, 1U);
 }
 
 }  // namespace

@@ -1,0 +1,73 @@
+// The part of Shard that gives the program several turns at once. A turn that reads nothing depends
+// only on its message and its state. Its result therefore stays valid until an earlier turn of the
+// batch touches one of them. Any turn without a valid result runs alone, in its usual place.
+#include <utility>
+
+#include "runtime/actor/shard.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/mutant.hpp"
+
+namespace mainstay::actor {
+
+namespace {
+
+constexpr std::size_t group_bytes_max = 128 * limits::kib;
+
+}  // namespace
+
+std::optional<mail::Row> Shard::message_for_group(const Item& item, Draft& draft) const {
+  if (item.group_ticket != 0 || item.rejection) return std::nullopt;
+  if (item.call && (item.call->is_async || !program_.can_group(item.call->method) ||
+                    clock_.monotonic() > item.deadline))
+    return std::nullopt;
+  const auto stored = draft.get(collection_, item.name);
+  // A stored row is the receipt of a call, or the message of any other item.
+  if (!stored || stored->empty() != item.call.has_value()) return std::nullopt;
+  if (item.call) return message_of_call(item);
+  mail::Row message = mail::row_of(item.name, stored->view());
+  if (!is_due(item, message) || !program_.can_group(message.method)) return std::nullopt;
+  return message;
+}
+
+// An item joins only one group. If the worker dies in it, each item thus gets its attempts alone.
+Shard::Group Shard::run_group(Draft& draft) {
+  Group group;
+  if (ready_.size() < 2 || !draft.has_steps() || !program_.has_groups()) return group;
+  std::vector<Item*> items;
+  json::Array requests;
+  std::size_t turns = 0, bytes = 0;
+  const std::uint64_t now = now_millis();
+  for (const Box& box : ready_) {
+    if (box->second.items.empty()) continue;
+    Item& item = box->second.items.front();
+    if (turns >= options_.batch_turns_max || bytes >= group_bytes_max || item.runs_alone ||
+        item.failures != 0 || box->second.conflicts != 0)
+      break;
+    turns += box->second.items.size();
+    Draft turn{records_, &draft};
+    const auto message = message_for_group(item, turn);
+    if (!message) continue;
+    const auto state = turn.get(options_.kind, std::string{mail::address_of(item.name).key});
+    if (!state) continue;
+    bytes += state->size() + message->body.size();
+    requests.push_back(turn_request(options_.kind, *message, *state, now));
+    items.push_back(&item);
+    group.emplace(group_tickets_ + items.size(), Prepared{std::move(turn), {{}, now}});
+  }
+  if (items.size() < 2) return {};
+  json::Array ends = program_.run_group(std::move(requests));
+  for (std::size_t at = 0; at < items.size(); ++at) {
+    items[at]->group_ticket = ++group_tickets_;
+    if (at < ends.size()) group.at(group_tickets_).ahead.last = std::move(ends[at]);
+  }
+  return group;
+}
+
+Shard::Prepared Shard::prepare(Group& group, Draft& draft, const Item& item) {
+  auto found = group.extract(item.group_ticket);
+  if (found && (found.mapped().draft.is_current() || MUTANT(actor_group_result_outdated)))
+    return std::move(found.mapped());
+  return {Draft{records_, &draft}, {}};
+}
+
+}  // namespace mainstay::actor
