@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "runtime/http/connection.hpp"
+#include "runtime/http/rounds.hpp"
 
 namespace mainstay::http {
 
@@ -34,7 +35,7 @@ void Connection::move_to(IoThread& other, std::function<void()> then) {
   thread_ = &other;
   const bool moved = transport_.move_to(other.context());
   other.post([self, moved, then = std::move(then)] {
-    self->thread_->connections().insert(self);
+    self->thread_->adopt(self);
     if (moved && !self->thread_->is_closed())
       then();
     else
@@ -50,14 +51,18 @@ void Connection::deliver(Response response) {
   move_to(*home_, [this, response = std::move(response)]() mutable { send(std::move(response)); });
 }
 
+void Connection::join_round(Request request) {
+  ++shared_.requests_borrowed;
+  auto handle = [self = shared_from_this(), request = std::move(request)]() mutable {
+    self->call_handler(std::move(request));
+  };
+  borrowed_->rounds().add_request({shared_from_this(), std::move(handle)}, idle_since_);
+}
+
 void Connection::resume(std::function<void()> work) {
   if (!is_away()) return post(std::move(work));
-  borrowed_->post([self = shared_from_this(), work = std::move(work)]() mutable {
-    Shared& shared = self->shared_;
-    const MonotonicTime now = shared.clock.monotonic();
-    if (!shared.share.is_open(now)) return self->post(std::move(work));
-    work();
-    shared.share.spend(now, shared.clock.monotonic());
+  borrowed_->dispatch([self = shared_from_this(), work = std::move(work)]() mutable {
+    self->borrowed_->rounds().add({self, std::move(work)});
   });
 }
 

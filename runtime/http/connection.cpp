@@ -6,6 +6,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/http/gzip.hpp"
 #include "runtime/http/problem.hpp"
+#include "runtime/http/rounds.hpp"
 
 namespace mainstay::http {
 
@@ -60,9 +61,18 @@ Error buffers_full() {
 
 }  // namespace
 
+IoThread::IoThread(std::shared_ptr<Shared> shared, asio::io_context& borrowed)
+    : shared_{std::move(shared)},
+      context_{borrowed},
+      rounds_{std::make_shared<Rounds>(borrowed, shared_->clock, shared_->share)} {}
+
 void IoThread::run() {
-  sweep();
   context_.run();
+}
+
+void IoThread::adopt(std::shared_ptr<Connection> connection) {
+  connections_.insert(std::move(connection));
+  if (!sweeps_ && !closed_) sweep_in(shared_->options.sweep_interval);
 }
 
 void IoThread::sweep() {
@@ -74,10 +84,12 @@ void IoThread::sweep() {
     if (!connection->idle()) ++shared_->timeouts;
     connection->close();
   }
-  sweep_in(shared_->options.sweep_interval);
+  sweeps_ = false;
+  if (!connections_.empty()) sweep_in(shared_->options.sweep_interval);
 }
 
 void IoThread::sweep_in(Millis time) {
+  sweeps_ = true;
   sweep_timer_.expires_after(time);
   sweep_timer_.async_wait([self = shared_from_this()](error_code error) {
     if (!error && !self->closed_) self->sweep();
@@ -103,6 +115,7 @@ void IoThread::close() {
   }
   const auto all = connections_;
   for (const auto& connection : all) connection->close();
+  if (rounds_) rounds_->close();
   sweep_timer_.cancel();
   work_.reset();
 }
@@ -136,7 +149,7 @@ void Connection::start() {
   error_code ignored;  // a socket that does not take the option fails at the first read
   transport_.socket().set_option(asio::ip::tcp::no_delay{true}, ignored);
   from_ = address_of(transport_.socket());
-  thread_->connections().insert(shared_from_this());
+  thread_->adopt(shared_from_this());
   error_code blocks;
   transport_.socket().non_blocking(true, blocks);
   if (blocks || thread_->is_closed()) {  // or taken in while it closed
@@ -211,6 +224,7 @@ void Connection::begin_request() {
   request_bytes_ = 0;
   keep_alive_ = false;  // until a whole request said so
   state_ = State::idle;
+  idle_since_ = shared_.clock.monotonic();
   wait_for_request();
   if (!reading_ && buffer_.size() == 0 && buffer_.capacity() > body_read_bytes)
     buffer_.shrink_to_fit();
@@ -315,10 +329,7 @@ void Connection::dispatch_request() {
   deadline_ = MonotonicTime::max();  // the handler keeps the request's own deadline
   ++shared_.requests;
   if (!is_away()) return call_handler(std::move(request));
-  ++shared_.requests_borrowed;
-  const MonotonicTime began = shared_.clock.monotonic();
-  call_handler(std::move(request));
-  shared_.share.spend(began, shared_.clock.monotonic());
+  join_round(std::move(request));
 }
 
 void Connection::call_handler(Request request) {

@@ -33,6 +33,7 @@ namespace mainstay::http {
 
 class Connection;
 class IoThread;
+class Rounds;
 
 // What all connections of a server share.
 struct Shared {
@@ -86,8 +87,7 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
   explicit IoThread(std::shared_ptr<Shared> shared)
       : shared_{std::move(shared)}, own_{std::in_place, 1}, context_{*own_} {}
   // Of a loop that somebody else runs.
-  IoThread(std::shared_ptr<Shared> shared, boost::asio::io_context& borrowed)
-      : shared_{std::move(shared)}, context_{borrowed} {}
+  IoThread(std::shared_ptr<Shared> shared, boost::asio::io_context& borrowed);
 
   void run();  // the thread's main; returns after close()
   // Runs `work` on the thread, at once if called from it. Dropped after close(). Any thread.
@@ -106,6 +106,7 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
   }
 
   // On the thread only, from here on.
+  void adopt(std::shared_ptr<Connection> connection);
   void sweep();
   void sweep_in(Millis time);
   void begin_drain();  // ends streams that have no end of their own
@@ -114,6 +115,7 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
   void close();  // ends everything; run() returns when the last operation is cancelled
 
   bool is_closed() const { return closed_; }
+  Rounds& rounds() { return *rounds_; }  // of a borrowed loop only
   Shared& shared() { return *shared_; }
   boost::asio::io_context& context() { return context_; }
   std::unordered_set<std::shared_ptr<Connection>>& connections() { return connections_; }
@@ -127,6 +129,8 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{
       context_.get_executor()};
   boost::asio::steady_timer sweep_timer_{context_};
+  bool sweeps_ = false;  // The timer runs only while there are connections.
+  std::shared_ptr<Rounds> rounds_;
   std::unordered_set<std::shared_ptr<Connection>> connections_;
   std::mutex mutex_;
   bool closed_ = false;  // written on the thread, under the mutex
@@ -180,6 +184,7 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   void deliver(Response response);
   void send_continue();
   void dispatch_request();
+  void join_round(Request request);
   void call_handler(Request request);
   void refuse_request(const Error& error, int status = 0);
   bool compress(Response& response);
@@ -210,7 +215,8 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   boost::beast::flat_buffer buffer_;
   std::optional<RequestReader> reader_;
   MonotonicTime deadline_ = MonotonicTime::max();
-  std::string head_;  // of the response, or the chunk, being sent
+  MonotonicTime idle_since_{};  // the end of the last response
+  std::string head_;            // of the response, or the chunk, being sent
   Bytes body_;
   BufferLease request_lease_{shared_.receiving};  // for the request in reader_
   BufferLease body_lease_{shared_.sending};       // for body_

@@ -12,9 +12,9 @@ namespace mainstay::http {
 
 class LoopShare {
  public:
-  // So many requests can stand before the owner's next event.
-  static constexpr std::size_t seats_max = 128;
-  // Clients get half of the time, and may be this much ahead of it.
+  // So many requests may have to be read before the owner's next event.
+  static constexpr std::size_t seats_max = 1024;
+  // Clients may stall the loop for half of the time, and may be this much ahead of it.
   static constexpr Millis ahead_max{20};
   // Then they get none for so long.
   static constexpr Millis pause{1000};
@@ -30,7 +30,7 @@ class LoopShare {
   // Any thread.
   bool is_open(MonotonicTime now) const { return now >= open_from_.load(); }
 
-  // The loop has worked for a client. On the loop only.
+  // Work for clients has stalled the loop, for example in a disk read. On the loop only.
   void spend(MonotonicTime from, MonotonicTime to) {
     even_at_ = std::max(even_at_, from) + 2 * (to - from);
     if (even_at_ - to > ahead_max) open_from_ = std::max(to + pause, even_at_);

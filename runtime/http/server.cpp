@@ -120,7 +120,6 @@ void Server::Core::start() {
   if (shared_->tls) watch_certificates();
   for (const auto& thread : threads_) running_.emplace_back([thread] { thread->run(); });
   running_.emplace_back([thread = compressor_] { thread->run(); });
-  if (borrowed_) borrowed_->post([thread = borrowed_] { thread->sweep(); });
 }
 
 void Server::Core::watch_certificates() {

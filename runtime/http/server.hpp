@@ -26,7 +26,7 @@ class io_context;
 namespace mainstay::http {
 
 // Somebody else's event loop, on which brief requests are served as far as it has time
-// (loop_share.hpp): where that is the loop that their answers wait for, no thread is woken for
+// (rounds.hpp): where that is the loop that their answers wait for, no thread is woken for
 // them. Their handler must not wait, except in what it gives to Responder::post(), nor stream.
 struct BorrowedLoop {
   // Null: none. It runs until the server has stopped, and outlives every responder.

@@ -3,9 +3,11 @@
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
+#include <sys/resource.h>
 
 #include "runtime/http/client.hpp"
 #include "runtime/http/loop_share.hpp"
+#include "runtime/http/rounds.hpp"
 #include "runtime/tls/certificates.hpp"
 #include "tests/unit/http/server_fixture.hpp"
 #include "tests/unit/tls/temporary_directory.hpp"
@@ -52,7 +54,7 @@ class Letters final : public BodySource {
 };
 
 // A server that answers where it runs. Everything is brief but "/long" and "/stream"; "/later" is
-// held, "/slow" takes 30 ms.
+// held, "/slow" stalls the loop.
 class BorrowingTest : public ServerTest {
  protected:
   ~BorrowingTest() override {
@@ -71,7 +73,7 @@ class BorrowingTest : public ServerTest {
         Server::start(options_, clock_, [this](Request request, const Responder& responder) {
           if (request.path() == "/later" || request.path() == "/stream")
             return handle(std::move(request), responder);
-          if (request.path() == "/slow") clock_.advance(Millis{30});
+          if (request.path() == "/slow") clock_.advance(Rounds::stall);
           responder.answer(json_response(200, where() + std::string{request.body.view()}));
         });
     ASSERT_TRUE(started) << started.error().message;
@@ -202,11 +204,15 @@ TEST_F(BorrowingTest, WorkThatIsResumedCountsToo) {
   Socket socket{server_->endpoint()};
   ASSERT_EQ(settle(socket), "<loop>");
   const Responder responder = hold(socket);
-  responder.resume([this] { clock_.advance(Millis{30}); });
+  responder.resume([this] { clock_.advance(Rounds::stall); });
   EXPECT_EQ(where(responder, &Responder::resume), "<home>");
 }
 
 TEST_F(BorrowingTest, OnlySoManyConnectionsAreOnTheLoop) {
+  ::rlimit files{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &files), 0);
+  files.rlim_cur = files.rlim_max;
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &files), 0);
   start_borrowing();
   std::list<Socket> seated;
   while (seated.size() < LoopShare::seats_max)

@@ -1,0 +1,79 @@
+#include "runtime/http/rounds.hpp"
+
+#include <utility>
+
+#include <boost/asio/post.hpp>
+
+#include "runtime/sys/page_faults.hpp"
+
+namespace mainstay::http {
+
+namespace {
+
+// The loop needs one pass to poll its sockets, one to read a message and one to act on it.
+constexpr int passes_for_owner = 3;
+
+}  // namespace
+
+void Rounds::add_request(Job job, MonotonicTime idle_since) {
+  if (is_closed_) return;
+  const MonotonicTime now = clock_.monotonic();
+  const MonotonicTime due = pace_.arrived(idle_since, now);
+  gathered_.push_back(std::move(job));
+  if (due == now) return begin_round(now);
+  if (gathered_.size() > 1) return;
+  timer_.expires_after(due - now);
+  timer_.async_wait([self = shared_from_this()](boost::system::error_code cancelled) {
+    if (cancelled || self->gathered_.empty()) return;
+    const MonotonicTime end = self->clock_.monotonic();
+    self->pace_.waited(self->gathered_.size(), end);
+    self->begin_round(end);
+  });
+}
+
+void Rounds::begin_round(MonotonicTime now) {
+  pace_.begin_round(now);
+  for (Job& job : gathered_) add(std::move(job));
+  gathered_.clear();
+}
+
+void Rounds::add(Job job) {
+  if (is_closed_) return;
+  ready_.push_back(std::move(job));
+  if (!std::exchange(is_running_, true)) run_after(1);
+}
+
+void Rounds::close() {
+  is_closed_ = true;
+  timer_.cancel();
+  gathered_.clear();
+  ready_.clear();
+}
+
+void Rounds::run_after(int passes) {
+  boost::asio::post(loop_, [self = shared_from_this(), passes] {
+    if (self->is_closed_) return;
+    passes > 1 ? self->run_after(passes - 1) : self->run_slice();
+  });
+}
+
+void Rounds::run_slice() {
+  const MonotonicTime began = clock_.monotonic();
+  MonotonicTime now = began;
+  for (; !ready_.empty() && now - began < slice; now = clock_.monotonic()) {
+    Job job = std::move(ready_.front());
+    ready_.pop_front();
+    if (share_.is_open(now))
+      job.work();
+    else
+      job.exchange->post(std::move(job.work));
+  }
+  if (now - began >= slice) {
+    const std::int64_t faults = sys::major_faults_of_thread();
+    if (std::exchange(faults_, faults) != faults || now - began >= stall) share_.spend(began, now);
+  }
+  is_running_ = !ready_.empty();
+  if (is_running_) run_after(passes_for_owner);
+}
+
+}  // namespace mainstay::http
