@@ -1,10 +1,12 @@
 #include "actors/gateway/gateway.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/replica/deferral.hpp"
 #include "runtime/wire/codec.hpp"
 
 namespace mainstay::gateway {
@@ -12,6 +14,14 @@ namespace mainstay::gateway {
 namespace {
 
 using Gathering = Inbox::Gathering;
+
+// Replication to a node without clients may wait for a tick (runtime/replica/deferral.hpp). The
+// gateway announces its clients twice in the time for which they count.
+constexpr replica::DeferralOptions deferral;
+constexpr std::uint32_t announce_ticks = deferral.client_ticks / 2;
+constexpr Millis announce_every{announce_ticks * limits::tick_ms};
+// No event announces the revision that the applier finds at its start.
+constexpr Millis wait_tick_max{500};
 
 double seconds(MonotonicTime from, MonotonicTime to) {
   return std::chrono::duration<double>(to - from).count();
@@ -160,6 +170,7 @@ void Gateway::take(ReadRequest request) {
 }
 
 void Gateway::take(RevisionRequest request) {
+  announce_reader(request.feed);
   if (request.feed)
     return feeds_->add(request.after, request.deadline, requests::RevisionWaiters::Late::told,
                        [this, done = std::move(request.done)](Result<record::Revision> revision) {
@@ -175,6 +186,18 @@ void Gateway::take(RevisionRequest request) {
                     metrics_.read_barrier_latency.observe(seconds(added, end));
                     done(std::move(revision));
                   });
+}
+
+// A request for a read point tells both this replica and the leader. No read has the context 0.
+// A feed needs none while it is paced, or while changes are too rare to be deferred.
+void Gateway::announce_reader(bool is_feed) {
+  const MonotonicTime now = kit::now_of(*this);
+  const record::Revision newest = storage_->revision;
+  const bool is_quiet = newest < announced_revision_ + announce_ticks * deferral.entries_min;
+  if (now < announce_reader_from_ || (is_feed && (is_quiet || feed_pace_.is_busy()))) return;
+  announce_reader_from_ = now + announce_every;
+  announced_revision_ = newest;
+  ports_->ask_read_point(replica::AskReadPoint{0});
 }
 
 // A feed that is behind the last revision that feeds were woken for never waits, so pacing does not
@@ -219,10 +242,13 @@ void Gateway::propose(requests::OutgoingBatch out) {
   if (out.resent) metrics_.batches_resent.add();
   Bytes bytes{wire::encode(out.batch)};
   if (leader_.leader == options_.node)
-    ports_->propose(replica::ProposeBatch{out.sequence, std::move(bytes)});
-  else
-    ports_->send(leader_.leader, leader_.incarnation,
-                 wire::ProposeRequest{out.sequence, std::move(bytes)});
+    return ports_->propose(replica::ProposeBatch{out.sequence, std::move(bytes)});
+  if (const MonotonicTime now = kit::now_of(*this); now >= announce_writer_from_) {
+    announce_writer_from_ = now + announce_every;
+    ports_->expect_outcomes({});
+  }
+  ports_->send(leader_.leader, leader_.incarnation,
+               wire::ProposeRequest{out.sequence, std::move(bytes)});
 }
 
 void Gateway::on_batch_answered(const wire::ProposeReply& reply) {
@@ -277,16 +303,29 @@ void Gateway::on_gateway_tick() {
 }
 
 void Gateway::on_wait_tick() {
-  wait_ticking_ = false;
+  if (kit::now_of(*this) >= wait_tick_due_) wait_tick_due_ = MonotonicTime::max();
   revisions_->expire(kit::now_of(*this));
   wake_waiters();
   keep_ticking();
 }
 
-// An idle gateway has no timer, one that only feeds look at a slower one.
+// Unless the feeds are paced, only a deadline needs this timer.
+void Gateway::await_wait_tick() {
+  if (revisions_->waiting() + feeds_->waiting() == 0) return;
+  const MonotonicTime now = kit::now_of(*this);
+  const MonotonicTime needed =
+      feed_pace_.is_busy()
+          ? now
+          : std::min({revisions_->next_deadline(), feeds_->next_deadline(), now + wait_tick_max});
+  const MonotonicTime due = std::max(needed, now + options_.wait_tick);
+  if (due >= wait_tick_due_) return;
+  wait_tick_due_ = due;
+  set_alarm(due, caf::make_message(WaitTick{}));
+}
+
+// An idle gateway has no timer.
 void Gateway::keep_ticking() {
-  if (revisions_->waiting() + feeds_->waiting() > 0 && !std::exchange(wait_ticking_, true))
-    remind(options_.wait_tick, caf::make_message(WaitTick{}));
+  await_wait_tick();
   const bool idle =
       writes_->waiting() == 0 && reads_->waiting() == 0 && gathering_ == Gathering::nothing;
   if (ticking_ || idle) return;

@@ -27,6 +27,7 @@ struct Ports {
   std::function<void(replica::ProposeBatch)> propose;         // to this node's replica
   std::function<void(replica::AskReadPoint)> ask_read_point;  // to this node's replica
   std::function<void(NodeId, Incarnation, wire::Body)> send;  // to a peer
+  std::function<void(replica::ExpectOutcomes)> expect_outcomes = [](replica::ExpectOutcomes) {};
 };
 
 struct GatewayOptions {
@@ -69,7 +70,9 @@ class Gateway final : public kit::NetworkActor {
   void pump();
   void propose(requests::OutgoingBatch batch);
   Inbox::Gathering may_gather() const;
+  void announce_reader(bool is_feed);
   void keep_ticking();
+  void await_wait_tick();
   void measure();
 
   const GatewayOptions options_;
@@ -88,7 +91,10 @@ class Gateway final : public kit::NetworkActor {
   replica::LeaderChanged leader_;
   Inbox::Gathering gathering_ = Inbox::Gathering::nothing;  // as the inbox was told
   bool ticking_ = false;
-  bool wait_ticking_ = false;
+  MonotonicTime wait_tick_due_ = MonotonicTime::max();  // The maximum: no timer runs.
+  // When the replica must next hear that clients wait here.
+  MonotonicTime announce_writer_from_{}, announce_reader_from_{};
+  record::Revision announced_revision_ = 0;  // when a reader was last announced
   std::uint64_t rounds_ = 0;
   std::uint64_t repeated_ = 0;
 };

@@ -10,6 +10,7 @@
 #include <caf/io/network/multiplexer.hpp>
 #include <caf/send.hpp>
 
+#include "actors/kit/deadline.hpp"
 #include "actors/kit/network_loop.hpp"
 
 namespace mainstay::kit {
@@ -33,13 +34,33 @@ caf::resumable::subtype_t NetworkActor::subtype() const {
   return network_ != nullptr ? io_actor : caf::event_based_actor::subtype();
 }
 
+struct NetworkActor::Timer : boost::asio::steady_timer {
+  using boost::asio::steady_timer::steady_timer;
+};
+
 void NetworkActor::remind(Millis after, caf::message message) {
-  if (network_ == nullptr) return delayed_send(this, after, std::move(message));
-  const auto timer =
-      std::make_shared<boost::asio::steady_timer>(NetworkLoop::of(system()).context(), after);
-  timer->async_wait([timer, self = address(), message = std::move(message)](const auto&) {
+  start_timer(now_of(*this) + after, std::move(message));
+}
+
+// In this order, the loop moves its wake-up to the new alarm even if that one is later.
+void NetworkActor::set_alarm(MonotonicTime due, caf::message message) {
+  if (const auto previous = alarm_.lock()) previous->cancel();
+  alarm_ = start_timer(due, std::move(message));
+}
+
+// Returns null if there is no network thread.
+std::shared_ptr<NetworkActor::Timer> NetworkActor::start_timer(MonotonicTime due,
+                                                               caf::message message) {
+  if (network_ == nullptr) {
+    delayed_send(this, due - now_of(*this), std::move(message));
+    return nullptr;
+  }
+  auto timer = std::make_shared<Timer>(NetworkLoop::of(system()).context(), due);
+  timer->async_wait([timer, self = address(), message = std::move(message)](const auto& cancelled) {
+    if (cancelled) return;
     if (const auto actor = caf::actor_cast<caf::actor>(self)) caf::anon_send(actor, message);
   });
+  return timer;
 }
 
 }  // namespace mainstay::kit

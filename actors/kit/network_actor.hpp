@@ -9,6 +9,8 @@
 // Source: caf::io::abstract_broker of CAF 0.17.6 goes to this thread in the same way.
 #pragma once
 
+#include <memory>
+
 #include <caf/event_based_actor.hpp>
 
 #include "runtime/base/time.hpp"
@@ -28,9 +30,16 @@ class NetworkActor : public caf::event_based_actor {
   // As delayed_send() to itself. On the network thread that thread keeps the time, so that no other
   // one is woken, and the reminder does not keep the actor alive.
   void remind(Millis after, caf::message message);
+  // As remind(), but at a time of the actor's clock, and instead of the previous alarm. That one
+  // may still arrive.
+  void set_alarm(MonotonicTime due, caf::message message);
 
  private:
+  struct Timer;
+  std::shared_ptr<Timer> start_timer(MonotonicTime due, caf::message message);
+
   caf::execution_unit* const network_;  // null: there is none
+  std::weak_ptr<Timer> alarm_;          // The network loop owns it.
 };
 
 }  // namespace mainstay::kit

@@ -1,5 +1,5 @@
 // An even pulse for an actor, from a plain thread that nothing else can hold up: no scheduler, no
-// mailbox, no other actor.
+// mailbox, no other actor. The node itself uses only Tick and TickPace.
 #pragma once
 
 #include <condition_variable>

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <tuple>
 #include <utility>
 
+#include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "actors/kit/mailbox.hpp"
 #include "runtime/base/log.hpp"
@@ -13,6 +15,7 @@ namespace mainstay::replica {
 
 namespace {
 
+constexpr Millis tick_period{limits::tick_ms};
 constexpr std::uint32_t ticks_per_publish = 5;  // 50 ms
 constexpr std::int64_t clock_warning_ms = 10'000;
 
@@ -24,6 +27,16 @@ bool write_last_words(void* driver, int descriptor) {
       },
       &descriptor);
   return true;
+}
+
+bool has_same_standing(const View& one, const View& other) {
+  const auto availability = [](const consensus::MemberStatus& member) {
+    return std::tuple{member.id, member.recently_active, member.draining};
+  };
+  return one.status.leader == other.status.leader && one.status.role == other.status.role &&
+         one.draining == other.draining &&
+         std::ranges::equal(one.status.members, other.status.members, {}, availability,
+                            availability);
 }
 
 }  // namespace
@@ -51,60 +64,88 @@ caf::behavior Replica::make_behavior() {
   });
   compare_clocks();
   publish();
-  if (options_.own_ticker)
-    ticker_.emplace(caf::actor_cast<caf::actor>(this), Millis{limits::tick_ms});
+  if (options_.own_ticker) pace_.emplace(tick_period, kit::now_of(*this));
+  await_tick();
   return {
       [this](peer_link::FrameReceived& received) { on_frame(std::move(received.frame)), soon(); },
-      [this](const AskReadPoint& ask) { driver_.ask_read_point(ask.context), soon(); },
+      [this](const AskReadPoint& ask) { awake().ask_read_point(ask.context), soon(); },
       [this](RunEffects) { on_run_effects(); },
-      [this](const storage::PersistDone& event) { driver_.stored(event.sequence), soon(); },
+      [this](const storage::PersistDone& event) { awake().stored(event.sequence), soon(); },
       [this](const storage::AppliedUpTo& event) {
         driver_.set_version(storage_->version);
-        driver_.applied(event.index, event.checks, event.work_left), soon();
+        awake().applied(event.index, event.checks, event.work_left), soon();
       },
-      [this](kit::Tick& tick) { on_tick(tick); },
+      [this](ExpectOutcomes) { awake().expect_outcomes(), soon(); },
+      [this](const kit::Tick& tick) {
+        on_tick(tick.periods, 0, std::chrono::duration_cast<Micros>(clock_.monotonic() - tick.due));
+        soon();
+      },
       [this](const storage::SnapshotPulled& event) {
-        if (event.lacks_writes) return driver_.snapshot_lacks_writes(event.snapshot), soon();
-        driver_.snapshot_received(event.snapshot, event.ok), soon();
+        if (event.lacks_writes) return awake().snapshot_lacks_writes(event.snapshot), soon();
+        awake().snapshot_received(event.snapshot, event.ok), soon();
       },
-      [this](const storage::Scrubbed& event) { driver_.scrubbed(event.whole), soon(); },
+      [this](const storage::Scrubbed& event) { awake().scrubbed(event.whole), soon(); },
       [this](ProposeBatch& batch) {
-        driver_.propose(NodeId{}, batch.id, std::move(batch.batch)), soon();
+        awake().propose(NodeId{}, batch.id, std::move(batch.batch)), soon();
       },
       [this](const Administer& ask) {
         driver_.set_version(storage_->version);
-        driver_.administer(NodeId{}, ask.request), soon();
+        awake().administer(NodeId{}, ask.request), soon();
       },
       [this](const DumpInputs& ask) { ask.done(driver_.inputs().dump()); },
-      [this](SetDraining set) { driver_.set_draining(set.draining), soon(); },
+      [this](SetDraining set) { awake().set_draining(set.draining), soon(); },
       [this](const peer_link::PeerUp& up) {
-        driver_.peer_up(up.node, up.hello.cluster_version_max, up.hello.release), soon();
+        awake().peer_up(up.node, up.hello.cluster_version_max, up.hello.release);
+        on_link_changed();
       },
       [this](const peer_link::PeerDown& down) {
-        majority_.forget(down.node), driver_.peer_down(down.node), soon();
+        majority_.forget(down.node), awake().peer_down(down.node), on_link_changed();
       },
       [](const peer_link::PeerCongested&) {},
   };
 }
 
-void Replica::on_exit() {
-  ticker_.reset();
+// Every input goes through here, because the ticks of a sleep have passed before it.
+Driver& Replica::awake() {
+  if (sleeps_ > 0) take_ticks();
+  return driver_;
 }
 
-void Replica::on_tick(kit::Tick& tick) {
-  // Until here, not until it was sent: what holds up this thread counts, too.
-  const auto lateness = std::chrono::duration_cast<Micros>(clock_.monotonic() - tick.due);
-  metrics_.tick_lateness.observe(std::chrono::duration<double>(lateness).count());
-  if (tick.periods > 1) metrics_.tick_late.add(tick.periods - 1);
-  shortage_.tick(lateness);
+void Replica::take_ticks() {
+  const MonotonicTime now = kit::now_of(*this);
+  kit::Tick tick;
+  if (!pace_ || now < pace_->next_due() || !pace_->wake(now, true, tick)) return;
+  const auto lateness = std::chrono::duration_cast<Micros>(now - alarm_due_);
+  const std::uint32_t slept = std::min(std::exchange(sleeps_, 0), tick.periods - 1);
+  on_tick(tick.periods, slept, std::max(lateness, Micros{0}));
+}
+
+void Replica::await_tick() {
+  if (!pace_) return;
+  sleeps_ = driver_.ticks_to_sleep() - 1;
+  const MonotonicTime due = pace_->next_due() + sleeps_ * tick_period;
+  if (due != std::exchange(alarm_due_, due)) set_alarm(due, caf::make_message(RunEffects{}));
+}
+
+// `slept` of the periods were skipped on purpose, and count as ticks that came in time.
+void Replica::on_tick(std::uint32_t periods, std::uint32_t slept, Micros lateness) {
+  for (std::uint32_t i = 0; i <= slept; ++i) {
+    const Micros late = i == slept ? lateness : Micros{0};
+    metrics_.tick_lateness.observe(std::chrono::duration<double>(late).count());
+    shortage_.tick(late);
+  }
+  if (periods > slept + 1) metrics_.tick_late.add(periods - slept - 1);
   storage_->processor_short = shortage_.is_short();
   const bool low = storage_->disk_low;
   if (low != std::exchange(disk_low_, low)) driver_.disk_low(low);
   driver_.set_version(storage_->version);
   compare_clocks();
-  driver_.tick(tick.periods, lateness);
-  ticks_since_publish_ += tick.periods;
-  tick.in_flight.reset();
+  driver_.tick(periods, lateness);
+  ticks_since_publish_ += periods;
+}
+
+void Replica::on_link_changed() {
+  ticks_since_publish_ = ticks_per_publish;
   soon();
 }
 
@@ -117,9 +158,11 @@ void Replica::soon() {
 
 void Replica::on_run_effects() {
   scheduled_ = false;
+  take_ticks();
   const EntryTime time = majority_.entry_time(driver_.core().term(), clock_.monotonic());
   driver_.run(time.wall_millis, time.proof);
   if (ticks_since_publish_ >= ticks_per_publish) publish();
+  await_tick();
 }
 
 void Replica::on_frame(wire::Frame frame) {
@@ -128,8 +171,8 @@ void Replica::on_frame(wire::Frame frame) {
   if (std::holds_alternative<wire::AdminRequest>(frame.body))
     driver_.set_version(storage_->version);
   const auto* report = std::get_if<wire::ClockReport>(&frame.body);
-  if (report == nullptr) return driver_.receive(frame.from, std::move(frame.body));
-  driver_.receive(frame.from, *report);
+  if (report == nullptr) return awake().receive(frame.from, std::move(frame.body));
+  awake().receive(frame.from, *report);
   majority_.report(frame.from, report->wall_millis, clock_.monotonic());
   compare_clocks();
 }
@@ -190,7 +233,9 @@ void Replica::publish() {
   storage_->snapshot_wanted =
       view.status.role == consensus::CoreRole::leader && view.status.snapshot_wanted;
   measure(view);
+  const bool is_news = !has_same_standing(view, *view_->get());
   view_->set(std::make_shared<const View>(std::move(view)));
+  if (is_news && ports_->standing_changed) ports_->standing_changed();
 }
 
 void Replica::measure(const View& view) {

@@ -1,6 +1,6 @@
 // The replica actor: the shell around Driver. On the network thread, which nothing that blocks may
-// enter, with a ticker of its own; writes to no disk, and reads it only for entries of the log that
-// are not in memory any more. A failure stops the process (promise P7).
+// enter, with a timer on that thread; writes to no disk, and reads it only for entries of the log
+// that are not in memory any more. A failure stops the process (promise P7).
 #pragma once
 
 #include <functional>
@@ -39,6 +39,8 @@ struct Ports {
   std::function<void(AdministerReply)> administered;
   std::function<void(Quarantined)> quarantined;
   std::function<void()> drain, end_drain;  // somebody asked for it
+  // The published view has another leader, role, or set of available members. May be empty.
+  std::function<void()> standing_changed;
 };
 
 struct ReplicaOptions {
@@ -61,10 +63,13 @@ class Replica final : public kit::NetworkActor, private Effects {
 
   caf::behavior make_behavior() override;
   const char* name() const override { return "replica"; }
-  void on_exit() override;
 
  private:
-  void on_tick(kit::Tick& tick);
+  Driver& awake();
+  void take_ticks();
+  void await_tick();
+  void on_tick(std::uint32_t periods, std::uint32_t slept, Micros lateness);
+  void on_link_changed();
   void on_run_effects();
   void on_frame(wire::Frame frame);
   void compare_clocks();
@@ -97,8 +102,10 @@ class Replica final : public kit::NetworkActor, private Effects {
   std::optional<sys::CrashDump> crash_dump_;
   MajorityClock majority_;
   ClockStatus shown_clock_;
-  ProcessorShortage shortage_{300};  // ticks: three seconds
-  std::optional<kit::Ticker> ticker_;
+  ProcessorShortage shortage_{300};    // ticks: three seconds
+  std::optional<kit::TickPace> pace_;  // Empty if a test sends the ticks.
+  std::uint32_t sleeps_ = 0;           // ticks that pass before the one that the alarm is set for
+  MonotonicTime alarm_due_{};
   bool scheduled_ = false;
   bool disk_low_ = false;  // as the driver knows it
   bool differs_ = false;   // a replica from the majority, when they were last compared

@@ -28,6 +28,9 @@ struct BatchAnswered {
   wire::ProposeReply reply;
 };
 
+// From the gateway, now and then: it forwards writes to the leader.
+struct ExpectOutcomes {};
+
 // From the gateway: a linearizable read point is wanted. Answered by ReadPoints, not always (ask
 // again after a time-out).
 struct AskReadPoint {
@@ -100,4 +103,5 @@ MAINSTAY_MESSAGE(replica, mainstay::replica::Quarantined)
 MAINSTAY_MESSAGE(replica, mainstay::replica::ReadPoints)
 MAINSTAY_MESSAGE(replica, mainstay::replica::RunEffects)
 MAINSTAY_MESSAGE(replica, mainstay::replica::SetDraining)
+MAINSTAY_MESSAGE(replica, mainstay::replica::ExpectOutcomes)
 MAINSTAY_END_MESSAGES(replica)

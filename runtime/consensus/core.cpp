@@ -429,6 +429,16 @@ ElectionTimer Core::election_timer() const {
   return {impl_->election_elapsed, impl_->election_timeout};
 }
 
+std::uint32_t Core::ticks_until_due() const {
+  const auto left = [](std::uint32_t elapsed, std::uint32_t limit) {
+    return elapsed < limit ? limit - elapsed : 1;
+  };
+  if (impl_->role != CoreRole::leader)
+    return left(impl_->election_elapsed, impl_->election_timeout);
+  if (impl_->transfer_target || impl_->rounds.under_way()) return 1;
+  return left(impl_->heartbeat_elapsed, impl_->options.heartbeat_ticks);
+}
+
 Status Core::status() const {
   return impl_->status();
 }

@@ -273,6 +273,9 @@ class Core {
   Ready take_ready();
   Status status() const;
   ElectionTimer election_timer() const;
+  // The number of ticks, at least 1, until the next heartbeat, election or retry. Without other
+  // inputs, the caller may deliver them together.
+  std::uint32_t ticks_until_due() const;
   NodeId leader() const;
   CoreRole role() const;
   Term term() const;

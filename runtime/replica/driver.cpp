@@ -37,6 +37,12 @@ std::size_t bytes_of(const Message& message) {
   return bytes;
 }
 
+// An append also carries the commit index.
+bool replaces_notice(const Message& later, const Message& earlier) {
+  return earlier.type == consensus::MessageType::append && earlier.reject &&
+         later.type == earlier.type && later.term == earlier.term && later.index == earlier.index;
+}
+
 }  // namespace
 
 Driver::Driver(const DriverOptions& options, const consensus::InitialState& initial,
@@ -52,6 +58,8 @@ Driver::Driver(const DriverOptions& options, const consensus::InitialState& init
 
 void Driver::tick(std::uint32_t periods, Micros lateness) {
   pace_.tick(lateness);
+  if (options_.saves_wakeups) deferral_.tick(periods);
+  idle_ticks_ += periods;
   learner_pace_.tick(periods, lateness);
   gathers_behind_ = 0;
   founding_ticks_ -= std::min(founding_ticks_, periods);
@@ -77,7 +85,12 @@ void Driver::tick(std::uint32_t periods, Micros lateness) {
 
 void Driver::step(std::vector<Message> messages) {
   for (Message& message : messages) {
-    if (message.type == consensus::MessageType::read_index) pace_.count_read_round();
+    if (message.type == consensus::MessageType::read_index) {
+      pace_.count_read_round();
+      deferral_.note_client(message.from);
+    }
+    if (message.type == consensus::MessageType::pre_vote) campaign_instead_of(message);
+    deferral_.observe(message);
     if (admit(message)) core_.step(std::move(message));
   }
 }
@@ -100,6 +113,7 @@ void Driver::receive(NodeId from, wire::Body body) {
 
 // What would not decode on every replica must never get into the log.
 void Driver::propose(NodeId from, std::uint64_t id, Bytes batch) {
+  deferral_.note_client(from ? from : options_.core.id);
   wire::ProposeReply refusal{id};
   const auto decoded = wire::decode_batch(batch);
   if (!decoded || decoded->commands.empty() || (from && decoded->origin != from)) {
@@ -120,6 +134,7 @@ void Driver::propose(NodeId from, std::uint64_t id, Bytes batch) {
 
 void Driver::ask_read_point(std::uint64_t context) {
   pace_.count_read_round();
+  deferral_.note_client(options_.core.id);
   core_.read_index(context);
 }
 
@@ -186,6 +201,7 @@ void Driver::stored(std::uint64_t sequence) {
 void Driver::applied(consensus::Index index, const std::vector<store::ApplyResult::Check>& checks,
                      bool work_left) {
   core_.applied(index);
+  idle_ticks_ = 0;
   apply_watch_.applied(index);
   if (installing_ != 0 && index >= installing_) {
     installing_ = 0;
@@ -250,11 +266,13 @@ void Driver::peer_down(NodeId peer) {
   connected_.erase(peer);
   reach_.lost(peer);
   learner_pace_.drop(peer);
+  deferral_.suspend();
   core_.report_unreachable(peer);
 }
 
 void Driver::set_draining(bool draining) {
   draining_ = draining;
+  idle_ticks_ = 0;
   core_.set_draining(draining_ || applier_stalled_);
 }
 
@@ -284,6 +302,7 @@ void Driver::disk_low(bool low) {
 
 void Driver::run(std::uint64_t wall_millis, const record::TimeProof& proof) {
   if (core_->role() != CoreRole::leader) refuse_all(Errc::not_leader);
+  if (!admin_.empty() || draining_) deferral_.suspend();
   apply_held();
   give_first_version();
   propose_waiting(wall_millis, proof);
@@ -296,11 +315,18 @@ void Driver::run(std::uint64_t wall_millis, const record::TimeProof& proof) {
   watch_conflict();
   finish_admin();
   flush_messages();
+  deferral_.end_run();
 }
 
 void Driver::take_ready() {
   Ready ready = core_.take_ready();
   admitted_bytes_ = 0;
+  if (!ready.reads.empty()) idle_ticks_ = 0;
+  // Deferred entries must reach the applier before a snapshot that replaces them.
+  if (options_.saves_wakeups && (ready.pull_snapshot || ready.persist.snapshot)) {
+    deferral_.suspend();
+    apply_held();
+  }
   queue(std::move(ready.send_now));
   if (MUTANT(replica_sends_before_stored)) queue(std::exchange(ready.send_after_stored, {}));
   if (!ready.persist.empty()) {
@@ -333,7 +359,9 @@ void Driver::pull(const consensus::SnapshotMeta& snapshot, NodeId source) {
 
 void Driver::take_committed(std::vector<Entry> entries) {
   if (entries.back().index >= gathers_behind_) gathers_behind_ = 0;
+  deferral_.count_committed(entries.size());
   for (const Entry& entry : entries) {
+    if (entry.kind != EntryKind::batch) deferral_.suspend();
     if (entry.kind != EntryKind::noop && entry.kind != EntryKind::check)
       changed_since_check_ = true;
     if (entry.kind == EntryKind::version) founding_ticks_ = 0;
@@ -348,13 +376,17 @@ void Driver::apply_held() {
   const bool waits = (suspect() && installing_ == 0) ||
                      std::any_of(in_flight_.begin(), in_flight_.end(),
                                  [](const InFlight& one) { return one.snapshot.has_value(); });
-  if (held_.empty() || waits) return;
+  if (held_.empty() || waits || deferral_.defers_applying(options_.core.id)) return;
   apply_watch_.handed(held_.back().index);
   effects_.apply(std::exchange(held_, {}));
 }
 
 void Driver::queue(std::vector<Message> messages) {
   for (Message& message : messages) {
+    if (message.type != consensus::MessageType::heartbeat &&
+        message.type != consensus::MessageType::heartbeat_reply)
+      idle_ticks_ = 0;
+    deferral_.observe(message);
     if (learner_pace_.applies_to(message, core_->membership()))
       learner_pace_.hold(std::move(message));
     else
@@ -362,29 +394,35 @@ void Driver::queue(std::vector<Message> messages) {
   }
 }
 
-// All messages to one peer in one frame, several frames where that would be too large.
 void Driver::flush_messages() {
   for (Message& message : learner_pace_.release(core_->membership()))
     outgoing_[message.to].push_back(std::move(message));
-  for (auto& [to, messages] : outgoing_) {
-    wire::ConsensusMessages frame;
-    std::size_t bytes = 0;
-    Incarnation incarnation;
-    for (Message& message : messages) {
-      const std::size_t more = bytes_of(message);
-      const bool full = bytes + more > limits::append_bytes_max ||
-                        frame.messages.size() >= limits::frame_messages_max;
-      if (!frame.messages.empty() && (full || message.to_incarnation != incarnation)) {
-        effects_.send(to, incarnation, std::exchange(frame, {}));
-        bytes = 0;
-      }
-      bytes += more;
-      incarnation = message.to_incarnation;
-      frame.messages.push_back(std::move(message));
+  for (auto& [to, messages] : outgoing_)
+    if (!messages.empty() && !deferral_.defers_sending(to, messages))
+      send_frames(to, std::exchange(messages, {}));
+}
+
+// All messages to one peer in one frame, several frames where that would be too large.
+void Driver::send_frames(NodeId to, std::vector<Message> messages) {
+  wire::ConsensusMessages frame;
+  std::size_t bytes = 0;
+  Incarnation incarnation;
+  for (Message& message : messages) {
+    const std::size_t more = bytes_of(message);
+    const bool full = bytes + more > limits::append_bytes_max ||
+                      frame.messages.size() >= limits::frame_messages_max;
+    if (!frame.messages.empty() && (full || message.to_incarnation != incarnation)) {
+      effects_.send(to, incarnation, std::exchange(frame, {}));
+      bytes = 0;
     }
-    if (!frame.messages.empty()) effects_.send(to, incarnation, std::move(frame));
+    if (options_.saves_wakeups && !frame.messages.empty() &&
+        replaces_notice(message, frame.messages.back()))
+      frame.messages.pop_back();
+    bytes += more;
+    incarnation = message.to_incarnation;
+    frame.messages.push_back(std::move(message));
   }
-  outgoing_.clear();
+  effects_.send(to, incarnation, std::move(frame));
 }
 
 // An entry costs every node a flush and several wake-ups, however little it holds. So the next one
@@ -433,6 +471,7 @@ void Driver::refuse_all(Errc why) {
 void Driver::watch_leader() {
   const NodeId leader = core_->leader();
   if (leader == known_leader_.leader && core_->term() == known_leader_.term) return;
+  deferral_.suspend();
   const bool other = leader != known_leader_.leader;
   const consensus::Member* member = core_->membership().find(leader);
   known_leader_ =

@@ -16,6 +16,7 @@
 #include "runtime/consensus/recorded_core.hpp"
 #include "runtime/record/agreement.hpp"
 #include "runtime/replica/apply_watch.hpp"
+#include "runtime/replica/deferral.hpp"
 #include "runtime/replica/entry_pace.hpp"
 #include "runtime/replica/learner_pace.hpp"
 #include "runtime/replica/proposal_queue.hpp"
@@ -65,6 +66,9 @@ struct DriverOptions {
   std::string release;                       // of this node
   std::function<bool()> upgrading;  // whether the nodes go to another release; empty: never
   std::function<store::StoreUsage()> log_usage;  // must not block; empty: the log has no limit
+  // False: the node defers nothing and never sleeps, like release 0.7. For the simulator.
+  bool saves_wakeups = true;
+  DeferralOptions deferral = {};
 };
 
 class Driver {
@@ -82,6 +86,8 @@ class Driver {
   void step(std::vector<consensus::Message> messages);
   // An encoded record::Batch; `from` none: this node's gateway.
   void propose(NodeId from, std::uint64_t id, Bytes batch);
+  // This node's gateway has sent writes to the leader, and waits until they are applied here.
+  void expect_outcomes() { deferral_.note_client(options_.core.id); }
   void ask_read_point(std::uint64_t context);
   void administer(NodeId from, const wire::AdminRequest& request);  // from none: this node's admin
   void join(NodeId from, const consensus::Member& member);
@@ -105,6 +111,9 @@ class Driver {
   // --- effects ---
   // The cluster time and its proof go into the entries that are proposed now.
   void run(std::uint64_t wall_millis, const record::TimeProof& proof = {});
+  // After run(): how many ticks may pass before the next call of tick(). This is 1 unless the node
+  // is idle. The ticks that have passed must be delivered before any other input.
+  std::uint32_t ticks_to_sleep() const;
 
   // --- for people ---
   View view() const;
@@ -147,6 +156,7 @@ class Driver {
   void pull(const consensus::SnapshotMeta& snapshot, NodeId source);
   void queue(std::vector<consensus::Message> messages);
   void flush_messages();
+  void send_frames(NodeId to, std::vector<consensus::Message> messages);
   bool may_propose() const;
   void propose_waiting(std::uint64_t wall_millis, const record::TimeProof& proof);
   void answer(NodeId to, const wire::ProposeReply& reply);
@@ -175,6 +185,8 @@ class Driver {
   bool admit(const consensus::Message& message);
   bool postpones_check();
   void advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof);
+  // driver_timer.cpp
+  void campaign_instead_of(const consensus::Message& pre_vote);
   // driver_rollback.cpp
   void keep_lost_writes(const std::string& evidence);
   void watch_conflict();
@@ -186,6 +198,8 @@ class Driver {
   consensus::Index gathers_behind_ = 0;  // the entry that they wait for; 0: none
   EntryPace pace_;
   LearnerPace learner_pace_;
+  Deferral deferral_{options_.deferral};
+  std::uint64_t idle_ticks_ = 0;  // in which nothing happened but heartbeats
   std::deque<InFlight> in_flight_;
   std::size_t admitted_bytes_ = 0;      // of received entries that are not in flight yet
   std::vector<consensus::Entry> held_;  // committed, not to be applied yet

@@ -1,6 +1,6 @@
-// Decides when the readers of the change feed are woken. Each read ends the applier's transaction,
-// and small transactions write several times as many pages. A busy node therefore wakes all readers
-// together once per interval. Otherwise it wakes them with every change. Owner: the gateway actor.
+// Decides when the readers of the change feed are woken. Each reader costs a wake-up and a read,
+// however little is new. A busy node therefore wakes all readers together once per interval.
+// Otherwise it wakes them with every change. Owner: the gateway actor.
 #pragma once
 
 #include "runtime/base/time.hpp"

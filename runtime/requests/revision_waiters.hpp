@@ -46,6 +46,9 @@ class RevisionWaiters {
   void end_feeds();
 
   std::size_t waiting() const { return waiters_.size(); }
+  MonotonicTime next_deadline() const {
+    return by_deadline_.empty() ? MonotonicTime::max() : by_deadline_.begin()->first;
+  }
   record::Revision revision() const { return revision_; }
 
  private:

@@ -26,7 +26,8 @@ set(MAINSTAY_HARNESS_SOURCES
     sim_node_records.cpp
     simulation.cpp
     workload.cpp
-    zones.cpp)
+    zones.cpp
+    lone_writer.cpp)
 list(TRANSFORM MAINSTAY_HARNESS_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 set(MAINSTAY_HARNESS_SOURCES ${MAINSTAY_HARNESS_SOURCES} PARENT_SCOPE)
 

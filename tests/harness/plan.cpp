@@ -129,6 +129,11 @@ Plan draw_plan(Random& random, std::uint64_t seed, std::uint32_t nodes, bool liv
   plan.node.periodic_snapshots = seed % 9 == 0 || seed % 9 == 6 || seed % 9 == 8;
   plan.mixes_releases = seed % 9 == 1 || seed % 9 == 2;
   plan.ends_in_fork = seed % 4 == 2 && !plan.short_window;
+  // In three of eleven seeds, no node defers work or sleeps, as in release 0.7. The clients are too
+  // slow for the daemon's thresholds, so most other seeds defer at any rate.
+  plan.node.driver.saves_wakeups = seed % 11 % 5 != 0;
+  if (seed % 7 > 1) plan.node.driver.deferral = {.entries_min = 0, .client_ticks = 1};
+  plan.ends_with_lone_writer = seed % 4 == 1 && plan.node.driver.saves_wakeups;
   return plan;
 }
 

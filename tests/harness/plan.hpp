@@ -49,7 +49,7 @@ struct Plan {
   std::array<SimTime, fault_count> every{};  // mean time between two of a kind; 0: off
   NetworkFaults network;
   NodeSettings node;
-  bool mixes_releases = false;  // Nodes with an even ID make periodic snapshots, as in release 0.5.
+  bool mixes_releases = false;  // Nodes with an even ID behave as in release 0.5.
   std::uint32_t clients = 3;
   std::uint32_t keys = 3;
   std::uint32_t stock_percent = 50;  // of the calls: those judged for linearizability
@@ -64,7 +64,8 @@ struct Plan {
   bool flood = false;  // an open stream of commands while progress is demanded
   bool skewed_ticks = false;
   bool skewed_clocks = false;
-  bool ends_in_fork = false;  // At the end, a majority is rolled back and loses writes.
+  bool ends_with_lone_writer = false;  // lone_writer.cpp
+  bool ends_in_fork = false;           // At the end, a majority is rolled back and loses writes.
 
   bool on(Fault fault) const { return every[static_cast<std::size_t>(fault)] != 0; }
 };

@@ -246,6 +246,7 @@ void SimNode::crash(bool power) {
   backlog_.clear();
   window_.reset();
   leader_ = NodeId{};
+  slept_ticks_ = 0;
   disk_busy_ = apply_busy_ = asks_soon_ = quarantined_ = alter_next_ = false;
 }
 
@@ -309,8 +310,12 @@ void SimNode::resume() {
 
 // --- the replica's loop ---
 
+void SimNode::wake() {
+  if (slept_ticks_ > 0) driver_->tick(std::exchange(slept_ticks_, 0));
+}
+
 void SimNode::tick() {
-  driver_->tick(1);
+  if (++slept_ticks_ >= driver_->ticks_to_sleep()) wake();
   operations_->expire(now());
   reads_->expire(now());
   ask();
@@ -332,6 +337,7 @@ void SimNode::tick() {
 
 void SimNode::operate(const std::function<void(consensus::RecordedCore&)>& what) {
   enter(life_, [this, what] {
+    wake();
     what(driver_->recorded_core());
     run();
   });
@@ -426,6 +432,7 @@ void SimNode::send(NodeId to, Incarnation, wire::Body body) {
 
 void SimNode::deliver(NodeId from, const Parcel& parcel) {
   enter(life_, [this, from, parcel] {
+    wake();
     if (!parcel) {
       driver_->peer_down(from);
       if (from == leader_) operations_->leader_changed(now());

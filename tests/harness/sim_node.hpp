@@ -175,7 +175,8 @@ class SimNode final : private replica::Effects {
 
   void deliver(NodeId from, const Parcel& parcel);
   // Never answered when the outcome is not known in time: ask again.
-  void submit(record::Command command, OnOutcome on_outcome);
+  // Without `within`, that time is random.
+  void submit(record::Command command, OnOutcome on_outcome, std::optional<Millis> within = {});
   // A linearizable read of one record.
   void look_up(std::string collection, std::string key, OnFound on_found);
   // What this node has applied; null while it cannot be had.
@@ -198,6 +199,7 @@ class SimNode final : private replica::Effects {
   std::uint64_t wall_millis() const;
 
   void tick();
+  void wake();
   void run();
   void check_conflict() const;
   void write_disk();
@@ -292,6 +294,7 @@ class SimNode final : private replica::Effects {
   std::optional<ReleasedLogKeeper> released_keeper_;
   MonotonicTime snapshot_used_until_;
   std::uint64_t ticks_ = 0;
+  std::uint32_t slept_ticks_ = 0;  // that the driver has not been given yet
   std::optional<replica::ChunkWindow> window_;
   std::optional<replica::RowFetch> rows_;
   std::optional<replica::RowServer> row_server_;

@@ -4,11 +4,11 @@
 
 namespace mainstay::harness {
 
-void SimNode::submit(record::Command command, OnOutcome on_outcome) {
-  enter(life_, [this, command = std::move(command), on_outcome = std::move(on_outcome)] {
+void SimNode::submit(record::Command command, OnOutcome on_outcome, std::optional<Millis> within) {
+  enter(life_, [this, within, command = std::move(command), on_outcome = std::move(on_outcome)] {
     if (!may_serve()) return;
     const Millis patience{world_.random.between(20, 2'000)};
-    operations_->add(command, now(), now() + patience,
+    operations_->add(command, now(), now() + within.value_or(patience),
                      [on_outcome](const Result<record::Outcome>& outcome) {
                        if (outcome) on_outcome(*outcome);
                      });
@@ -52,6 +52,7 @@ void SimNode::ask_soon() {
   if (std::exchange(asks_soon_, true)) return;
   after(world_.random.between(0, 300), [this] {
     asks_soon_ = false;
+    wake();
     ask();
     run();
   });
@@ -60,6 +61,7 @@ void SimNode::ask_soon() {
 void SimNode::ask() {
   while (auto out = leader_ ? operations_->next_batch(now(), version()) : std::nullopt) {
     Bytes batch{wire::encode(out->batch)};
+    driver_->expect_outcomes();
     if (leader_ == id_)
       driver_->propose(NodeId{}, out->sequence, std::move(batch));
     else

@@ -132,6 +132,7 @@ void Simulation::run() {
     trace_.say(0, "one entry dropped an index and then its collection");
   final_checks();
   if (plan_.ends_in_fork) fork();
+  if (plan_.ends_with_lone_writer) serve_lone_writer();
 }
 
 // --- the cluster ---
@@ -156,7 +157,10 @@ void Simulation::make_cluster() {
 
 SimNode& Simulation::add_node(NodeId id, const Membership* initial) {
   NodeSettings settings = plan_.node;
-  if (plan_.mixes_releases && id.value % 2 == 0) settings.periodic_snapshots = true;
+  if (plan_.mixes_releases && id.value % 2 == 0) {
+    settings.periodic_snapshots = true;
+    settings.driver.saves_wakeups = false;
+  }
   if (plan_.skewed_ticks) settings.tick = random_->between(8'500, 11'500);
   if (plan_.skewed_clocks)
     settings.wall_skew_ms = static_cast<std::int64_t>(random_->between(0, 20'000)) - 10'000;

@@ -104,6 +104,10 @@ class Simulation {
   bool has_settled(const std::vector<SimNode*>& nodes);
   void judge_fork(const std::vector<SimNode*>& nodes, const Writes& first, const Writes& second);
 
+  // --- lone_writer.cpp ---
+  void serve_lone_writer();
+  void write_alone(SimNode& entrance, const std::vector<SimNode*>& healthy);
+
   // --- zones.cpp ---
   void plan_zones();
   void give_labels(NodeId id, NodeSettings& settings);

@@ -17,6 +17,7 @@ class GatewayTest : public testing::ActorTest {
     auto ports = std::make_shared<Ports>();
     ports->propose = [this](replica::ProposeBatch batch) { proposed.push_back(std::move(batch)); };
     ports->ask_read_point = [this](replica::AskReadPoint ask) { asked.push_back(ask.context); };
+    ports->expect_outcomes = [this](replica::ExpectOutcomes) { ++announced; };
     ports->send = [this](NodeId to, Incarnation, wire::Body body) {
       sent.emplace_back(to, std::get<wire::ProposeRequest>(std::move(body)));
     };
@@ -96,7 +97,7 @@ class GatewayTest : public testing::ActorTest {
   std::shared_ptr<storage::SharedState> storage = std::make_shared<storage::SharedState>();
   metrics::NodeMetrics metrics{"test"};
   std::shared_ptr<Inbox> inbox;
-  int woken = 0;
+  int woken = 0, announced = 0;
   caf::actor gateway;
   std::vector<replica::ProposeBatch> proposed;
   std::vector<std::pair<NodeId, wire::ProposeRequest>> sent;
@@ -293,6 +294,33 @@ TEST_F(GatewayTest, AWaitForARevisionEndsAtItsDeadline) {
   EXPECT_TRUE(outcomes.empty());
   run_for(40ms);
   EXPECT_EQ(outcomes, (std::vector<std::string>{"deadline_exceeded", "4"}));
+}
+
+TEST_F(GatewayTest, AnEarlierDeadlineOfALaterWaitIsKept) {
+  wait(0, true, 10s);
+  wait(0, false, 100ms);
+  run_for(99ms);
+  EXPECT_TRUE(outcomes.empty());
+  run_for(21ms);
+  EXPECT_EQ(outcomes, std::vector<std::string>{"deadline_exceeded"});
+}
+
+TEST_F(GatewayTest, TheReplicaHearsOfWaitingClientsOnceIn50Milliseconds) {
+  lead(2, 3);
+  for (int round = 1; round <= 2; ++round) {
+    for (const char* name : {"a", "b"}) write(name + std::to_string(round)), wait(5, false);
+    EXPECT_EQ(announced, round);
+    EXPECT_EQ(std::ssize(asked), round);
+    run_for(50ms);
+  }
+}
+
+TEST_F(GatewayTest, TheReplicaHearsOfAFeedOnlyWhileChangesArrive) {
+  wait(0, true);
+  EXPECT_TRUE(asked.empty());
+  show(20);
+  wait(20, true);
+  EXPECT_EQ(asked.size(), 1U);
 }
 
 TEST_F(GatewayTest, ANodeThatStopsSendsItsFeedsElsewhere) {

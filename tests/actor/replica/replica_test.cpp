@@ -26,7 +26,7 @@ class StillClock final : public sys::Clock {
 // The replica actor of a node alone, with a storage that answers at once.
 class ReplicaTest : public testing::ActorTest {
  protected:
-  ReplicaTest() {
+  explicit ReplicaTest(bool own_ticker = false) {
     auto ports = std::make_shared<Ports>();
     ports->log_writer = [this](storage::WritePersist request) {
       ++persists;
@@ -46,8 +46,9 @@ class ReplicaTest : public testing::ActorTest {
     ports->leader_changed = [this](LeaderChanged event) { leader = event.leader; };
     ports->administered = [this](AdministerReply event) { done += event.reply.done ? 1 : 0; };
     ports->drain = [this] { ++drains; };
+    ports->standing_changed = [this] { announced.push_back(view->get()->draining); };
     ReplicaOptions options;
-    options.own_ticker = false;
+    options.own_ticker = own_ticker;
     options.crash_dump = crash_dump;
     options.driver.core.id = NodeId{1};
     options.driver.core.incarnation = Incarnation{11};
@@ -78,6 +79,7 @@ class ReplicaTest : public testing::ActorTest {
   std::size_t reads = 0;
   int drains = 0, done = 0;
   NodeId leader;
+  std::vector<bool> announced;  // whether the view showed a drain at each change
   std::vector<wire::ProposeReply> answers;
   std::vector<std::pair<NodeId, wire::Body>> sent;
 };
@@ -101,6 +103,24 @@ TEST_F(ReplicaTest, LeadsAndPublishesIt) {
   EXPECT_EQ(view->get()->status.role, consensus::CoreRole::leader);
   EXPECT_TRUE(view->get()->member);
   EXPECT_EQ(metrics.leader.value(), 1);
+}
+
+class TickingReplicaTest : public ReplicaTest {
+ protected:
+  TickingReplicaTest() : ReplicaTest{true} { run_for(Millis{1000}); }
+};
+
+TEST_F(TickingReplicaTest, OnlyTicksBeyondAPlannedSleepAreLate) {
+  EXPECT_EQ(metrics.tick_late.value(), 0);
+  run_for(Millis{200}, Millis{200});
+  EXPECT_GE(metrics.tick_late.value(), 15);
+}
+
+TEST_F(TickingReplicaTest, AnnouncesAChangedStandingOnce) {
+  announced.clear();
+  tell(replica, SetDraining{true});
+  run_for(Millis{500});
+  EXPECT_EQ(announced, std::vector<bool>{true});
 }
 
 TEST_F(ReplicaTest, SaysThatTheProcessorIsShortWhenTicksAreLateForSeconds) {

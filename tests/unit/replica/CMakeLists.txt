@@ -5,5 +5,5 @@ mainstay_test(replica_test
           apply_watch_test.cpp participation_test.cpp reach_test.cpp
           row_transfer_test.cpp ${CMAKE_SOURCE_DIR}/tests/unit/store/store_fixture.cpp
           majority_clock_test.cpp ${CMAKE_SOURCE_DIR}/tests/sim/clock_simulation.cpp
-          driver_space_test.cpp
+          driver_space_test.cpp deferral_test.cpp driver_timer_test.cpp
   DEPENDS mainstay_replica)

@@ -1,0 +1,32 @@
+// The part of the Driver that skips or shortens waits for the next tick.
+#include <algorithm>
+
+#include "runtime/replica/driver.hpp"
+
+namespace mainstay::replica {
+
+std::uint32_t Driver::ticks_to_sleep() const {
+  // The view is published in this time, and a busy node keeps measuring how late its ticks are.
+  constexpr std::uint32_t idle_ticks_min = 6;
+  // A follower that hears each heartbeat needs no timer of its own.
+  constexpr std::uint32_t sleep_ticks_max = 8;
+  const bool is_idle = idle_ticks_ >= idle_ticks_min && in_flight_.empty() && held_.empty() &&
+                       proposals_.empty() && admin_.empty() && ticks_to_check_ > 0;
+  if (!options_.saves_wakeups || !is_idle) return 1;
+  return std::min(core_->ticks_until_due(), sleep_ticks_max);
+}
+
+// A follower outside the quorum lacks the last entries, so it cannot win. If it is the first to
+// miss the leader, a follower that can win lets its own timer run out at once.
+void Driver::campaign_instead_of(const consensus::Message& pre_vote) {
+  if (!options_.saves_wakeups || core_->role() != consensus::CoreRole::follower ||
+      !core_->leader() || pre_vote.term <= core_->term())
+    return;
+  const consensus::ElectionTimer timer = core_->election_timer();
+  const bool has_lost_link = timer.timeout < options_.core.election_ticks_min;
+  const bool misses_leader = has_lost_link || timer.elapsed >= options_.core.election_ticks_min;
+  if (!misses_leader || pre_vote.index >= core_->status().last) return;
+  for (std::uint32_t tick = timer.elapsed; tick < timer.timeout; ++tick) core_.tick();
+}
+
+}  // namespace mainstay::replica
