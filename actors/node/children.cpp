@@ -101,6 +101,7 @@ service_host::HostParts Node::Impl::host_parts() {
   host.clock = cluster_clock.get();
   host.registry = &parts.metrics->registry;
   host.threads = true;
+  host.watches = &storage->watches;
   host.left_behind = &left_behind;
   host.node_stopping = stopping_flag();
   return host;
@@ -138,6 +139,7 @@ service_host::HostParts Node::Impl::service_host_parts() {
   hosted.cluster = host.cluster;
   hosted.clock = host.clock;
   hosted.random = parts.random;
+  hosted.watches = host.watches;
   hosted.store = parts.store;
   hosted.registry = host.registry;
   hosted.hold_log = [storage = storage](const std::string& name, std::uint64_t from) {
@@ -226,9 +228,10 @@ Result<caf::actor> Node::Impl::start_child(const Row& row, kit::StartContext& co
   // What came while it was not in its place was told to nobody.
   if (handle == gateway.get()) gateway.tell(gateway::InboxFilled{});
   // Links forget an ended receiver by themselves and take the latest one, so that repeating all of
-  // it is right after any restart.
+  // it is right after any restart. The service host only needs to know which links are open.
   for (const Row& each : rows)
-    if (const caf::actor who = each.slot.get(); who && !each.frames.empty())
+    if (const caf::actor who = each.slot.get();
+        who && (!each.frames.empty() || who == service_host.get()))
       links.tell(peer_link::Subscribe{who, each.frames});
   return handle;
 }

@@ -61,11 +61,16 @@ void Node::Impl::wire_up() {
   replica_ports->batch_answered = gateway;
   replica_ports->read_points = gateway;
   replica_ports->leader_changed = gateway;
+  replica_ports->standing_changed = [adapters = adapter_host, others = service_host] {
+    others.tell(service_host::LookSoon{});
+    adapters.tell(service_host::LookSoon{});
+  };
   replica_ports->administered = admin;
   replica_ports->quarantined = steward;
 
   gateway_ports->propose = replica;
   gateway_ports->ask_read_point = replica;
+  gateway_ports->expect_outcomes = replica;
   gateway_ports->send = send_frame;
   admin_ports->replica = replica;
   admin_ports->send = send_frame;

@@ -65,6 +65,11 @@ void CallTable::tick(MonotonicTime now) {
   for (auto call = calls_.begin(); call != calls_.end();) advance(call++, now);
 }
 
+void CallTable::on_runner_started(MonotonicTime now) {
+  owners_.clear();
+  tick(now);
+}
+
 void CallTable::advance(Calls::iterator call, MonotonicTime now) {
   Waiting& waiting = call->second;
   wire::ActorCall& frame = waiting.request.call;

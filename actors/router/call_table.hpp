@@ -33,6 +33,8 @@ class CallTable {
   void on_reply(wire::ActorReply reply, MonotonicTime now);
   // Call it often while the table is not empty.
   void tick(MonotonicTime now);
+  // Sends the calls that have waited for the runner.
+  void on_runner_started(MonotonicTime now);
   bool empty() const { return calls_.empty(); }
 
  private:

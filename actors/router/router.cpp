@@ -58,6 +58,7 @@ void Router::on_route_call(RouteCall& request) {
 void Router::on_runner_started(const RunnerStarted& started) {
   runners_[started.shard] = started.runner;
   monitor(started.runner);
+  calls_.on_runner_started(kit::now_of(*this));
 }
 
 void Router::on_calls_answered(CallsAnswered& answered) {

@@ -21,9 +21,7 @@
 namespace mainstay::runner {
 
 struct RunBatch {};
-struct RevisionApplied {
-  bool has_failed = false;
-};
+struct InputChanged {};
 // Unlike service::Submitted, this does not report a rejected turn as a lost write of the service.
 struct BatchFinished {
   std::uint64_t ticket = 0;
@@ -33,7 +31,7 @@ struct BatchFinished {
 }  // namespace mainstay::runner
 
 MAINSTAY_OWN_MESSAGE(mainstay::runner::BatchFinished)
-MAINSTAY_OWN_MESSAGE(mainstay::runner::RevisionApplied)
+MAINSTAY_OWN_MESSAGE(mainstay::runner::InputChanged)
 MAINSTAY_OWN_MESSAGE(mainstay::runner::RunBatch)
 
 namespace mainstay::runner {
@@ -42,10 +40,9 @@ namespace {
 
 constexpr Millis commit_within{5'000};
 constexpr Millis catch_up_within{2'000};
-// Each scan ends the applier's transaction, so scans keep this distance. Batched calls make too few
-// revisions for the node to pace its feeds, so a busy runner paces its own search for new mail.
+// A scan passes over all waiting mail, so scans keep a distance, which is larger on a busy node.
 constexpr Millis scan_pause{20}, busy_scan_pause{100};
-constexpr Millis busy_call_every{2};
+constexpr Millis busy_revision_every{2};
 constexpr Millis idle_scan_every{1'000};
 constexpr Millis tend_every{250}, tend_start_every{5};
 constexpr std::size_t custom_counters_max = 100;
@@ -71,13 +68,15 @@ class Runner final : actor::Records, sys::Clock {
                *this} {}
 
   caf::behavior make_behavior() {
+    watch_ =
+        host_.watches().add(shard_.inputs(), [to = self_.address()] { tell(to, InputChanged{}); });
     tend();
     scan();
     return {
         [this](router::RunCall& request) { on_run_call(request); },
         [this](const RunBatch&) { on_run_batch(); },
         [this](const BatchFinished& finished) { on_batch_finished(finished); },
-        [this](const RevisionApplied& applied) { on_revision_applied(applied); },
+        [this](const InputChanged&) { scan_soon(is_busy_ ? busy_scan_pause : scan_pause); },
         [this](const service::Reached& reached) { on_reached(reached); },
         [this](const service::Timer& timer) { on_timer(timer.name); },
     };
@@ -109,7 +108,6 @@ class Runner final : actor::Records, sys::Clock {
 
   void on_run_call(router::RunCall& request) {
     const std::uint64_t id = request.call.id;
-    if (!request.call.is_async) ++calls_since_scan_;
     shard_.call(std::move(request.call),
                 [this, id, origin = request.origin](wire::ActorReply reply) {
                   reply.id = id;
@@ -139,11 +137,6 @@ class Runner final : actor::Records, sys::Clock {
   void on_batch_finished(const BatchFinished& finished) {
     if (shard_.finish(finished.ticket, finished.outcome)) scan_soon();
     proceed();
-  }
-
-  void on_revision_applied(const RevisionApplied& applied) {
-    is_watching_ = false;
-    if (!applied.has_failed) scan_soon(is_busy_ ? busy_scan_pause : scan_pause);
   }
 
   // The ticket is the time at which the wait began.
@@ -186,7 +179,10 @@ class Runner final : actor::Records, sys::Clock {
     const auto elapsed = monotonic() - scanned_at_;
     scanned_at_ += elapsed;
     scan_after_ = idle_scan_every;
-    is_busy_ = std::exchange(calls_since_scan_, 0) * busy_call_every > elapsed;
+    const record::Revision before = std::exchange(scanned_revision_, cluster_.revision());
+    is_busy_ =
+        scanned_revision_ - before > static_cast<record::Revision>(elapsed / busy_revision_every);
+    watch_->is_armed = true;
     const auto state = self_.view();
     if (!state) return;
     shard_.scan(**state, current_millis_);
@@ -194,11 +190,7 @@ class Runner final : actor::Records, sys::Clock {
     if (const std::uint64_t due = shard_.next_timer_millis();
         due <= sys::millis_of(wall() + idle_scan_every))
       self_.set_timer("due", WallTime{Millis{due + 1}});
-    if (!std::exchange(is_watching_, true))
-      cluster_.wait_revision((*state)->counters().revision, monotonic() + 10 * idle_scan_every,
-                             [to = self_.address()](const Result<record::Revision>& revision) {
-                               tell(to, RevisionApplied{!revision});
-                             });
+    if (shard_.is_behind_feed()) scan_soon(busy_scan_pause);
   }
 
   // If the checked version has other settings, the host is about to replace this runner.
@@ -260,9 +252,10 @@ class Runner final : actor::Records, sys::Clock {
   MonotonicTime scanned_at_;
   std::optional<MonotonicTime> retry_at_;
   Millis scan_after_{0};
-  std::int64_t calls_since_scan_ = 0;
+  record::Revision scanned_revision_ = 0;
+  std::shared_ptr<cluster::Watches::Watch> watch_;
   bool is_batch_requested_ = false, is_busy_ = false;
-  bool is_watching_ = false, is_reaching_ = false;
+  bool is_reaching_ = false;
   std::uint64_t restarts_reported_ = 0;
   std::set<std::string> counters_;
 };

@@ -38,6 +38,7 @@ struct HostedParts {
   store::NodeStore* store = nullptr;  // tests with a fake cluster have none
   // Thread-safe; empty: the node has no certificate.
   std::function<Result<std::string>(std::string_view text)> sign = nullptr;
+  cluster::Watches* watches = nullptr;  // Durable actors require it.
 };
 
 std::shared_ptr<Follower> make_follower(const Definition& definition, const HostedParts& parts,
@@ -78,6 +79,7 @@ class Hosted final : public service::Self, public Supervision {
   }
 
   const Definition& definition() const override { return *definition_; }
+  cluster::Watches& watches() override { return *parts_.watches; }
   void show_worker(WorkerProcess worker) override;
   void show_progress(Millis lag, std::string stuck) override;
 

@@ -7,9 +7,10 @@
 #include <caf/send.hpp>
 #include <fmt/format.h>
 
+#include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
+#include "actors/peer_link/peer_link_api.hpp"
 #include "actors/service_host/instance.hpp"
-#include "runtime/backup/restore/new_adapter.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
@@ -19,6 +20,7 @@
 #include "runtime/placement/shards.hpp"
 #include "runtime/placement/shared_pause.hpp"
 #include "runtime/placement/tenure.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {
@@ -28,10 +30,11 @@ namespace {
 using placement::Placement;
 
 constexpr Millis tick{100};
+// A settled host ticks only for what sends no event, such as its files.
+constexpr Millis settled_tick{500}, unused_tick{1'000};
+constexpr Millis tick_distance_min{5};
 // Where there may be nothing to do.
 constexpr Millis look_at_least_every{5'000};
-// A new leader has not heard everybody yet.
-constexpr Millis leader_grace{700};
 constexpr Millis show_every{1'000};
 // Each report of progress that differs from the last one is a write. A short lag is normal.
 constexpr Millis progress_every{2'000};
@@ -48,6 +51,10 @@ constexpr Millis move_wait{2'000};
 constexpr Millis assumed_answers_within{5 * 60'000};
 // Each hung instance keeps its thread. The next one that hangs is not replaced on this node.
 constexpr std::ptrdiff_t hung_instances_max = 2;
+
+std::string text_of_boot(BootId boot) {
+  return fmt::format("{:016x}", boot.value);
+}
 
 bool is_silent(const kit::ChildStatus& status) {
   return status.state == kit::ChildState::not_answering ||
@@ -82,25 +89,72 @@ record::Command provide_collection(const std::string& name, const std::string& d
 ServiceHost::ServiceHost(caf::actor_config& config, HostParts parts)
     : caf::event_based_actor{config},
       parts_{std::move(parts)},
-      boot_text_{fmt::format("{:016x}", parts_.boot.value)},
+      boot_text_{text_of_boot(parts_.boot)},
       port_{*parts_.cluster, *parts_.clock, parts_.node_stopping},
-      quarantines_{parts_.tables, parts_.node.value, parts_.crashes} {}
+      quarantines_{parts_.tables, parts_.node.value, parts_.crashes},
+      links_{parts_.node.value, parts_.failback_delay} {}
 
 caf::behavior ServiceHost::make_behavior() {
   kit::route_errors(*this, parts_.name);
   set_exit_handler([this](const caf::exit_msg& request) { on_exit_request(request); });
   set_down_handler([this](const caf::down_msg& down) { on_down(down); });
+  if (parts_.watches != nullptr)
+    watch_ = parts_.watches->add(
+        {parts_.tables.placed, parts_.tables.nodes, record::system_collection::collections,
+         record::system_collection::homes},
+        [self = address()] {
+          if (const auto host = caf::actor_cast<caf::actor>(self)) caf::anon_send(host, LookSoon{});
+        });
   send(this, HostTick{});
   return {
       [this](HostTick) { on_host_tick(); },
+      [this](LookSoon) { look_soon(); },
+      [this](const peer_link::PeerUp& up) { on_link(up.node, up.boot, true); },
+      [this](const peer_link::PeerDown& down) { on_link(down.node, down.boot, false); },
+      [](const peer_link::PeerCongested&) {},
       [this](StopDeadline) { on_stop_deadline(); },
   };
 }
 
 void ServiceHost::on_host_tick() {
   if (quitting_) return quit_if_idle();
-  if (*parts_.node_stopping) return;
-  delayed_send(this, tick, HostTick{});
+  // A tick that an earlier one has replaced still arrives.
+  if (*parts_.node_stopping || kit::now_of(*this) < next_tick_) return;
+  last_tick_ = kit::now_of(*this);
+  next_tick_ = MonotonicTime::max();
+  if (watch_) watch_->is_armed = true;
+  manage();
+  tick_at(kit::now_of(*this) + pause());
+}
+
+void ServiceHost::on_link(NodeId node, BootId boot, bool is_open) {
+  if (is_open)
+    links_.on_opened({node.value, text_of_boot(boot)}, parts_.clock->monotonic());
+  else
+    links_.on_closed({node.value, text_of_boot(boot)}, parts_.clock->monotonic());
+  look_soon();
+}
+
+void ServiceHost::look_soon() {
+  next_look_ = {};
+  if (watch_) tick_at(last_tick_ + tick_distance_min);
+}
+
+void ServiceHost::tick_at(MonotonicTime time) {
+  if (time >= next_tick_) return;
+  next_tick_ = time;
+  delayed_send(this, std::max(std::chrono::ceil<Millis>(time - kit::now_of(*this)), Millis{0}),
+               HostTick{});
+}
+
+// No event tells when a region's lease runs out, and its services must then stop promptly.
+Millis ServiceHost::pause() const {
+  if (!watch_ || !is_settled_ || !ending_.empty()) return tick;
+  if (services_->empty()) return unused_tick;
+  return role_.is_paired() ? tick : settled_tick;
+}
+
+void ServiceHost::manage() {
   for (const auto& [supervisor, ending] : ending_)
     if (parts_.clock->monotonic() >= ending.close_at) ending.instances->close();
   const cluster::Standing standing = parts_.cluster->standing();
@@ -126,19 +180,20 @@ void ServiceHost::on_host_tick() {
   trouble_ = trouble;
 }
 
-// Who reads the records makes the applier commit what it gathers (store::Visibility). So a node
-// without definitions reads them rarely, unless it leads and others may have some.
+// A node without definitions reads the records rarely, unless it leads and others may have some.
 bool ServiceHost::must_look(const cluster::Standing& standing) {
   const MonotonicTime now = parts_.clock->monotonic();
   if (!standing.leads)
     leads_since_ = {};
   else if (leads_since_ == MonotonicTime{})
     leads_since_ = now;
-  return !services_->empty() || !running_.empty() || (standing.leads && is_used_) ||
+  return !services_->empty() || !running_.empty() || !is_settled_ || (standing.leads && is_used_) ||
          now >= next_look_;
 }
 
 Result<void> ServiceHost::look(const cluster::Standing& standing) {
+  is_settled_ = false;
+  const bool postpones_moves = is_new_leader();
   if ((!declared_ || (lacks_declarations_ && may_act_)) && !services_->empty()) {
     TRY(declare_collections());
     declared_ = true;
@@ -169,6 +224,7 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
     if (keeps_place) start(one);
   }
   for (record::Command& command : writes) TRY(write(std::move(command)));
+  is_settled_ = starts.empty() && writes.empty() && !postpones_moves;
   return {};
 }
 
@@ -221,42 +277,6 @@ void ServiceHost::note_progress() {
   }
 }
 
-// Only the leader decides; two that both think so are kept apart by the rows' versions.
-void ServiceHost::place(const record::StateReader& view, const cluster::Standing& standing,
-                        std::vector<record::Command>& writes) {
-  if (leads_since_ == MonotonicTime{}) {
-    steadiness_ = {};
-    return;
-  }
-  if (parts_.clock->monotonic() - leads_since_ < leader_grace) return;
-  const placement::Tables& tables = parts_.tables;
-  placement::PlanInput input;
-  for (const NodeId node : standing.active) input.alive.insert(node.value);
-  scan_rows(view, tables.nodes, "", [&tables, &input](std::string_view, const json::Value& value) {
-    if (auto row = placement::node_of(tables, value)) input.nodes.push_back(*std::move(row));
-    return true;
-  });
-  scan_rows(view, tables.placed, "",
-            [&tables, &input](std::string_view key, const json::Value& value) {
-              if (auto row = placement::placement_of(tables, value))
-                input.placed.emplace(std::string{key}, *std::move(row));
-              return true;
-            });
-  input.steady = steadiness_.update(input, parts_.clock->monotonic(), parts_.failback_delay);
-  for (Placement& row : placement::plan(input)) {
-    const bool is_adapter = std::string_view{tables.placed} == placement::adapters.placed;
-    if (auto pause = is_adapter ? backup::rest_new_adapter(view, row.name) : std::nullopt) {
-      writes.push_back(*std::move(pause));
-      continue;
-    }
-    row.since = time_text(parts_.clock->wall());
-    if (row.node != 0)
-      log_info(parts_.name, "{} '{}' is assigned to node {} (epoch {})", tables.one, row.name,
-               row.node, row.epoch);
-    writes.push_back(record::guarded_put(view, tables.placed, row.name, to_value(tables, row)));
-  }
-}
-
 // Not left to the services, which may be what is stuck.
 void ServiceHost::show() {
   const MonotonicTime now = parts_.clock->monotonic();
@@ -303,6 +323,7 @@ void ServiceHost::on_list(const std::string& service, const caf::actor_addr& sup
           ? status.state != kit::ChildState::running
           : is_silent(before) && status.state == kit::ChildState::starting)
     status.state = before.state;
+  if (status.state != before.state || status.restarts != before.restarts) look_soon();
   if (now - running.active_at > past_[service].setbacks.patience(running.answers_within))
     on_hung(service);
 }
@@ -321,6 +342,7 @@ void ServiceHost::on_hung(const std::string& service) {
   running.instances->close();
   failed_[service] = {now + move_wait, running.status};
   stop(service);
+  look_soon();
 }
 
 bool ServiceHost::has_too_many_hung(const std::string& service) const {
@@ -513,7 +535,8 @@ void ServiceHost::on_down(const caf::down_msg& down) {
     running_.erase(at);
     break;
   }
-  if (quitting_) quit_if_idle();
+  if (quitting_) return quit_if_idle();
+  look_soon();
 }
 
 void ServiceHost::quit_if_idle() {

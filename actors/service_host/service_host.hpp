@@ -32,7 +32,9 @@
 #include "runtime/base/ids.hpp"
 #include "runtime/cluster/branch.hpp"
 #include "runtime/cluster/node_port.hpp"
+#include "runtime/cluster/watches.hpp"
 #include "runtime/metrics/registry.hpp"
+#include "runtime/placement/link_history.hpp"
 #include "runtime/placement/plan.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/placement/rows.hpp"
@@ -80,6 +82,8 @@ struct HostParts {
   std::function<void()> on_announced = [] {};
   // Gives each supervisor a thread, because the services' children can block the shared ones.
   bool threads = false;
+  // Whoever sets this must also send LookSoon. If it is null, the host polls instead.
+  cluster::Watches* watches = nullptr;
 };
 
 class ServiceHost final : public caf::event_based_actor {
@@ -128,6 +132,7 @@ class ServiceHost final : public caf::event_based_actor {
   };
 
   void on_host_tick();
+  void on_link(NodeId node, BootId boot, bool is_open);
   void on_exit_request(const caf::exit_msg& request);
   void on_stop_deadline();
   void on_down(const caf::down_msg& down);
@@ -136,6 +141,12 @@ class ServiceHost final : public caf::event_based_actor {
   void on_hung(const std::string& service);
   void quit_if_idle();
 
+  void look_soon();
+  void tick_at(MonotonicTime time);
+  Millis pause() const;
+  void manage();
+  // A new leader has not heard everybody yet.
+  bool is_new_leader() const;
   bool must_look(const cluster::Standing& standing);
   Result<void> look(const cluster::Standing& standing);
   Result<void> declare_collections();
@@ -187,6 +198,10 @@ class ServiceHost final : public caf::event_based_actor {
   bool is_used_ = false;             // some node has, or had, services
   MonotonicTime leads_since_{};      // zero: it does not
   placement::Steadiness steadiness_;
+  placement::LinkHistory links_;
+  std::shared_ptr<cluster::Watches::Watch> watch_;
+  MonotonicTime last_tick_{}, next_tick_{};  // By the actor's clock.
+  bool is_settled_ = false;                  // The last look found nothing to do.
   MonotonicTime next_look_{};
   MonotonicTime next_show_{};
   MonotonicTime next_trim_{};

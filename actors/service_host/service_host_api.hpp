@@ -118,6 +118,8 @@ LookAtServices services_from(std::function<DefinitionsPtr()> look, Make make) {
 
 // Timer of the host: look at who is to run what.
 struct HostTick {};
+// To the host: the leader, the active members, a drain or one of its tables has changed.
+struct LookSoon {};
 // To the host, by itself: it has waited long enough for its services to end.
 struct StopDeadline {};
 
@@ -127,3 +129,4 @@ MAINSTAY_BEGIN_MESSAGES(services)
 MAINSTAY_MESSAGE(services, mainstay::service_host::HostTick)
 MAINSTAY_MESSAGE(services, mainstay::service_host::StopDeadline)
 MAINSTAY_END_MESSAGES(services)
+MAINSTAY_OWN_MESSAGE(mainstay::service_host::LookSoon)

@@ -7,6 +7,7 @@
 
 #include "actors/kit/service.hpp"
 #include "actors/service_host/definition.hpp"
+#include "runtime/cluster/watches.hpp"
 
 namespace mainstay::service_host {
 
@@ -22,6 +23,7 @@ class Supervision {
   virtual ~Supervision() = default;
 
   virtual const Definition& definition() const = 0;
+  virtual cluster::Watches& watches() = 0;
   virtual void show_worker(WorkerProcess worker) = 0;
   // Reports on work other than followed changes. `lag` is the age of the oldest waiting item. The
   // service is shown as stuck until it reports an empty reason.

@@ -60,6 +60,13 @@ TEST_F(CallTableTest, ACallIsRepeatedAndFollowsItsShard) {
   EXPECT_THAT(errors, ElementsAre(Errc::conflict));
 }
 
+TEST_F(CallTableTest, AStartedRunnerGetsItsCallsWithoutATick) {
+  call();
+  placed.node = 1;
+  table.on_runner_started(now);
+  EXPECT_THAT(sent_to, ElementsAre(2, 1));
+}
+
 TEST_F(CallTableTest, AnUnansweredCopyMakesTheOutcomeUnknown) {
   call();
   pass(1'000);

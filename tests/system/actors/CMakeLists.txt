@@ -1,7 +1,8 @@
 add_executable(probe_actor probe_actor.cpp)
 target_link_libraries(probe_actor PRIVATE mainstay_options mainstay_actor)
 mainstay_use_pch(probe_actor runtime)
-mainstay_system_test(system_actors_test MODULE tests.system.actors.actors_test EACH_CASE LABELS system)
+mainstay_system_test(system_actors_test MODULE tests.system.actors.actors_test EACH_CASE LABELS system
+                     TIMED_CASES events_move_a_shard_and_deliver_its_mail)
 mainstay_system_test(system_actor_callers_test MODULE tests.system.actors.callers_test EACH_CASE LABELS system)
 if(MAINSTAY_SANITIZE) # Such a build does not limit the memory of workers.
   set_tests_properties(system_actors_test.a_broken_cpp_worker_costs_one_call system_actors_test.a_broken_python_worker_costs_one_call
@@ -18,3 +19,6 @@ target_link_libraries(script_actor PRIVATE mainstay_options mainstay_actor_sandb
 mainstay_use_pch(script_actor runtime)
 mainstay_system_test(system_actors_agreement_test MODULE tests.system.actors.agreement_test EACH_CASE LABELS system)
 mainstay_system_test(system_actors_code_test MODULE tests.system.actors.code_test EACH_CASE LABELS system)
+mainstay_test(actor_groups_test SOURCES group_test.cpp DEPENDS mainstay_actor_engine mainstay_actor)
+set_source_files_properties(group_test.cpp PROPERTIES COMPILE_DEFINITIONS "PROBE_ACTOR=\"$<TARGET_FILE:probe_actor>\"")
+add_dependencies(actor_groups_test probe_actor)

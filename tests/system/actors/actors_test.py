@@ -251,6 +251,23 @@ class ActorsTest(unittest.TestCase):
         self.wait_logged("stopping service 'probe.2'")
         self.assertEqual({self.call(f"new-{key}", "add", {"amount": 1}) for key in range(20)}, {1})
 
+    def test_events_move_a_shard_and_deliver_its_mail(self):
+        """The limits are below a new leader's grace period, and below one idle scan for each message."""
+        self.start(3, program=[str(pathlib.Path(OPTIONS.build, "tests/system/actors/probe_actor").resolve())])
+        self.call("A", "pid")
+        leader = self.cluster.leader()
+        self.cluster.run_tool("service", "move", "probe", str(leader))
+        wait_until(lambda: self.client.actor("probe", "A")["node"] == leader, 30, "the shard is on the leader")
+        self.call("A", "pid")
+        self.cluster.kill(leader)
+        began = time.monotonic()
+        self.assertEqual(self.http("POST", "/v1/actors/probe/A/pid", node=leader % 3 + 1).status, 200)
+        self.assertLess(time.monotonic() - began, 0.7)
+        for total in range(1, 11):
+            self.client.send("probe", "A", "add", {"amount": 1})
+            self.wait_total("A", total)
+        self.assertLess(time.monotonic() - began, 6)
+
     def test_a_restore_brings_back_state_receipts_and_timers(self):
         self.start(1, FOLLOW, backups=True)
         self.cluster.declare("payments")

@@ -1,0 +1,74 @@
+// What a host does while its node leads: it assigns the services of all nodes.
+#include <utility>
+
+#include "actors/service_host/service_host.hpp"
+#include "runtime/backup/restore/new_adapter.hpp"
+#include "runtime/base/log.hpp"
+#include "runtime/base/time_text.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::service_host {
+
+namespace {
+
+constexpr Millis leader_grace{700};
+constexpr std::size_t moves_per_command_max = 100;
+
+placement::PlanInput plan_input_of(const record::StateReader& view, const placement::Tables& tables,
+                                   const cluster::Standing& standing) {
+  placement::PlanInput input;
+  for (const NodeId node : standing.active) input.alive.insert(node.value);
+  scan_rows(view, tables.nodes, "", [&tables, &input](std::string_view, const json::Value& value) {
+    if (auto row = placement::node_of(tables, value)) input.nodes.push_back(*std::move(row));
+    return true;
+  });
+  scan_rows(view, tables.placed, "",
+            [&tables, &input](std::string_view key, const json::Value& value) {
+              if (auto row = placement::placement_of(tables, value))
+                input.placed.emplace(std::string{key}, *std::move(row));
+              return true;
+            });
+  return input;
+}
+
+}  // namespace
+
+bool ServiceHost::is_new_leader() const {
+  return leads_since_ != MonotonicTime{} && parts_.clock->monotonic() - leads_since_ < leader_grace;
+}
+
+// Only the leader decides; two that both think so are kept apart by the rows' versions.
+void ServiceHost::place(const record::StateReader& view, const cluster::Standing& standing,
+                        std::vector<record::Command>& writes) {
+  if (leads_since_ == MonotonicTime{}) {
+    steadiness_ = {};
+    return;
+  }
+  const placement::Tables& tables = parts_.tables;
+  placement::PlanInput input = plan_input_of(view, tables, standing);
+  const MonotonicTime now = parts_.clock->monotonic();
+  const std::set<std::string> cut_off = links_.steer(input, now);
+  const bool is_new = is_new_leader();
+  if (!is_new) input.steady = steadiness_.update(input, now, parts_.failback_delay);
+  record::Command urgent;
+  for (placement::Placement& row : placement::plan(input)) {
+    if (is_new && !cut_off.contains(row.name)) continue;
+    const bool is_adapter = std::string_view{tables.placed} == placement::adapters.placed;
+    if (auto pause = is_adapter ? backup::rest_new_adapter(view, row.name) : std::nullopt) {
+      writes.push_back(*std::move(pause));
+      continue;
+    }
+    row.since = time_text(parts_.clock->wall());
+    if (row.node != 0)
+      log_info(parts_.name, "{} '{}' is assigned to node {} (epoch {})", tables.one, row.name,
+               row.node, row.epoch);
+    auto command = record::guarded_put(view, tables.placed, row.name, to_value(tables, row));
+    if (cut_off.contains(row.name) && urgent.actions.size() < moves_per_command_max)
+      record::append(urgent, std::move(command));
+    else
+      writes.push_back(std::move(command));
+  }
+  if (!urgent.actions.empty()) writes.insert(writes.begin(), std::move(urgent));
+}
+
+}  // namespace mainstay::service_host
