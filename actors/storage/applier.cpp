@@ -51,10 +51,6 @@ caf::behavior Applier::make_behavior() {
   shared_->durable_applied = records_.durable_applied();
   shared_->version = records_.version();
   show_revision();
-  records_.on_awaited([self = caf::actor_cast<caf::actor_addr>(this)] {
-    if (const auto applier = caf::actor_cast<caf::actor>(self))
-      caf::anon_send(applier, ReaderWaits{});
-  });
   holds_from_ = kit::now_of(*this) + options_.holds_return;
   snapshot_used_until_ = kit::now_of(*this) + snapshot_kept_for;
   show_rollback_point();
@@ -62,7 +58,6 @@ caf::behavior Applier::make_behavior() {
   return {
       [this](ApplyEntries& request) { on_apply_entries(request); },
       [this](ApplyQueued) { on_apply_queued(); },
-      [this](ReaderWaits) { on_reader_waits(); },
       [this](const InstallSnapshot& request) { on_install_snapshot(request); },
       [this](SnapshotCopied& event) { on_snapshot_copied(event); },
       [this](const SnapshotLost& event) { on_snapshot_lost(event); },
@@ -92,9 +87,7 @@ void Applier::on_apply_queued() {
   if (queued_.empty()) return;  // a snapshot was installed in between
   const std::vector<consensus::Entry> entries = std::exchange(queued_, {});
   const auto start = sys::system_clock().monotonic();
-  const bool is_read = readers_.expects_reader(kit::now_of(*this));
-  auto result =
-      records_.apply(entries, is_read ? store::Visibility::at_once : store::Visibility::when_read);
+  auto result = records_.apply(entries, store::Flush::later);
   if (!result) return fatal_(result.error());
   log_.applied(entries);
   term_ = entries.back().term;
@@ -102,11 +95,6 @@ void Applier::on_apply_queued() {
   if (options_.note_commit) options_.note_commit(entries.back().index, term_);
   metrics_.apply.observe(seconds_since(start));
   metrics_.applied_entries.add(static_cast<double>(entries.size()));
-}
-
-void Applier::on_reader_waits() {
-  if (const auto visible = records_.make_visible(); !visible) fatal_(visible.error());
-  readers_.reader_waited(kit::now_of(*this));
 }
 
 void Applier::tell(store::ApplyResult result, bool jumped) {
@@ -122,6 +110,9 @@ void Applier::tell(store::ApplyResult result, bool jumped) {
   // Clients wait for the gateway, only the leader's bookkeeping for the replica.
   listeners_->outcomes(std::move(own));
   listeners_->applied(AppliedUpTo{result.applied, std::move(result.checks), result.work_left});
+  shared_->watches.notify([&result, jumped](const std::string& collection) {
+    return jumped || result.changed.contains(collection);
+  });
 }
 
 void Applier::on_install_snapshot(const InstallSnapshot& request) {

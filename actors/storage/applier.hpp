@@ -1,7 +1,7 @@
 // The applier actor: the only thread that writes the record store. Applies what is queued, tells
 // the replica and the gateway, syncs now and then, and has the log forgotten behind what is synced.
-// As long as nobody reads, what it applies gathers in one transaction; the first reader ends it and
-// waits for that. Detached; a failure stops the process.
+// It applies to memory, and the store's own thread writes the rows to the disk. Detached; a failure
+// stops the process.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,6 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/storage/reader_forecast.hpp"
 #include "actors/storage/storage_api.hpp"
 #include "runtime/metrics/node_metrics.hpp"
 #include "runtime/replica/log_keeper.hpp"
@@ -56,7 +55,6 @@ class Applier final : public caf::event_based_actor {
  private:
   void on_apply_entries(ApplyEntries& request);
   void on_apply_queued();
-  void on_reader_waits();
   void on_install_snapshot(const InstallSnapshot& request);
   void on_snapshot_copied(SnapshotCopied& event);
   void on_snapshot_lost(const SnapshotLost& event);
@@ -84,7 +82,6 @@ class Applier final : public caf::event_based_actor {
   const std::shared_ptr<const Listeners> listeners_;
   const store::FatalHandler fatal_;
   std::vector<consensus::Entry> queued_;
-  ReaderForecast readers_;
   consensus::Term term_ = 0;  // of the last applied entry
   replica::LogKeeper log_;
   MonotonicTime copy_began_;

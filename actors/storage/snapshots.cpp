@@ -51,7 +51,7 @@ Snapshots::~Snapshots() = default;
 caf::behavior Snapshots::make_behavior() {
   kit::route_errors(*this, "snapshots");
   watch_space();
-  delayed_send(this, tick, SnapshotTick{});
+  tick_within(tick);
   return {
       [this](const PullSnapshot& request) { on_pull_snapshot(request); },
       [this](const peer_link::FrameReceived& received) { on_frame(received); },
@@ -76,6 +76,7 @@ void Snapshots::on_pull_snapshot(const PullSnapshot& request) {
     show_outcome({});
   }
   delayed_.reset();
+  tick_within(tick);
   if (now < next_pull_)
     delayed_ = request;
   else
@@ -302,9 +303,18 @@ void Snapshots::report(const consensus::SnapshotMeta& snapshot, bool ok) {
   listeners_->pulled(SnapshotPulled{snapshot, ok});
 }
 
+void Snapshots::tick_within(Millis delay) {
+  const MonotonicTime due = kit::now_of(*this) + delay;
+  if (due >= next_tick_) return;
+  next_tick_ = due;
+  delayed_send(this, delay, SnapshotTick{});
+}
+
 void Snapshots::on_snapshot_tick() {
-  delayed_send(this, window_ || rows_ ? fetch_tick : tick, SnapshotTick{});
   const MonotonicTime now = kit::now_of(*this);
+  if (now < next_tick_) return;  // An earlier tick has replaced this one.
+  next_tick_ = MonotonicTime::max();
+  tick_within(window_ || rows_ ? fetch_tick : delayed_ ? tick : space_check_every);
   shared_->served.forget_before(now - served_for);
   row_server_->expire(now);
   if (now >= next_space_check_) {

@@ -48,6 +48,7 @@ class Snapshots final : public caf::event_based_actor {
   void on_frame(const peer_link::FrameReceived& received);
   void on_peer_down(NodeId peer);
   void on_snapshot_tick();
+  void tick_within(Millis delay);
 
   void begin_pull(const PullSnapshot& request);
   void back_off();
@@ -85,6 +86,7 @@ class Snapshots final : public caf::event_based_actor {
   std::optional<PullSnapshot> delayed_;  // It begins at `next_pull_`.
   MonotonicTime next_pull_;
   Millis retry_delay_{0};  // After the next failure.
+  MonotonicTime next_tick_ = MonotonicTime::max();
   MonotonicTime next_space_check_;
   std::map<NodeId, std::string> sent_whole_;  // the last snapshot whose end a member was sent
 };

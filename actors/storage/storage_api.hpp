@@ -19,6 +19,7 @@
 #include "actors/kit/type_ids.hpp"
 #include "actors/storage/log_holds.hpp"
 #include "actors/storage/served_snapshots.hpp"
+#include "runtime/cluster/watches.hpp"
 #include "runtime/consensus/core.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/store/record_store.hpp"
@@ -109,7 +110,7 @@ struct SnapshotLost {
 // Timers and self-messages.
 struct WriteQueued {};   // log_writer: everything that was in the mailbox has been taken in
 struct ApplyQueued {};   // applier: the same
-struct ReaderWaits {};   // applier: for what is applied but not visible yet
+struct ReaderWaits {};   // unused; earlier releases declared it
 struct CompactStep {};   // log_writer: go on forgetting
 struct SyncTick {};      // applier: make applied durable, forget old log entries
 struct SnapshotTick {};  // snapshots: time-outs of chunks, free space
@@ -155,8 +156,9 @@ struct SharedState {
   std::atomic<std::int64_t> log_write_slowest_ns{0};
   // node: it ends; work of minutes is given up
   std::atomic<bool> stopping{false};
-  ServedSnapshots served;  // snapshots
-  LogHolds holds;          // whoever needs the log: services
+  ServedSnapshots served;    // snapshots
+  LogHolds holds;            // whoever needs the log: services
+  cluster::Watches watches;  // whoever waits for writes to a collection; the applier notifies
 };
 
 // Who hears of the storage actors' work: set by the node, callable from any thread, never blocks.

@@ -102,7 +102,7 @@ void ChangeTracker::flush() {
   std::string notes;
   bool has_overflowed = false;
   {
-    const std::lock_guard applier{inbox_->mutex};
+    const std::lock_guard flusher{inbox_->mutex};
     notes.swap(inbox_->notes);
     has_overflowed = inbox_->has_overflowed;
   }
@@ -121,7 +121,7 @@ std::optional<ChangedRows> ChangeTracker::between(Index from, Index to) {
     if (!notes) return std::nullopt;
     changed.notes = std::make_unique<std::string>(*std::move(notes));
   }
-  // A snapshot from the leader, or a transaction that began before the tracker, leaves a gap.
+  // A snapshot from the leader, or a flush that began before the tracker, leaves a gap.
   Index reached = from;
   for (NoteReader in{*changed.notes}; in.has_more() && reached < to;) {
     const auto before = in.number<Index>();
@@ -142,7 +142,7 @@ void ChangeTrackers::add(std::weak_ptr<ChangeInbox> inbox) {
   inboxes_.push_back(std::move(inbox));
 }
 
-void ChangeTrackers::begin(lmdb::Txn& txn, const RecordTables& tables, Index applied) {
+bool ChangeTrackers::begin(Index applied) {
   receivers_.clear();
   {
     const std::lock_guard guard{mutex_};
@@ -150,20 +150,13 @@ void ChangeTrackers::begin(lmdb::Txn& txn, const RecordTables& tables, Index app
     for (const auto& inbox : inboxes_)
       if (auto receiver = inbox.lock()) receivers_.push_back(std::move(receiver));
   }
-  if (receivers_.empty()) return;
   before_ = applied;
   rows_.clear();
-  txn.before_write([this, &txn, &tables](MDB_dbi handle, std::string_view key) {
-    for (std::uint8_t table = 0; table < tracked_tables; ++table)
-      if (tables.of(static_cast<Table>(table)) == handle) note(txn, table, handle, key);
-  });
+  return !receivers_.empty();
 }
 
 // An unreadable row gets a wrong note, which the backup finds when it checks the state hash.
-void ChangeTrackers::note(const lmdb::Txn& txn, std::uint8_t table, unsigned handle,
-                          std::string_view key) {
-  const auto found = txn.get(handle, key);
-  const std::string_view old = found ? found->value_or("") : "";
+void ChangeTrackers::note(std::uint8_t table, std::string_view key, std::string_view old) {
   rows_ += static_cast<char>(table);
   append_little(rows_, static_cast<std::uint16_t>(key.size()));
   append_little(rows_, static_cast<std::uint32_t>(old.size()));

@@ -1,10 +1,10 @@
 // Notes which rows of the record store change, so that a differential backup reads only those. The
-// applier hands its notes over in memory, and the owner of a tracker moves them to a file without a
+// flusher hands its notes over in memory, and the owner of a tracker moves them to a file without a
 // name. They do not survive a restart.
 //
-//   notes       := transaction …
-//   transaction := entry before:u64 ∙ last entry:u64 ∙ bytes of the rows:u64 ∙ row …
-//   row         := table:u8 ∙ key bytes:u16 ∙ old value bytes:u32 ∙ key ∙ [old hash:u64 u64]
+//   notes := flush …
+//   flush := entry before:u64 ∙ last entry:u64 ∙ bytes of the rows:u64 ∙ row …
+//   row   := table:u8 ∙ key bytes:u16 ∙ old value bytes:u32 ∙ key ∙ [old hash:u64 u64]
 #pragma once
 
 #include <cstdint>
@@ -21,10 +21,6 @@
 
 namespace mainstay::store {
 
-namespace lmdb {
-class Txn;
-}
-struct RecordTables;
 struct ChangeInbox;
 
 // A row that was written or erased, and what it was before.
@@ -43,14 +39,14 @@ struct ChangedRows {
 // Any thread. A tracker that fails or reaches its limit stops for good, and frees its space.
 class ChangeTracker {
  public:
-  // Tracks the transactions that begin from now on. `file` is created and removed at once.
+  // Tracks the flushes that begin from now on. `file` is created and removed at once.
   ChangeTracker(RecordStore& records, const sys::Path& file, std::uint64_t bytes_max);
 
   // Moves the notes from memory to the file. To be called every second or so.
   void flush();
   bool is_running() const;
   // The rows that the entries after `from`, up to `to`, have changed. Both entries must be those of
-  // read views. Empty if not all of these changes were tracked.
+  // LiveRows. Empty if not all of these changes were tracked.
   std::optional<ChangedRows> between(consensus::Index from, consensus::Index to);
 
  private:
@@ -63,24 +59,24 @@ class ChangeTracker {
   std::uint64_t bytes_ = 0;
 };
 
-// The applier's side: all trackers of one store. Private to runtime/store.
+// The flusher's side: all trackers of one store. Private to runtime/store.
 class ChangeTrackers {
  public:
   // Any thread.
   void add(std::weak_ptr<ChangeInbox> inbox);
 
-  // `applied`: the last entry before the transaction. `txn` must not be moved afterwards.
-  void begin(lmdb::Txn& txn, const RecordTables& tables, consensus::Index applied);
-  // Before the transaction is committed, so that the notes of every view are there.
+  // `applied`: the last entry before the flush. Returns whether any tracker wants notes.
+  bool begin(consensus::Index applied);
+  // `old` is empty if the row did not exist.
+  void note(std::uint8_t table, std::string_view key, std::string_view old);
+  // Before the last commit of the flush, so that the notes of every copy are there.
   void end(consensus::Index applied);
 
  private:
-  void note(const lmdb::Txn& txn, std::uint8_t table, unsigned handle, std::string_view key);
-
   std::mutex mutex_;  // guards inboxes_
   std::vector<std::weak_ptr<ChangeInbox>> inboxes_;
 
-  // Of the open transaction.
+  // Of the current flush.
   std::vector<std::shared_ptr<ChangeInbox>> receivers_;
   consensus::Index before_ = 0;
   std::string rows_;

@@ -52,7 +52,7 @@ Result<void> apply_noted_commits(NodeStore& store) {
     const auto entries =
         store.log().entries(records.applied() + 1, noted + 1, limits::append_bytes_max);
     if (entries.empty()) break;
-    TRY(records.apply(entries));
+    TRY(records.apply(entries, Flush::later));
   }
   return records.sync();
 }

@@ -53,6 +53,8 @@ RecordStoreOptions record_options_of(const StoreOptions& options, const Identity
   wanted.view_wait_ms = options.view_wait_ms;
   wanted.scrub_piece_bytes = options.scrub_piece_bytes;
   wanted.apply = options.apply;
+  wanted.memory_table_bytes = options.memory_table_bytes;
+  wanted.log_map_bytes = options.log_map_bytes;
   return wanted;
 }
 

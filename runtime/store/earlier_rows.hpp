@@ -15,6 +15,10 @@
 
 namespace mainstay::store {
 
+inline std::string row_name(std::uint8_t table, std::string_view key) {
+  return std::string(1, static_cast<char>(table)).append(key);
+}
+
 class EarlierRows {
  public:
   struct Row {
@@ -25,7 +29,7 @@ class EarlierRows {
   EarlierRows(const RecordStoreOptions& options, std::size_t memory_bytes)
       : options_{options}, memory_bytes_{memory_bytes} {}
 
-  // The applier is about to change `row`, in a transaction that follows the entry `after`. This
+  // The flusher is about to change `row`, in a flush that follows the entry `after`. This
   // waits for the reader or the disk only if the reader has left `memory_bytes` of notes unread.
   void note(consensus::Index after, Row row);
   // Frees everything. From now on, update() and first_from() return `why`.
@@ -33,7 +37,7 @@ class EarlierRows {
 
   // The copy shows the state after the entry `moment`, at which each table ended with this name.
   void begin(consensus::Index moment, std::vector<std::string> last_names);
-  // Takes in the applier's notes, and forgets the rows before `position`.
+  // Takes in the flusher's notes, and forgets the rows before `position`.
   // Errors: storage_full; io_error.
   Result<void> update(const std::string& position);
   Result<std::optional<Row>> first_from(const std::string& name);

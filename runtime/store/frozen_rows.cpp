@@ -6,10 +6,6 @@ namespace mainstay::store {
 
 namespace {
 
-std::string row_name(std::uint8_t table, std::string_view key) {
-  return std::string(1, static_cast<char>(table)).append(key);
-}
-
 Error copy_cancelled() {
   return {Errc::busy, "the node is stopping, or is replacing its records with a snapshot"};
 }
@@ -17,35 +13,6 @@ Error copy_cancelled() {
 }  // namespace
 
 // --- the applier ---
-
-// A transaction that is already open notes nothing for this copy, so it must end first.
-Result<void> RecordStore::Impl::add_copy(const std::shared_ptr<EarlierRows>& copy) {
-  std::unique_lock guard{mutex};
-  copies.push_back(copy);
-  const std::uint64_t seen = shown;
-  if (const auto tell = on_awaited; writing && tell) {
-    guard.unlock();
-    tell();
-    guard.lock();
-  }
-  const auto has_ended = [this, seen] { return !writing || shown != seen; };
-  if (changed.wait_for(guard, Millis{options.view_wait_ms}, has_ended)) return {};
-  return fail(Errc::busy, "the copy timed out while waiting for a write to finish. Retry shortly");
-}
-
-void RecordStore::Impl::note_for_copies(lmdb::Txn& txn, consensus::Index after) {
-  const std::lock_guard guard{mutex};
-  writing = true;
-  for (const auto& copy : copies)
-    txn.before_write([this, &txn, after, copy](MDB_dbi handle, std::string_view key) {
-      for (std::uint8_t table = 0; table < FrozenRows::tables; ++table) {
-        if (tables.of(static_cast<Table>(table)) != handle) continue;
-        const auto value = txn.get(handle, key);
-        if (!value) return copy->cancel(value.error());
-        return copy->note(after, {row_name(table, key), std::string{value->value_or("")}});
-      }
-    });
-}
 
 void RecordStore::Impl::cancel_copies() {
   const std::lock_guard guard{mutex};
@@ -57,7 +24,7 @@ void RecordStore::Impl::cancel_copies() {
 FrozenRows::FrozenRows(RecordStore::Impl& store, std::size_t memory_bytes)
     : store_{store}, earlier_{std::make_shared<EarlierRows>(store.options, memory_bytes)} {}
 
-// The applier may hold the last reference, and should not have to close a large file.
+// The flusher may hold the last reference, and should not have to close a large file.
 FrozenRows::~FrozenRows() {
   earlier_->cancel(copy_cancelled());
   const std::lock_guard guard{store_.mutex};
@@ -67,7 +34,7 @@ FrozenRows::~FrozenRows() {
 template <class Read>
 Result<void> FrozenRows::with_view(const Read& read) {
   if (!store_.copies_go_on()) return Failure{copy_cancelled()};
-  TRY_ASSIGN(MDB_txn* const begun, store_.begin_read(RecordStore::Impl::Moment::committed));
+  TRY_ASSIGN(MDB_txn* const begun, store_.begin_read());
   lmdb::Txn view{store_.env.env(), begun};
   Result<void> result = read(view);
   store_.end_read(view.release());
@@ -81,8 +48,15 @@ MDB_dbi FrozenRows::handle_of(std::uint8_t table) const {
 Result<std::unique_ptr<FrozenRows>> FrozenRows::open(RecordStore& records,
                                                      std::size_t memory_bytes) {
   std::unique_ptr<FrozenRows> rows{new FrozenRows{records.impl(), memory_bytes}};
-  TRY(records.impl().add_copy(rows->earlier_));
-  TRY(rows->with_view([&rows](const lmdb::Txn& view) { return rows->load(view); }));
+  RecordStore::Impl& store = records.impl();
+  TRY(store.flusher.after_flush([&] {
+    return rows->with_view([&](const lmdb::Txn& view) -> Result<void> {
+      TRY(rows->load(view));
+      const std::lock_guard guard{store.mutex};
+      store.copies.push_back(rows->earlier_);
+      return {};
+    });
+  }));
   return rows;
 }
 

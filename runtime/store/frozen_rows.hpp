@@ -2,7 +2,7 @@
 //
 // One long read transaction would show that moment too, but LMDB could then reuse no page, and the
 // record file would grow with every write. So each call opens a short view of the current rows, and
-// corrects it with the earlier values that the applier has noted (earlier_rows.hpp). The applier
+// corrects it with the earlier values that the flusher has noted (earlier_rows.hpp). The flusher
 // notes a value before it commits the change, so the notes cover whatever a view can show.
 //
 // Private to runtime/store. One thread uses an object, and destroys it before the store.

@@ -1,4 +1,4 @@
-// What three mutants write one transaction too late (tests/sim/mutants.def). Nothing of it is in a
+// What two mutants write one transaction too late (tests/sim/mutants.def). Nothing of it is in a
 // normal build.
 #pragma once
 
@@ -16,12 +16,10 @@ struct RecordTables;
 struct LateRows {
   std::map<std::string, record::Operation, std::less<>> operations;  // dedup_outside_transaction
   std::vector<record::Commit> commits;                               // timeline_outside_transaction
-  record::Counters counters;  // applied_index_not_in_transaction
 };
 
 inline bool writes_late() {
-  return MUTANT(dedup_outside_transaction) || MUTANT(timeline_outside_transaction) ||
-         MUTANT(applied_index_not_in_transaction);
+  return MUTANT(dedup_outside_transaction) || MUTANT(timeline_outside_transaction);
 }
 
 // Of the store with these tables.

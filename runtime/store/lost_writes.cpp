@@ -94,10 +94,11 @@ Result<bool> RecordStore::staged_lacks_writes() const {
   if (MUTANT(snapshot_undoes_writes)) return false;
   CopiedRecords staged;
   TRY(staged.open(impl_->options.data_directory / next_records_name, impl_->options.map_bytes));
-  TRY_ASSIGN(MDB_txn* const txn, impl_->begin_read(Impl::Moment::committed));
+  TRY_ASSIGN(MDB_txn* const txn, impl_->begin_read());
   const FatalHandler fatal = throw_damage();
   try {
-    const View own{*impl_, txn, fatal, false};
+    View own{*impl_, txn, fatal, false};
+    TRY(own.add_memory_rows());
     return lacks_last_commit(TableReader{*staged.txn, staged.tables, fatal}, own.state());
   } catch (const DamageMet&) {
     return false;  // Damaged rows prove nothing, and a snapshot is what repairs them.

@@ -62,6 +62,8 @@ struct StoreOptions {
   record::ApplyOptions apply{.window_ms = limits::retention_window_ms};
   // How long RecordStore::install() waits for open views.
   std::uint64_t view_wait_ms = limits::view_wait_ms_max;
+  // Applied rows are written to LMDB when they take this much memory. Another value for tests only.
+  std::size_t memory_table_bytes = memory_table_bytes_default;
 };
 
 class NodeStore {

@@ -23,12 +23,14 @@ class ScrubViews final : public Scrub::Views {
  public:
   explicit ScrubViews(RecordStore::Impl& owner) : owner_{owner} {}
   Result<Txn> begin() override {
-    // The applying thread waits for the scrub while it commits and when it installs.
-    TRY_ASSIGN(MDB_txn* const txn,
-               owner_.begin_read(RecordStore::Impl::Moment::committed, Millis{0}));
+    // A flush waits for the scrub before it commits, and so does an installation.
+    TRY_ASSIGN(MDB_txn* const txn, owner_.begin_read(Millis{0}));
     return Txn{owner_.env.env(), txn};
   }
   void end(Txn txn) override { owner_.end_read(txn.release()); }
+  Result<void> between_flushes(const Flusher::Action& action) override {
+    return owner_.flusher.between_flushes(action);
+  }
   const RecordTables& tables() const override { return owner_.tables; }
 
  private:
@@ -37,31 +39,15 @@ class ScrubViews final : public Scrub::Views {
 
 }  // namespace
 
-// Without the mutex while it calls: the answer may come from there.
-void RecordStore::Impl::await_visible(std::unique_lock<std::mutex>& guard) {
-  if (!hidden || std::exchange(awaited, true) || !on_awaited) return;
-  const auto tell = on_awaited;
-  guard.unlock();
-  tell();
-  guard.lock();
-}
-
-Result<MDB_txn*> RecordStore::Impl::begin_read(Moment moment, std::optional<Millis> patience) {
+Result<MDB_txn*> RecordStore::Impl::begin_read(std::optional<Millis> patience) {
   MDB_txn* txn = nullptr;
   {
     std::unique_lock guard{mutex};
-    const bool all = moment == Moment::applied && !MUTANT(read_before_visible);
-    // What is hidden by now, not what is hidden while it waits.
-    const std::uint64_t seen = shown;
-    if (all) await_visible(guard);
     const Millis most = patience.value_or(Millis{options.view_wait_ms});
-    const auto is_ready = [&] { return !switching && !(all && hidden && shown == seen); };
-    if (!changed.wait_for(guard, most, is_ready))
+    if (switching && !changed.wait_for(guard, most, [this] { return !switching; }))
       return fail(Errc::busy,
-                  switching
-                      ? "cannot read the records while the node is replacing them with a snapshot. "
-                        "Retry shortly"
-                      : "the read timed out while waiting for a write to finish. Retry shortly");
+                  "cannot read the records while the node is replacing them with a snapshot. "
+                  "Retry shortly");
     if (gone) return earlier_write_failed();
     if (open_views >= limits::record_readers_max)
       return fail(Errc::busy,
@@ -91,48 +77,20 @@ Result<MDB_txn*> RecordStore::Impl::begin_read(Moment moment, std::optional<Mill
   return Failure{lmdb::error_of(code, "begin reading", env.env().directory())};
 }
 
-// Nothing: the tables have the record as it is, or newer. `revision`: up to which that is so.
-std::optional<Bytes> RecordStore::Impl::find_gathered(std::string_view key,
-                                                      record::Revision& revision) {
-  if (MUTANT(gathered_not_looked_up)) return std::nullopt;
-  const std::lock_guard guard{mutex};
-  revision = gathered.revision();
-  return gathered.find(key);
-}
-
-// Decoding the counters would be a third of the work of a lookup.
-std::optional<record::Revision> RecordStore::Impl::known_revision(MDB_txn* view) {
-  const std::lock_guard guard{mutex};
-  return mdb_txn_id(view) == last_commit ? std::optional{last_revision} : std::nullopt;
-}
-
 Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, std::string_view key,
                                                   Look look) {
   const bool glances = look == Look::glance;
-  const auto too_large = [glances](std::string_view row) {
-    return glances && row.size() > glance_bytes_max;
-  };
-  const auto busy = [] {
-    return fail(Errc::busy,
-                "the record is too large for the fast read path. Use a normal read request");
-  };
-  record::Lookup found;
+  TRY_ASSIGN(MDB_txn* const txn, begin_read(glances ? std::optional{Millis{0}} : std::nullopt));
+  View view{*this, txn, options.fatal, false};
+  if (!MUTANT(lookup_ignores_memory)) TRY(view.add_memory_rows());
+  record::Lookup found{std::nullopt, view.state().counters().revision};
   const TableKey place = row_key(collection, key);
-  if (const auto row = find_gathered(place.view(), found.revision)) {
-    if (row->empty()) return found;
-    if (too_large(row->view())) return busy();
-    TRY_ASSIGN(found.record, wire::decode_record(row->view(), place.view()));
-    return found;
-  }
-  TRY_ASSIGN(MDB_txn* const txn,
-             begin_read(Moment::committed, glances ? std::optional{Millis{0}} : std::nullopt));
-  const View view{*this, txn, options.fatal, false};
   if (const auto row = view.rows().find(Table::records, place.view())) {
-    if (too_large(*row)) return busy();
+    if (glances && row->size() > glance_bytes_max)
+      return fail(Errc::busy,
+                  "the record is too large for the fast read path. Use a normal read request");
     found.record = view.rows().need(wire::decode_record(*row, place.view()));
   }
-  const auto known = known_revision(txn);
-  found.revision = std::max(found.revision, known ? *known : view.state().counters().revision);
   return found;
 }
 
@@ -176,9 +134,22 @@ void RecordStore::Impl::drop_idle() {
   idle.clear();
 }
 
+// A view of LMDB alone pins no memory, so slow readers neither stop the applier nor exhaust the
+// node.
 Result<std::unique_ptr<ReadView>> RecordStore::read() const {
-  TRY_ASSIGN(MDB_txn* const txn, impl_->begin_read());
-  return std::unique_ptr<ReadView>{std::make_unique<View>(*impl_, txn, impl_->options.fatal, true)};
+  std::unique_ptr<View> view;
+  const auto open = [this, &view]() -> Result<void> {
+    TRY_ASSIGN(MDB_txn* const txn, impl_->begin_read());
+    view = std::make_unique<View>(*impl_, txn, impl_->options.fatal, true);
+    return {};
+  };
+  if (impl_->flusher.may_pin()) {
+    TRY(open());
+    if (!MUTANT(view_ignores_memory)) TRY(view->add_memory_rows());
+  } else {
+    TRY(impl_->flusher.after_flush(open));
+  }
+  return std::unique_ptr<ReadView>{std::move(view)};
 }
 
 Result<record::Lookup> RecordStore::look_up(std::string_view collection,

@@ -113,28 +113,32 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
   declarations = {};
   failed = false;
   const std::lock_guard lock{mutex};
-  last_commit = 0;
   gone = false;
   return {};
 }
 
-Result<std::filesystem::path> RecordStore::Impl::copy(std::uint64_t used_bytes) {
+Result<std::filesystem::path> RecordStore::Impl::copy() {
   const auto go_on = [this] { return copies_go_on(); };
   // The copy goes by the keys, whose pages lie anywhere. Before the view, so that it lasts shorter.
   sys::read_ahead(options.data_directory / records_name / "data.mdb", go_on);
-  // As long as it is there, an installation waits. It lasts as long as the copy does, and is none
-  // of the readers whose time is watched.
-  TRY_ASSIGN(MDB_txn* const txn, begin_read());
-  const View view{*this, txn, options.fatal, false};
-  if (view.state().counters().applied_index == 0)
+  if (applied == 0)
     return fail(Errc::conflict,
                 "cannot create a snapshot because no log entries have been applied yet");
-  return files.copy(env.env(), used_bytes, go_on);
+  std::filesystem::path made;
+  TRY(flusher.with_whole_commits([&]() -> Result<void> {
+    // As long as it is there, an installation waits. It lasts as long as the copy does, and is none
+    // of the readers whose time is watched.
+    TRY_ASSIGN(MDB_txn* const txn, begin_read());
+    const View view{*this, txn, options.fatal, false};
+    TRY_ASSIGN(made, files.copy(env.env(), usage().used_bytes, go_on));
+    return {};
+  }));
+  return made;
 }
 
 Result<SnapshotMeta> RecordStore::copy_snapshot() {
   const std::lock_guard alone{impl_->one_copy};
-  TRY_ASSIGN(const auto copy, impl_->copy(bytes_used()));
+  TRY_ASSIGN(const auto copy, impl_->copy());
   SnapshotMeta meta;
   {
     CopiedRecords copied;
@@ -151,7 +155,7 @@ void RecordStore::end_copies() {
 }
 
 Result<SnapshotMeta> RecordStore::make_snapshot(const Membership& membership) {
-  TRY(make_visible());
+  TRY(flush());
   TRY_ASSIGN(SnapshotMeta meta, copy_snapshot());
   meta.membership = membership;
   return meta;
@@ -217,7 +221,8 @@ Result<void> RecordStore::finish_staging(const SnapshotMeta& snapshot) {
 }
 
 Result<void> RecordStore::install(const SnapshotMeta& snapshot) {
-  TRY(make_visible());
+  if (impl_->failed) return earlier_write_failed();
+  TRY(impl_->flusher.flush_and_stop());
   return impl_->install(snapshot);
 }
 

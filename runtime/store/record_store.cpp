@@ -17,10 +17,12 @@
 // under the row's own key. `value` is an encoded scalar (index_key.hpp), which has no zero byte;
 // `key` of an expiry is an operation id or a record key.
 //
-// A checkpointed environment (checkpoint.hpp): a commit waits for no disk. The store opens as of
-// its last checkpoint, and the log replays the rest.
+// Entries are applied to memory tables, which are flushed (flusher.hpp) to a checkpointed
+// environment (checkpoint.hpp). The store opens as of its last checkpoint, and the log replays the
+// rest.
 #include "runtime/store/record_store.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -32,7 +34,6 @@
 #include "runtime/record/retention.hpp"
 #include "runtime/store/late_rows.hpp"
 #include "runtime/store/record_store_impl.hpp"
-#include "runtime/store/table_keys.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/wire/codec.hpp"
 
@@ -44,13 +45,7 @@ using consensus::Index;
 using lmdb::Txn;
 using record::Counters;
 
-// Rows that gather before they are made visible unasked. Their pages, some ten times as much where
-// rows are small, are in memory until then, and all requests wait while they are written.
-constexpr std::size_t hidden_bytes_max = limits::mib;
-// A checkpoint of fewer rows lets the journal go to the disk first. A larger one would fall behind,
-// pin ever more pages, and end with a flush so large that the journal stalls.
-constexpr std::size_t leisurely_bytes_max = limits::mib;
-// A small store gets into memory quickly through its normal use. A checkpoint starts every second.
+// A small store gets into memory quickly through its normal use. A checkpoint follows each flush.
 constexpr sys::PageLoader::Options page_loading{.bytes_min = 64 * limits::mib,
                                                 .flushed_after = Millis{2000}};
 
@@ -63,8 +58,8 @@ lmdb::EnvOptions record_env_options(const RecordStoreOptions& options, const cha
   // one push out those that are needed.
   wanted.flags = MDB_NORDAHEAD;
   wanted.tables_max = RecordTables::count;
-  // Beside the views: those kept for reuse, and the readers of two checkpoints.
-  wanted.readers_max = limits::record_readers_max + limits::idle_readers_max + 2;
+  // Beside the views: those kept for reuse, and the readers of two checkpoints and the applier.
+  wanted.readers_max = limits::record_readers_max + limits::idle_readers_max + 3;
   wanted.create = create;
   return wanted;
 }
@@ -96,8 +91,21 @@ Result<void> RecordStore::Impl::load() {
   applied = durable = counters.applied_index;
   version_in_force = version.in_force;
   version_newest = version.newest();
-  if (writes_late()) late_rows(tables) = {{}, {}, counters};
+  if (writes_late()) late_rows(tables) = {};
+  flusher.reset(counters);
+  fit_memory_tables();
   return {};
+}
+
+// Only the space above the reserve counts. A node rejects writes when 80 % of its map are used.
+void RecordStore::Impl::fit_memory_tables() {
+  const auto excess = [](std::uint64_t all, std::uint64_t part) {
+    return all - std::min(all, part);
+  };
+  const std::uint64_t free = options.free_bytes(options.data_directory).value_or(0);
+  flusher.fit_into(std::min({excess(free, options.free_bytes_min),
+                             excess(options.map_bytes / 5 * 4, env.env().usage({}).file_bytes),
+                             options.log_map_bytes}));
 }
 
 // The store works without the loader, so a failure is left to the code that needs the file.
@@ -182,22 +190,21 @@ Result<void> RecordStore::Impl::apply_one(TableWriter& writer, const Entry& entr
   // Not with every entry: they come faster than that could be done, and clients wait for them. The
   // leader proposes a check with each tick while there is work left.
   if (version.converts() && entry.kind == EntryKind::check)
-    TRY(convert_some(applying->txn, tables, writer, version, options.apply.forms));
-  if (entry.kind == EntryKind::version) TRY(change_version(entry));
+    convert_some(writer, version, options.apply.forms);
+  if (entry.kind == EntryKind::version) TRY(change_version(writer, entry));
   if (entry.kind == EntryKind::check)
     result.checks.push_back({entry.index, writer.counters().hash});
   return {};
 }
 
-Result<void> RecordStore::Impl::change_version(const Entry& entry) {
+Result<void> RecordStore::Impl::change_version(const TableWriter& writer, const Entry& entry) {
   TRY_ASSIGN(const record::VersionChange change, wire::decode_version_change(entry.payload.view()));
   if (change.from != version.in_force) return {};
   // The request was checked, but the cluster may have been paired since.
-  if (change.to < record::regions_version && record::read_pairing(applying->writer).is_paired())
-    return {};
+  if (change.to < record::regions_version && record::read_pairing(writer).is_paired()) return {};
   // The same holds for the retention window, which version 3 did not check here.
   if (change.from > record::retention_setting_version &&
-      !record::check_retention_allows(applying->writer, change.to))
+      !record::check_retention_allows(writer, change.to))
     return {};
   const record::ClusterVersion known = record::newest_version(options.apply.forms);
   if (change.to > known)
@@ -208,93 +215,42 @@ Result<void> RecordStore::Impl::change_version(const Entry& entry) {
             "up to {}. The node's data is intact. Start a newer release on this node",
             entry.index, change.to, known));
   version = begin_conversion(version, change.to, options.apply.forms);
-  if (applying->writer.counters().revision == 0) version.before = change.to;  // there are no rows
-  return put_version(applying->txn, tables.meta, version);
-}
-
-// Mutants; what they make late are the counters of the transaction, too.
-Result<void> RecordStore::Impl::write_late_rows(Txn& txn, Counters& counters) {
-  LateRows& late = late_rows(tables);
-  if (MUTANT(applied_index_not_in_transaction)) counters = late.counters;
-  for (const auto& [id, operation] : late.operations)
-    TRY(txn.put(tables.operations, id, wire::encode(operation, id)));
-  for (const record::Commit& row : late.commits) {
-    const TableKey key = commit_key(row.revision);
-    TRY(txn.put(tables.commits, key.view(), wire::encode(row, key.view())));
-  }
-  late.operations.clear();
-  late.commits.clear();
+  if (writer.counters().revision == 0) version.before = change.to;  // there are no rows
   return {};
 }
 
 Result<void> RecordStore::Impl::begin_applying() {
-  const bool is_scrubbed = scrub.running();
-  TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
-  TRY_ASSIGN(Counters counters, get_counters(txn, tables.meta));
-  if (writes_late()) TRY(write_late_rows(txn, counters));
-  applying.emplace(std::move(txn), tables, options.fatal, counters, is_scrubbed);
-  trackers.begin(applying->txn, tables, counters.applied_index);
-  note_for_copies(applying->txn, counters.applied_index);
+  TRY_ASSIGN(Flusher::Room room, flusher.begin_applying());
+  TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::read));
+  TRY_ASSIGN(MemoryRows published, flusher.rows_over(txn));
+  applying.emplace(std::move(txn), std::move(published), std::move(room), tables, options.fatal);
+  if (writes_late()) applying->writer.write_late_rows();
   return {};
 }
 
-Result<void> RecordStore::Impl::apply(std::span<const Entry> entries, Visibility visibility,
-                                      ApplyResult& result) {
-  const bool is_begun = applying.has_value();
-  if (!is_begun) TRY(begin_applying());
-  for (const Entry& entry : entries) TRY(apply_one(applying->writer, entry, result));
-  result.applied = applying->writer.counters().applied_index;
+Result<void> RecordStore::Impl::apply(std::span<const Entry> entries, ApplyResult& result) {
+  for (const Entry& entry : entries) {
+    if (entry.index <= applied) continue;
+    if (!applying) TRY(begin_applying());
+    TRY(apply_one(applying->writer, entry, result));
+    result.changed.merge(applying->writer.changed());
+    if (applying->is_full()) publish();
+  }
+  if (applying) publish();
+  result.applied = applied;
   result.work_left =
       !declarations.index_work().empty() || version.converts() || declarations.is_expiry_behind();
-  if (!is_begun && result.applied == applied) {  // a replay of what is there
-    applying.reset();
-    const std::lock_guard guard{mutex};
-    writing = false;
-    changed.notify_all();
-    return {};
-  }
-  TableWriter& writer = applying->writer;
-  const bool stays_open =
-      visibility == Visibility::when_read && writer.bytes_put() < hidden_bytes_max;
-  gather(writer.take_written(), writer.counters().revision, stays_open);
-  if (!stays_open) TRY(make_visible());
+  return {};
+}
+
+void RecordStore::Impl::publish() {
+  applying->writer.finish();
+  const Counters counters = applying->writer.counters();
+  applying.reset();
+  flusher.publish(counters, version);
   version_in_force = version.in_force;
   version_newest = version.newest();
-  applied = result.applied;
-  return {};
-}
-
-// Also before a commit that ends what is hidden: a lookup finds one row here and another one in the
-// tables, and both must be of one moment.
-void RecordStore::Impl::gather(std::vector<GatheredRecords::Written> written,
-                               record::Revision revision, bool stays_open) {
-  const std::lock_guard guard{mutex};
-  if (!stays_open && !hidden) return;
-  hidden = true;
-  gathered.add(std::move(written), revision);
-}
-
-Result<void> RecordStore::Impl::make_visible() {
-  if (!applying) return {};
-  TableWriter& writer = applying->writer;
-  writer.finish();
-  bytes_since_checkpoint += writer.bytes_put();
-  Counters counters = writer.counters();
-  if (MUTANT(applied_index_not_in_transaction)) std::swap(counters, late_rows(tables).counters);
-  TRY(put_counters(applying->txn, tables.meta, counters));
-  trackers.end(counters.applied_index);
-  const std::size_t commit = mdb_txn_id(applying->txn.get());
-  TRY(scrub.commit(applying->txn, applying->noted));
-  applying.reset();
-  GatheredRecords committed;  // goes when nobody waits for the mutex
-  const std::lock_guard guard{mutex};
-  std::swap(committed, gathered);
-  writing = hidden = awaited = false;
-  last_commit = commit;
-  last_revision = counters.revision;
-  ++shown;
-  changed.notify_all();
-  return {};
+  applied = counters.applied_index;
 }
 
 // --- the public face ---
@@ -310,26 +266,19 @@ RecordStore::~RecordStore() {
              to_string(synced.error()));
 }
 
-Result<ApplyResult> RecordStore::apply(std::span<const Entry> entries, Visibility visibility) {
+Result<ApplyResult> RecordStore::apply(std::span<const Entry> entries, Flush when) {
   if (impl_->failed) return earlier_write_failed();
   impl_->failed = true;  // also when the fatal handler leaves by an exception
   ApplyResult result;
-  TRY(impl_->apply(entries, visibility, result));
+  TRY(impl_->apply(entries, result));
+  if (when == Flush::at_once) TRY(impl_->flusher.flush());
   impl_->failed = false;
   return result;
 }
 
-Result<void> RecordStore::make_visible() {
+Result<void> RecordStore::flush() {
   if (impl_->failed) return earlier_write_failed();
-  impl_->failed = true;
-  TRY(impl_->make_visible());
-  impl_->failed = false;
-  return {};
-}
-
-void RecordStore::on_awaited(std::function<void()> awaited) {
-  const std::lock_guard guard{impl_->mutex};
-  impl_->on_awaited = std::move(awaited);
+  return impl_->flusher.flush();
 }
 
 record::ClusterVersion RecordStore::version() const {
@@ -349,31 +298,21 @@ Index RecordStore::durable_applied() const {
 }
 
 Result<void> RecordStore::sync() {
-  TRY(make_visible());
-  const Index synced = impl_->applied;
+  if (impl_->failed) return earlier_write_failed();
   impl_->failed = true;
+  if (!MUTANT(checkpoint_without_flush)) TRY(impl_->flusher.flush_and_stop());
   TRY(impl_->env.checkpoint({}));
   impl_->failed = false;
-  impl_->durable = synced;
+  impl_->durable = applied();
   return {};
 }
 
 Result<void> RecordStore::sync_in_background() {
-  TRY(make_visible());
+  if (impl_->failed) return earlier_write_failed();
+  if (!impl_->options.background) return impl_->applied == impl_->durable ? flush() : sync();
   impl_->start_page_loader();  // Only a serving node gets here, not a tool that opens the store.
-  impl_->failed = true;
-  const bool ran = impl_->env.running();
-  TRY_ASSIGN(const bool idle, impl_->env.poll());
-  if (ran && idle) impl_->durable = impl_->becoming_durable;
-  if (idle && impl_->applied != impl_->durable) {
-    impl_->becoming_durable = impl_->applied;
-    using Haste = CheckpointedEnv::Haste;
-    const bool is_small = std::exchange(impl_->bytes_since_checkpoint, 0) < leisurely_bytes_max;
-    TRY(impl_->env.start({}, is_small ? Haste::at_leisure : Haste::soon));
-    if (!impl_->env.running()) impl_->durable = impl_->becoming_durable;
-  }
-  impl_->failed = false;
-  return {};
+  impl_->fit_memory_tables();
+  return impl_->flusher.tick();
 }
 
 std::uint64_t RecordStore::bytes_used() const {
@@ -381,19 +320,23 @@ std::uint64_t RecordStore::bytes_used() const {
 }
 
 StoreUsage RecordStore::usage() const {
-  const std::lock_guard guard{impl_->mutex};
-  if (!impl_->switching && !impl_->gone) {
-    const RecordTables& tables = impl_->tables;
-    const auto usage = impl_->env.env().usage(
-        {tables.records, tables.history, tables.commits, tables.operations, tables.collections,
-         tables.balances, tables.index, tables.expiry, tables.meta});
-    impl_->known_usage = {usage.used_bytes, usage.file_bytes, usage.map_bytes};
+  return impl_->usage();
+}
+
+StoreUsage RecordStore::Impl::usage() {
+  const std::lock_guard guard{mutex};
+  if (!switching && !gone) {
+    const auto usage = env.env().usage({tables.records, tables.history, tables.commits,
+                                        tables.operations, tables.collections, tables.balances,
+                                        tables.index, tables.expiry, tables.meta});
+    known_usage = {usage.used_bytes, usage.file_bytes, usage.map_bytes};
   }
-  return impl_->known_usage;
+  return known_usage;
 }
 
 Result<void> RecordStore::form(ClusterId cluster) {
-  TRY(make_visible());
+  if (impl_->failed) return earlier_write_failed();
+  TRY(impl_->flusher.flush_and_stop());
   TRY_ASSIGN(Txn txn, Txn::begin(impl_->env.env(), Txn::Kind::write));
   TRY_ASSIGN(Ownership owner, get_ownership(txn, impl_->tables.meta));
   owner.cluster = cluster;

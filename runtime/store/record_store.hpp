@@ -7,7 +7,9 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <set>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "runtime/consensus/types.hpp"
@@ -20,7 +22,10 @@ namespace mainstay::store {
 
 struct CopiedRecords;
 
-// One LMDB read transaction: a consistent moment. Keep it short: it pins pages.
+// A node holds two such tables, and slow views can keep a little more than three others alive.
+inline constexpr std::size_t memory_table_bytes_default = 20 << 20;
+
+// A consistent moment. Keep it short: it pins LMDB's pages and the memory tables of that moment.
 class ReadView {
  public:
   virtual ~ReadView() = default;
@@ -36,11 +41,13 @@ struct ApplyResult {
   std::vector<Check> checks;  // state hashes at the EntryKind::check entries of this call
   consensus::Index applied = 0;
   bool work_left = false;  // indexes or conversions that go on with each entry, whatever is in it
+  std::set<std::string, std::less<>> changed;  // the collections whose records were written
 };
 
-// Whether readers see at once what was applied. A commit copies every page that it touches, so that
-// many entries in one cost far less; until then read() waits for it.
-enum class Visibility : std::uint8_t { at_once, when_read };
+// When applied rows go from memory to LMDB. Readers see them at once in either case. A commit
+// copies every page that it touches, so flushing many entries together costs far less.
+enum class Flush : std::uint8_t { at_once, later, when_read = later };
+using Visibility = Flush;  // This name and `when_read` are those of earlier releases.
 
 class RecordStore {
  public:
@@ -51,13 +58,10 @@ class RecordStore {
   // Applies committed entries; entries at or below the applied index are skipped (replay after a
   // crash). Not synced: sync() or a later checkpoint makes it durable; the log replays the rest.
   // Errors: wrong_version: only a later release can go on from here.
-  Result<ApplyResult> apply(std::span<const consensus::Entry> entries,
-                            Visibility visibility = Visibility::at_once);
-  // Commits what was applied to be seen later. Same thread as apply(), as everything that says so.
-  Result<void> make_visible();
-  // `awaited` is called when somebody begins to wait for make_visible(), once until it is done, on
-  // the reader's thread; the applying thread must answer with it soon. Needed for `when_read`.
-  void on_awaited(std::function<void()> awaited);
+  Result<ApplyResult> apply(std::span<const consensus::Entry> entries, Flush when = Flush::at_once);
+  // Writes all applied rows to LMDB, without a checkpoint. Same thread as apply().
+  Result<void> flush();
+  Result<void> make_visible() { return flush(); }  // The name in earlier releases.
 
   // The version of the cluster in force, and the newest that rows have the form of: another one
   // while they are converted. Any thread.
@@ -67,15 +71,17 @@ class RecordStore {
   consensus::Index applied() const;
   // survives a power cut; the log may be compacted up to here
   consensus::Index durable_applied() const;
-  Result<void> sync();  // makes applied() visible and durable; same thread as apply()
-  // Begins to make applied() durable, or takes note that what was begun has ended:
-  // durable_applied() moves on at a later call. Does not wait for the disk. Same thread as apply().
+  Result<void> sync();  // makes applied() durable; same thread as apply()
+  // Call this about once per second, on the thread of apply(). It begins to make applied() durable,
+  // under load only at every fifth call. It does not wait for the disk: durable_applied() moves on
+  // later, and a later call returns any error.
   Result<void> sync_in_background();
 
-  // Shows everything up to applied(). Fails with busy when all reader slots are taken.
+  // Shows everything up to applied(). It waits for a flush only while slow views pin too much
+  // memory. Fails with busy when all reader slots are taken.
   Result<std::unique_ptr<ReadView>> read() const;
-  // One record, as applied() says; any thread. Unlike read() it does not wait for make_visible(),
-  // but it does while a snapshot is installed. Errors: busy.
+  // One record, as applied() says; any thread. Unlike read() it never waits for a flush, but it
+  // does wait while a snapshot is installed. Errors: busy.
   Result<record::Lookup> look_up(std::string_view collection, std::string_view key) const;
   // The same, but busy at once while a snapshot is installed, and for a record above 16 KiB.
   Result<record::Lookup> glance(std::string_view collection, std::string_view key) const;

@@ -14,6 +14,7 @@
 #include "runtime/base/time.hpp"
 #include "runtime/store/change_tracker.hpp"
 #include "runtime/store/checkpoint.hpp"
+#include "runtime/store/flusher.hpp"
 #include "runtime/store/record_store_open.hpp"
 #include "runtime/store/record_tables.hpp"
 #include "runtime/store/record_version.hpp"
@@ -29,20 +30,23 @@ lmdb::EnvOptions record_env_options(const RecordStoreOptions& options, const cha
                                     bool create = false);
 Failure earlier_write_failed();
 
-// A transaction that entries are applied in, open until it is made visible.
+// What entries are applied in, until their rows are published.
 struct Applying {
-  // All references must outlive it.
-  Applying(lmdb::Txn begun, const RecordTables& tables, const FatalHandler& fatal,
-           const record::Counters& counters, bool is_scrubbed)
+  // `tables` and `fatal` must outlive it.
+  Applying(lmdb::Txn begun, MemoryRows published, Flusher::Room given, const RecordTables& tables,
+           const FatalHandler& fatal)
       : txn{std::move(begun)},
-        noted{is_scrubbed ? &changes : nullptr},
-        writer{txn, tables, fatal, counters, noted} {}
+        room{std::move(given)},
+        rows{{room.table}, std::move(published.frozen), published.counters},
+        writer{txn, tables, fatal, rows, *room.table} {}
   Applying(const Applying&) = delete;
   Applying& operator=(const Applying&) = delete;
 
-  lmdb::Txn txn;
-  RowChanges changes;
-  RowChanges* const noted;
+  bool is_full() const { return room.table->bytes() >= room.bytes_max; }
+
+  lmdb::Txn txn;  // only reads
+  const Flusher::Room room;
+  const MemoryRows rows;
   TableWriter writer;
 };
 
@@ -74,25 +78,15 @@ struct RecordStore::Impl {
   consensus::Index staged = 0;  // of the snapshot in records.next/; thread of finish_staging()
   std::atomic<consensus::Index> applied{0};
   std::atomic<consensus::Index> durable{0};
-  std::size_t bytes_since_checkpoint = 0;  // of committed rows; applying thread only
-  consensus::Index becoming_durable = 0;   // by the checkpoint that runs; applying thread only
-  bool failed = false;                     // applying thread only
-  record::Declarations declarations;       // applying thread only
-  RecordVersion version;                   // applying thread only
+  bool failed = false;                // applying thread only
+  record::Declarations declarations;  // applying thread only
+  RecordVersion version;              // applying thread only
   std::atomic<record::ClusterVersion> version_in_force{1}, version_newest{1};  // as it says
   std::optional<Applying> applying;  // applying thread only
 
   std::mutex mutex;  // guards what follows
   std::condition_variable changed;
   std::vector<std::shared_ptr<EarlierRows>> copies;  // one for each FrozenRows
-  bool writing = false;                              // the applier has an open transaction
-  bool hidden = false;                               // readers wait for make_visible()
-  bool awaited = false;                              // and the applying thread knows it
-  std::uint64_t shown = 0;                           // how many times it was called
-  GatheredRecords gathered;                          // while something is hidden: the records of it
-  std::size_t last_commit = 0;                       // LMDB's ID of the applier's last transaction
-  record::Revision last_revision = 0;                // as of that transaction
-  std::function<void()> on_awaited;
   std::vector<MDB_txn*>
       idle;  // read transactions that were reset: reusing one costs no reader slot search
   std::size_t open_views = 0;
@@ -103,42 +97,35 @@ struct RecordStore::Impl {
   std::atomic<bool> copies_end{false};
   StoreUsage known_usage;  // for the length of a switch
 
+  Flusher flusher{*this};  // last, because its thread uses the other members
+
   Result<void> open(const char* name, unsigned table_flags);
   Result<void> load();
   void start_page_loader();
   Result<void> begin_applying();
-  Result<void> apply(std::span<const consensus::Entry> entries, Visibility visibility,
-                     ApplyResult& result);
-  Result<void> make_visible();
-  void gather(std::vector<GatheredRecords::Written> written, record::Revision revision,
-              bool stays_open);
+  Result<void> apply(std::span<const consensus::Entry> entries, ApplyResult& result);
+  void publish();
   Result<void> apply_one(TableWriter& writer, const consensus::Entry& entry, ApplyResult& result);
-  Result<void> change_version(const consensus::Entry& entry);
-  Result<void> write_late_rows(lmdb::Txn& txn, record::Counters& counters);
+  Result<void> change_version(const TableWriter& writer, const consensus::Entry& entry);
+  void fit_memory_tables();
 
-  // What a reader that comes now gets to see.
-  enum class Moment : std::uint8_t { applied, committed };
-  // `patience`: how long an installation and the applier may hold it up; default: view_wait_ms.
-  Result<MDB_txn*> begin_read(Moment moment = Moment::applied, std::optional<Millis> patience = {});
-  std::optional<Bytes> find_gathered(std::string_view key, record::Revision& revision);
-  std::optional<record::Revision> known_revision(MDB_txn* view);
+  // LMDB alone. `patience`: how long an installation may hold it up; default: view_wait_ms.
+  Result<MDB_txn*> begin_read(std::optional<Millis> patience = {});
   enum class Look : std::uint8_t { full, glance };
   Result<record::Lookup> look_up(std::string_view collection, std::string_view key,
                                  Look look = Look::full);
-  void await_visible(std::unique_lock<std::mutex>& guard);
   void end_read(MDB_txn* txn);
   void drop_idle();
   std::multiset<MonotonicTime>::iterator note_view();
   void forget_view(std::multiset<MonotonicTime>::iterator began);
   Micros take_longest_view();
-  Result<void> add_copy(const std::shared_ptr<EarlierRows>& copy);
-  void note_for_copies(lmdb::Txn& txn, consensus::Index after);
   void cancel_copies();
   bool copies_go_on() const { return !switching && !copies_end; }
-  Result<std::filesystem::path> copy(std::uint64_t used_bytes);
+  Result<std::filesystem::path> copy();
   Result<void> adopt(const consensus::SnapshotMeta& snapshot) const;
   Result<void> install(const consensus::SnapshotMeta& snapshot);
   Result<void> wait_for_views();
+  StoreUsage usage();
 };
 
 // A read transaction for as long as it lives.
@@ -158,12 +145,20 @@ class View final : public ReadView {
   View(const View&) = delete;
   View& operator=(const View&) = delete;
 
+  // Without this call, the view shows LMDB alone.
+  Result<void> add_memory_rows() {
+    TRY_ASSIGN(memory_, owner_.flusher.rows_over(txn_));
+    reader_.overlay(memory_);
+    return {};
+  }
+
   const record::StateReader& state() const override { return reader_; }
   const TableReader& rows() const { return reader_; }
 
  private:
   RecordStore::Impl& owner_;
   lmdb::Txn txn_;
+  MemoryRows memory_;
   TableReader reader_;
   const bool timed_;
   std::multiset<MonotonicTime>::iterator began_;

@@ -32,6 +32,8 @@ struct RecordStoreOptions {
   std::uint64_t view_wait_ms = 0;
   std::size_t scrub_piece_bytes = limits::scrub_piece_bytes;
   record::ApplyOptions apply;
+  std::size_t memory_table_bytes = memory_table_bytes_default;
+  std::uint64_t log_map_bytes = UINT64_MAX;  // The log keeps the entries of all rows in memory.
 };
 
 // A new, empty record store, durable when it returns.

@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "runtime/base/mutant.hpp"
+#include "runtime/store/memory_table.hpp"
 #include "runtime/store/sealed_meta.hpp"
 #include "runtime/store/table_keys.hpp"
 #include "runtime/wire/codec.hpp"
@@ -94,7 +96,7 @@ void TableRows<I>::stop(const Error& error) const {
 
 template <class I>
 Counters TableRows<I>::counters() const {
-  return need(get_counters(txn_, tables_.meta));
+  return memory_ != nullptr ? memory_->counters : need(get_counters(txn_, tables_.meta));
 }
 
 // --- what is not there ---
@@ -124,6 +126,8 @@ void TableRows<I>::check(Table table, const Cursor::Row& row) const {
 
 template <class I>
 std::optional<std::string_view> TableRows<I>::find(Table table, std::string_view key) const {
+  if (const auto value = memory_ != nullptr ? memory_->find(table, key) : std::nullopt)
+    return value->empty() ? std::nullopt : value;
   Cursor cursor = need(Cursor::open(txn_, tables_.of(table)));
   const auto row = need(cursor.at_or_after(key));
   if (row && row->key == key) return row->value;
@@ -146,6 +150,55 @@ bool TableRows<I>::begins_with(Table table, const Cursor::Row& row, std::string_
   if (row.key.starts_with(prefix)) return true;
   check(table, row);
   return false;
+}
+
+// --- LMDB and memory together ---
+
+// A stored row is checked before a row from memory replaces or overtakes it. If its key is damaged,
+// it may really be another row, which the scan would leave out.
+template <class I>
+void TableRows<I>::scan(Table table, std::string_view from, std::string_view prefix,
+                        const std::function<bool(const Row&)>& visit) const {
+  Cursor cursor = need(Cursor::open(txn_, tables_.of(table)));
+  auto stored = from.empty() ? need(cursor.first()) : first_from(table, cursor, from);
+  MemoryCursor memory{memory_, table, from, prefix};
+  for (auto recent = memory.next();; recent = memory.next()) {
+    for (; stored && (!recent || stored->key < recent->key); stored = need(cursor.next()))
+      if (!begins_with(table, *stored, prefix) || !visit(*stored)) return;
+    if (!recent) return;
+    if (recent->value.empty() && MUTANT(scan_shows_erased_rows)) continue;
+    if (stored) check(table, *stored);
+    if (!recent->value.empty() && !visit(*recent)) return;
+    if (stored && stored->key == recent->key) stored = need(cursor.next());
+  }
+}
+
+template <class I>
+std::optional<Cursor::Row> TableRows<I>::first_row(Table table, std::string_view from,
+                                                   std::string_view prefix) const {
+  std::optional<Row> first;
+  scan(table, from, prefix, [&first](const Row& row) {
+    first = row;
+    return false;
+  });
+  return first;
+}
+
+template <class I>
+std::optional<Cursor::Row> TableRows<I>::last_row(Table table, std::string_view key,
+                                                  std::string_view prefix) const {
+  Cursor cursor = need(Cursor::open(txn_, tables_.of(table)));
+  auto stored = need(cursor.at_or_after(key));
+  if (!stored || stored->key != key) stored = before_gap(table, cursor, stored, key);
+  std::optional<Row> recent;
+  if (memory_ != nullptr) recent = memory_->last_before(table, std::string{key} + '\0', prefix);
+  while (recent && (!stored || stored->key <= recent->key)) {
+    if (stored) check(table, *stored);
+    if (!recent->value.empty()) return recent;
+    if (stored && stored->key == recent->key) stored = need(cursor.previous());
+    recent = memory_->last_before(table, recent->key, prefix);
+  }
+  return stored && begins_with(table, *stored, prefix) ? stored : std::nullopt;
 }
 
 // --- single rows ---
@@ -195,13 +248,10 @@ void TableRows<I>::scan_part(Table table, std::string_view collection, std::stri
   const TableKey all = row_key(collection, prefix);
   const TableKey from = row_key(collection, std::max(prefix, after));
   const std::size_t rest_at = collection.size() + 1;
-  Cursor cursor = need(Cursor::open(txn_, tables_.of(table)));
-  for (auto row = first_from(table, cursor, from.view());
-       row && begins_with(table, *row, all.view()); row = need(cursor.next())) {
-    const std::string_view rest = row->key.substr(rest_at);
-    if (!after.empty() && rest == after) continue;
-    if (!take(*row, rest)) return;
-  }
+  scan(table, from.view(), all.view(), [&](const Row& row) {
+    const std::string_view rest = row.key.substr(rest_at);
+    return (!after.empty() && rest == after) || take(row, rest);
+  });
 }
 
 template <class I>
@@ -228,17 +278,15 @@ template <class I>
 void TableRows<I>::scan_commits(Revision after,
                                 const record::StateReader::CommitVisitor& visit) const {
   if (after == UINT64_MAX) return;
-  Cursor cursor = need(Cursor::open(txn_, tables_.commits));
-  for (auto row = first_from(Table::commits, cursor, commit_key(after + 1).view()); row;
-       row = need(cursor.next()))
-    if (!visit(need(wire::decode_commit(row->value, row->key)))) return;
+  scan(Table::commits, commit_key(after + 1).view(), {},
+       [&](const Row& row) { return visit(need(wire::decode_commit(row.value, row.key))); });
 }
 
 template <class I>
 void TableRows<I>::scan_collections(const record::StateReader::CollectionVisitor& visit) const {
-  Cursor cursor = need(Cursor::open(txn_, tables_.collections));
-  for (auto row = need(cursor.first()); row; row = need(cursor.next()))
-    if (!visit(row->key, need(wire::decode_collection(row->value, row->key)))) return;
+  scan(Table::collections, {}, {}, [&](const Row& row) {
+    return visit(row.key, need(wire::decode_collection(row.value, row.key)));
+  });
 }
 
 template <class I>
@@ -247,15 +295,12 @@ void TableRows<I>::scan_index(std::uint32_t collection, std::uint16_t index, std
                               const record::StateReader::IndexVisitor& visit) const {
   const TableKey all = index_prefix(collection, index);
   const TableKey first = index_row_key(collection, index, from, after_key);
-  Cursor cursor = need(Cursor::open(txn_, tables_.index));
-  for (auto row = first_from(Table::index, cursor, first.view());
-       row && begins_with(Table::index, *row, all.view()); row = need(cursor.next())) {
-    const auto split = split_key(row->key.substr(all.view().size()));
+  scan(Table::index, first.view(), all.view(), [&](const Row& row) {
+    const auto split = split_key(row.key.substr(all.view().size()));
     if (!split) stop(damaged_key(Table::index));
-    need(unseal(row->key, row->value));
-    if (!after_key.empty() && row->key == first.view()) continue;
-    if (!visit(split->collection, split->rest)) return;
-  }
+    need(unseal(row.key, row.value));
+    return (!after_key.empty() && row.key == first.view()) || visit(split->collection, split->rest);
+  });
 }
 
 // --- the history of a record ---
@@ -265,11 +310,10 @@ Revision TableRows<I>::first_by_key(std::string_view collection, std::string_vie
                                     Revision from) const {
   const TableKey first = history_key(collection, key, from);
   const std::string_view own = first.view().substr(0, first.view().size() - sizeof(Revision));
-  Cursor cursor = need(Cursor::open(txn_, tables_.history));
-  const auto row = first_from(Table::history, cursor, first.view());
-  if (!row || row->key.size() != first.view().size() || !row->key.starts_with(own)) return 0;
+  const auto row = first_row(Table::history, first.view(), own);
+  if (!row) return 0;
   check(Table::history, *row);
-  return get_big(row->key.substr(own.size()));
+  return row->key.size() == first.view().size() ? get_big(row->key.substr(own.size())) : 0;
 }
 
 template <class I>
@@ -294,11 +338,8 @@ std::optional<Record> TableRows<I>::version_before(Revision revision, std::strin
   if (revision == 0) return std::nullopt;
   const TableKey wanted = history_key(collection, key, revision - 1);
   const std::string_view own = wanted.view().substr(0, wanted.view().size() - sizeof(Revision));
-  Cursor cursor = need(Cursor::open(txn_, tables_.history));
-  auto row = need(cursor.at_or_after(wanted.view()));
-  if (!row || row->key != wanted.view())
-    row = before_gap(Table::history, cursor, row, wanted.view());
-  if (!row || !row->key.starts_with(own)) return std::nullopt;
+  const auto row = last_row(Table::history, wanted.view(), own);
+  if (!row) return std::nullopt;
   return need(wire::decode_record(row->value, row->key));
 }
 
@@ -332,44 +373,39 @@ record::OldVersion TableRows<I>::oldest_version(std::string_view collection, std
 
 template <class I>
 void TableRows<I>::scan_all_records(const NamedRecordVisitor& visit) const {
-  Cursor cursor = need(Cursor::open(txn_, tables_.records));
-  for (auto row = need(cursor.first()); row; row = need(cursor.next())) {
-    const auto split = split_key(row->key);
+  scan(Table::records, {}, {}, [&](const Row& row) {
+    const auto split = split_key(row.key);
     if (!split) stop(damaged_key(Table::records));
-    if (!visit(split->collection, split->rest, need(wire::decode_record(row->value, row->key))))
-      return;
-  }
+    return visit(split->collection, split->rest, need(wire::decode_record(row.value, row.key)));
+  });
 }
 
 template <class I>
 void TableRows<I>::scan_all_history(const NamedRecordVisitor& visit) const {
-  Cursor cursor = need(Cursor::open(txn_, tables_.history));
-  for (auto row = need(cursor.first()); row; row = need(cursor.next())) {
-    const auto name = HistoryKey::of(row->key);
+  scan(Table::history, {}, {}, [&](const Row& row) {
+    const auto name = HistoryKey::of(row.key);
     if (!name) stop(damaged_key(Table::history));
-    const Record record = need(wire::decode_record(row->value, row->key));
+    const Record record = need(wire::decode_record(row.value, row.key));
     if (!name->fits(record)) stop(damaged_key(Table::history));
-    if (!visit(name->collection, name->key, record)) return;
-  }
+    return visit(name->collection, name->key, record);
+  });
 }
 
 template <class I>
 void TableRows<I>::scan_all_operations(
     const std::function<bool(std::string_view, const Operation&)>& visit) const {
-  Cursor cursor = need(Cursor::open(txn_, tables_.operations));
-  for (auto row = need(cursor.first()); row; row = need(cursor.next()))
-    if (!visit(row->key, need(wire::decode_operation(row->value, row->key)))) return;
+  scan(Table::operations, {}, {}, [&](const Row& row) {
+    return visit(row.key, need(wire::decode_operation(row.value, row.key)));
+  });
 }
 
 template <class I>
 void TableRows<I>::scan_all_balances(const NamedBalanceVisitor& visit) const {
-  Cursor cursor = need(Cursor::open(txn_, tables_.balances));
-  for (auto row = need(cursor.first()); row; row = need(cursor.next())) {
-    const auto split = split_key(row->key);
+  scan(Table::balances, {}, {}, [&](const Row& row) {
+    const auto split = split_key(row.key);
     if (!split) stop(damaged_key(Table::balances));
-    if (!visit(split->collection, split->rest, need(wire::decode_balance(row->value, row->key))))
-      return;
-  }
+    return visit(split->collection, split->rest, need(wire::decode_balance(row.value, row.key)));
+  });
 }
 
 template class TableRows<record::StateReader>;

@@ -1,10 +1,11 @@
-// The state machine's tables seen through one LMDB transaction. Private to runtime/store; the
-// grammar is on top of record_store.cpp. Used by the thread of the transaction. Damage and failed
-// writes go to the fatal handler.
+// The state machine's tables seen through one LMDB transaction, and through the rows in memory that
+// lie over it. Private to runtime/store; the grammar is on top of record_store.cpp. Used by the
+// thread of the transaction. Damage and failed writes go to the fatal handler.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,10 +13,12 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/store/fatal.hpp"
-#include "runtime/store/gathered_records.hpp"
 #include "runtime/store/lmdb.hpp"
 
 namespace mainstay::store {
+
+class MemoryTable;
+struct MemoryRows;
 
 enum class Table : std::uint8_t {
   records,
@@ -63,6 +66,7 @@ class TableRows : public Interface {
   // All must outlive this.
   TableRows(const lmdb::Txn& txn, const RecordTables& tables, const FatalHandler& fatal)
       : txn_{txn}, tables_{tables}, fatal_{fatal} {}
+  void overlay(const MemoryRows& memory) { memory_ = &memory; }
 
   record::Counters counters() const override;
   std::optional<record::Record> find_record(std::string_view collection,
@@ -105,14 +109,22 @@ class TableRows : public Interface {
 
   // The value of the row with this key. Where there is none, its neighbours are whole.
   std::optional<std::string_view> find(Table table, std::string_view key) const;
+  // The rows from the key `from` on that start with `prefix`, until `visit` returns false.
+  using Row = lmdb::Cursor::Row;
+  void scan(Table table, std::string_view from, std::string_view prefix,
+            const std::function<bool(const Row&)>& visit) const;
 
  protected:
+  std::optional<Row> first_row(Table table, std::string_view from, std::string_view prefix) const;
+
   const lmdb::Txn& txn_;
   const RecordTables& tables_;
   const FatalHandler& fatal_;
+  const MemoryRows* memory_ = nullptr;
 
  private:
-  using Row = lmdb::Cursor::Row;
+  // The last row up to and including `key`, if it starts with `prefix`.
+  std::optional<Row> last_row(Table table, std::string_view key, std::string_view prefix) const;
   std::optional<Row> before_gap(Table table, lmdb::Cursor& cursor, const std::optional<Row>& behind,
                                 std::string_view key) const;
   // That the row has the key that it was written with.
@@ -142,24 +154,26 @@ using TableReader = TableRows<record::StateReader>;
 
 class TableWriter final : public TableRows<record::StateWriter> {
  public:
-  // All must outlive the writer. `counters`: as of the transaction's begin. `noted`: what happens
-  // to rows of the state hash is noted there, for a scrub; null: nobody asks.
+  // All references must outlive the writer. This one writes to `target`, the active table of
+  // `rows`.
   TableWriter(lmdb::Txn& txn, const RecordTables& tables, const FatalHandler& fatal,
-              const record::Counters& counters, RowChanges* noted = nullptr)
-      : TableRows{txn, tables, fatal}, txn_{txn}, counters_{counters}, noted_{noted} {}
+              const MemoryRows& rows, MemoryTable& target);
+  // This one writes to the transaction. `counters`: as of its begin.
+  TableWriter(lmdb::Txn& txn, const RecordTables& tables, const FatalHandler& fatal,
+              const record::Counters& counters)
+      : TableRows{txn, tables, fatal}, txn_{txn}, counters_{counters} {}
 
-  // To be called before the transaction is committed.
+  // To be called before the rows are published or committed.
   void finish();
-  // Bytes of the rows of the state hash that were put, which are all but the small ones, and of the
-  // keys of those that were erased.
-  std::size_t bytes_put() const { return bytes_put_; }
+  // The collections whose records were written.
+  std::set<std::string, std::less<>>& changed() { return changed_; }
+  // For mutants (late_rows.hpp).
+  void write_late_rows();
   // Puts a row of `records` or `history` in the place of one that was converted; the state hash
   // follows.
   void replace_version(Table table, std::string_view key, const record::Record& record);
   // Moves a row of `history`, if it is kept in order, to its record's key.
   void keep_by_key(std::string_view key, const record::Record& record);
-  // The records that were written since the last call, in order.
-  std::vector<GatheredRecords::Written> take_written() { return std::exchange(written_, {}); }
 
   record::Counters counters() const override { return counters_; }
   std::optional<record::Operation> find_operation(std::string_view operation) const override;
@@ -200,25 +214,17 @@ class TableWriter final : public TableRows<record::StateWriter> {
     bool changed = false;
   };
 
-  using TableRows::need;
-  void need(const Result<void>& result) const {
-    if (!result) stop(result.error());
-  }
-  void put_row(Table table, std::string_view key, std::string_view value);
-  // Writes nothing and returns false unless `key` sorts after all keys of the table.
-  bool append_row(Table table, std::string_view key, std::string_view value);
-  void erase_row(Table table, std::string_view key);
-  void note(Table table, std::string_view key, std::string_view after) const;
-  lmdb::Cursor& commit_cursor();
+  // An empty value erases the row. `flags` are for LMDB.
+  void put_row(Table table, std::string_view key, std::string_view value, unsigned flags = 0) const;
+  void erase_row(Table table, std::string_view key) const { put_row(table, key, {}); }
+  std::optional<Row> front_of_queue(Table table);
   void write_collections() const;
 
   lmdb::Txn& txn_;
   record::Counters counters_;
-  RowChanges* noted_;
-  std::size_t bytes_put_ = 0;
-  std::vector<GatheredRecords::Written> written_;
+  MemoryTable* target_ = nullptr;
+  std::set<std::string, std::less<>> changed_;
   mutable std::map<std::string, KeptCollection, std::less<>> collections_;
-  std::optional<lmdb::Cursor> commits_;
 };
 
 }  // namespace mainstay::store

@@ -27,18 +27,18 @@ struct VersionedRow {
 };
 
 // The next rows; `next_key` is behind them, and empty at the table's end.
-Result<std::vector<VersionedRow>> take_piece(const Txn& txn, MDB_dbi table, std::string& next_key) {
+std::vector<VersionedRow> take_piece(const TableWriter& from, Table table, std::string& next_key) {
   std::vector<VersionedRow> rows;
-  TRY_ASSIGN(Cursor cursor, Cursor::open(txn, table));
-  TRY_ASSIGN(auto row, next_key.empty() ? cursor.first() : cursor.at_or_after(next_key));
-  for (std::size_t bytes = 0;
-       row && rows.size() < limits::index_build_records && bytes < limits::index_build_bytes;) {
-    TRY_ASSIGN(Record record, wire::decode_record(row->value, row->key));
-    bytes += row->value.size();
-    rows.push_back({std::string{row->key}, std::move(record)});
-    TRY_ASSIGN(row, cursor.next());
-  }
-  next_key = row ? std::string{row->key} : "";
+  std::size_t bytes = 0;
+  from.scan(table, std::exchange(next_key, {}), {}, [&](const Cursor::Row& row) {
+    if (rows.size() >= limits::index_build_records || bytes >= limits::index_build_bytes) {
+      next_key = row.key;
+      return false;
+    }
+    bytes += row.value.size();
+    rows.push_back({std::string{row.key}, from.need(wire::decode_record(row.value, row.key))});
+    return true;
+  });
   return rows;
 }
 
@@ -84,10 +84,8 @@ RecordVersion begin_conversion(const RecordVersion& from, ClusterVersion to,
   return {to, to, Table::records, ""};
 }
 
-Result<void> convert_some(Txn& txn, const RecordTables& tables, TableWriter& writer,
-                          RecordVersion& version, record::RecordForms forms) {
-  TRY_ASSIGN(const auto rows, take_piece(txn, tables.of(version.table), version.next_key));
-  for (const VersionedRow& row : rows) {
+void convert_some(TableWriter& writer, RecordVersion& version, record::RecordForms forms) {
+  for (const VersionedRow& row : take_piece(writer, version.table, version.next_key)) {
     Record converted = row.record;
     record::convert(converted, forms, version.before, version.in_force);
     if (converted != row.record) writer.replace_version(version.table, row.key, converted);
@@ -101,7 +99,6 @@ Result<void> convert_some(Txn& txn, const RecordTables& tables, TableWriter& wri
     else
       version = {version.in_force, version.in_force, Table::records, ""};
   }
-  return put_version(txn, tables.meta, version);
 }
 
 }  // namespace mainstay::store

@@ -37,7 +37,6 @@ Result<RecordVersion> get_version(const lmdb::Txn& txn, MDB_dbi meta, record::Cl
 RecordVersion begin_conversion(const RecordVersion& from, record::ClusterVersion to,
                                record::RecordForms forms);
 // Converts the next rows: so many that one entry stays short. REQUIRES: version.converts().
-Result<void> convert_some(lmdb::Txn& txn, const RecordTables& tables, TableWriter& writer,
-                          RecordVersion& version, record::RecordForms forms);
+void convert_some(TableWriter& writer, RecordVersion& version, record::RecordForms forms);
 
 }  // namespace mainstay::store

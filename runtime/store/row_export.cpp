@@ -61,8 +61,10 @@ struct RowExport::Impl {
 
   std::optional<sys::LockFile> lock;
   std::unique_ptr<RecordStore::Impl> records;
+  std::optional<lmdb::Txn> uncommitted;
+  std::optional<TableWriter> state;
 
-  const lmdb::Txn& txn() const { return records->applying->txn; }
+  const lmdb::Txn& txn() const { return *uncommitted; }
   MDB_dbi of(std::uint8_t table) const { return records->tables.of(static_cast<Table>(table)); }
   Result<void> open(const std::filesystem::path& directory);
   Result<void> apply_the_rest(const LogStore& log);
@@ -97,15 +99,16 @@ Result<void> RowExport::Impl::open(const std::filesystem::path& directory) {
 }
 
 Result<void> RowExport::Impl::apply_the_rest(const LogStore& log) {
-  TRY(records->begin_applying());
-  TableWriter& writer = records->applying->writer;
+  TRY_ASSIGN(uncommitted, lmdb::Txn::begin(records->env.env(), lmdb::Txn::Kind::write));
+  TRY_ASSIGN(counters, get_counters(txn(), records->tables.meta));
+  TableWriter& writer =
+      state.emplace(*uncommitted, records->tables, records->options.fatal, counters);
   const Index last = log.last_index();
   while (writer.counters().applied_index < last) {
     const Index next = writer.counters().applied_index + 1;
     ApplyResult unused;
     for (const Entry& entry : log.entries(next, last + 1, limits::append_bytes_max))
       TRY(records->apply_one(writer, entry, unused));
-    writer.take_written();
     if (writer.counters().applied_index < next)
       return fail(
           Errc::corrupt,
@@ -150,7 +153,7 @@ const consensus::Membership& RowExport::membership() const {
   return impl_->membership;
 }
 const record::StateReader& RowExport::stopped_state() const {
-  return impl_->records->applying->writer;
+  return *impl_->state;
 }
 std::uint32_t RowExport::data_format() const {
   return format_of(impl_->version.in_force);

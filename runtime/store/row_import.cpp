@@ -155,10 +155,11 @@ Result<void> RowImport::Impl::end_rows(const Counters& counters, std::uint32_t f
   TRY(put_counters(txn, records->tables.meta, counters));
   TRY(txn.commit());
   records->applied = counters.applied_index;
+  records->flusher.reset(counters);
   return {};
 }
 
-// Of the transaction that the next entry goes into.
+// The writer of the next entry. It ends with the next apply.
 Result<TableWriter*> RowImport::Impl::writer() const {
   ASSERT_MSG(!appender, "end_rows() comes first");
   if (!records->applying) TRY(records->begin_applying());
@@ -174,7 +175,7 @@ Result<Counters> RowImport::Impl::apply(std::span<const Entry> entries) const {
   const auto fresh = std::find_if_not(entries.begin(), entries.end(), is_there);
   TRY(consensus::check_order(before.applied_index, before.applied_term, {fresh, entries.end()}));
   ApplyResult unused;
-  TRY(records->apply(entries, Visibility::when_read, unused));
+  TRY(records->apply(entries, unused));
   TRY_ASSIGN(const TableWriter* after, writer());
   return after->counters();
 }
@@ -191,9 +192,11 @@ Result<Counters> RowImport::Impl::finish(ClusterId cluster, const LastActions& l
   TRY(run(last_actions));
   TRY_ASSIGN(const TableWriter* last, writer());
   counters = last->counters();
-  TRY(put_ownership(records->applying->txn, records->tables.meta,
-                    record_options_of(options, identity).owner));
-  TRY(records->make_visible());
+  records->publish();
+  TRY(records->flusher.flush_and_stop());
+  TRY_ASSIGN(Txn txn, Txn::begin(records->env.env(), Txn::Kind::write));
+  TRY(put_ownership(txn, records->tables.meta, record_options_of(options, identity).owner));
+  TRY(txn.commit());
   TRY(records->env.checkpoint({}));
   records.reset();
   TRY(begin_log(counters, first_membership(counters)));
@@ -232,7 +235,7 @@ Result<void> RowImport::Impl::run(record::Batch batch) const {
   entry.kind = consensus::EntryKind::batch;
   entry.payload = Bytes{wire::encode_log_batch(0, {Bytes{wire::encode(batch)}})};
   ApplyResult done;
-  TRY(records->apply({&entry, 1}, Visibility::when_read, done));
+  TRY(records->apply({&entry, 1}, done));
   for (const record::BatchOutcome& one : done.outcomes)
     for (const record::Outcome& outcome : one.outcomes)
       if (outcome.refused) return fail(*outcome.refused, outcome.detail);

@@ -86,7 +86,7 @@ Result<void> read_file_of(const std::filesystem::path& environment, const GoOn& 
   return {};
 }
 
-// --- the applying thread ---
+// --- the flushing thread ---
 
 Result<void> Scrub::commit(Txn& txn, RowChanges* noted) {
   const std::lock_guard guard{mutex_};
@@ -136,10 +136,16 @@ Result<void> Scrub::run(Views& views, const GoOn& go_on) {
 
 Result<void> Scrub::walk(Views& views, const GoOn& go_on) {
   for (bool over = false; !over;) {
-    TRY_ASSIGN(Txn txn, next_moment(views));
+    std::optional<Txn> txn;
+    const auto begin = [&]() -> Result<void> {
+      TRY_ASSIGN(txn, next_moment(views));
+      return {};
+    };
+    TRY(place_.table == std::size(scrubbed) ? views.between_flushes(begin) : begin());
     over = place_.table == std::size(scrubbed);
-    const auto good = over ? compare(txn, views.tables()) : read_piece(txn, views.tables(), go_on);
-    views.end(std::move(txn));
+    const auto good =
+        over ? compare(*txn, views.tables()) : read_piece(*txn, views.tables(), go_on);
+    views.end(*std::move(txn));
     TRY(good);
   }
   return {};

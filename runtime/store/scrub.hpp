@@ -1,10 +1,10 @@
 // A scrub of the record store: reads every row of every table again, and compares the sum of the
 // row hashes with the state hash that was kept. It goes on piece by piece, each in a read
-// transaction of its own, while the applier writes: a long one would pin every page that is freed
+// transaction of its own, while rows are flushed: a long one would pin every page that is freed
 // meanwhile. Private to runtime/store.
 //
 // How the sum comes out right: rows up to a place are in it, as of the piece's moment. What the
-// applier commits behind that moment is noted (row, and how its hash changed); before the next
+// flusher commits behind that moment is noted (row, and how its hash changed); before the next
 // piece the changes of rows that are in the sum already are added, the others will be read anew.
 // Between the two no commit can slip in.
 #pragma once
@@ -40,12 +40,14 @@ class Scrub {
     // What is committed now. Errors: busy.
     virtual Result<lmdb::Txn> begin() = 0;
     virtual void end(lmdb::Txn txn) = 0;
+    // Runs `action` while the rows and the counters in LMDB belong together.
+    virtual Result<void> between_flushes(const std::function<Result<void>()>& action) = 0;
     virtual const RecordTables& tables() const = 0;
   };
 
   explicit Scrub(std::size_t piece_bytes) : piece_bytes_{piece_bytes} {}
 
-  // --- the applying thread ---
+  // --- the flushing thread ---
   // Whether the transaction that begins must note what it changes.
   bool running() const { return running_; }
   // `noted`: null when the transaction began before somebody asked for it.

@@ -1,6 +1,7 @@
 // The writing half of the record store's tables.
 #include "runtime/base/mutant.hpp"
 #include "runtime/store/late_rows.hpp"
+#include "runtime/store/memory_table.hpp"
 #include "runtime/store/record_tables.hpp"
 #include "runtime/store/scrub.hpp"
 #include "runtime/store/sealed_meta.hpp"
@@ -47,43 +48,45 @@ TableKey place_of(record::OldVersion version, std::string_view collection, std::
 
 }  // namespace
 
+TableWriter::TableWriter(lmdb::Txn& txn, const RecordTables& tables, const FatalHandler& fatal,
+                         const MemoryRows& rows, MemoryTable& target)
+    : TableRows{txn, tables, fatal}, txn_{txn}, counters_{rows.counters}, target_{&target} {
+  overlay(rows);
+}
+
 void TableWriter::finish() {
   write_collections();
   collections_.clear();
-  commits_.reset();
 }
 
-// --- rows of the state hash ---
-
-void TableWriter::note(Table table, std::string_view key, std::string_view after) const {
-  if (noted_ == nullptr) return;
-  Hash128 delta{};
-  if (!after.empty()) delta = need(hash_of_row(table, key, after));
-  const auto before = need(txn_.get(tables_.of(table), key));
-  if (before) delta = subtract(delta, need(hash_of_row(table, key, *before)));
-  noted_->push_back({table, std::string{key}, delta});
+void TableWriter::write_late_rows() {
+  const LateRows late = std::exchange(late_rows(tables_), {});
+  for (const auto& [id, operation] : late.operations)
+    put_row(Table::operations, id, wire::encode(operation, id));
+  for (const Commit& commit : late.commits) {
+    const TableKey key = commit_key(commit.revision);
+    put_row(Table::commits, key.view(), wire::encode(commit, key.view()));
+  }
 }
 
-void TableWriter::put_row(Table table, std::string_view key, std::string_view value) {
-  note(table, key, value);
-  bytes_put_ += key.size() + value.size();
-  need(txn_.put(tables_.of(table), key, value));
+// --- rows ---
+
+void TableWriter::put_row(Table table, std::string_view key, std::string_view value,
+                          unsigned flags) const {
+  if (target_ != nullptr) return target_->put(table, key, value);
+  const MDB_dbi handle = tables_.of(table);
+  // The key of an erased row may lie in the page that LMDB changes.
+  const auto written =
+      value.empty() ? txn_.erase(handle, std::string{key}) : txn_.put(handle, key, value, flags);
+  if (!written) stop(written.error());
 }
 
-// LMDB splits a full page in half for an ordinary put, but leaves it full for an append.
-bool TableWriter::append_row(Table table, std::string_view key, std::string_view value) {
-  Cursor cursor = need(Cursor::open(txn_, tables_.of(table)));
-  if (const auto last = need(cursor.last()); last && last->key >= key) return false;
-  note(table, key, value);
-  bytes_put_ += key.size() + value.size();
-  need(cursor.append(key, value));
-  return true;
-}
-
-void TableWriter::erase_row(Table table, std::string_view key) {
-  note(table, key, {});
-  bytes_put_ += key.size();
-  need(txn_.erase(tables_.of(table), key));
+std::optional<Cursor::Row> TableWriter::front_of_queue(Table table) {
+  if (target_ == nullptr) return first_row(table, {}, {});
+  constexpr std::string_view after_all_keys = "\xff\xff\xff\xff\xff\xff\xff\xff\xff";
+  const auto row = first_row(table, target_->front(table), {});
+  target_->front(table) = row ? row->key : after_all_keys;
+  return row;
 }
 
 // --- records and their history ---
@@ -91,32 +94,27 @@ void TableWriter::erase_row(Table table, std::string_view key) {
 void TableWriter::put_record(std::string_view collection, std::string_view key,
                              const Record& record) {
   const TableKey place = row_key(collection, key);
-  Bytes row{wire::encode(record, place.view())};
-  put_row(Table::records, place.view(), row.view());
-  written_.emplace_back(place.view(), std::move(row));
+  put_row(Table::records, place.view(), wire::encode(record, place.view()));
+  if (!changed_.contains(collection)) changed_.emplace(collection);
 }
 
 void TableWriter::replace_version(Table table, std::string_view key, const Record& record) {
-  Bytes row{wire::encode(record, key)};
-  const auto before = need(txn_.get(tables_.of(table), key));
-  counters_.hash = add(subtract(counters_.hash, need(hash_of_row(table, key, *before))),
-                       need(hash_of_row(table, key, row.view())));
-  put_row(table, key, row.view());
-  if (table == Table::records) written_.emplace_back(key, std::move(row));
+  const std::string row = wire::encode(record, key);
+  const std::string_view before = find(table, key).value();
+  counters_.hash = add(subtract(counters_.hash, need(hash_of_row(table, key, before))),
+                       need(hash_of_row(table, key, row)));
+  put_row(table, key, row);
 }
 
 void TableWriter::erase_record(std::string_view collection, std::string_view key) {
   const TableKey place = row_key(collection, key);
   erase_row(Table::records, place.view());
-  written_.emplace_back(place.view(), Bytes{});
 }
 
 void TableWriter::put_history(std::string_view collection, std::string_view key,
                               const Record& record, Revision superseded_by) {
   const TableKey place = place_of({record.revision, superseded_by}, collection, key);
-  const std::string row = wire::encode(record, place.view());
-  if (superseded_by == 0 || !append_row(Table::history, place.view(), row))
-    put_row(Table::history, place.view(), row);
+  put_row(Table::history, place.view(), wire::encode(record, place.view()));
 }
 
 void TableWriter::keep_by_key(std::string_view key, const Record& record) {
@@ -140,31 +138,21 @@ std::optional<Record> TableWriter::take_history(std::string_view collection, std
 
 // --- the timeline ---
 
-Cursor& TableWriter::commit_cursor() {
-  if (!commits_) commits_.emplace(need(Cursor::open(txn_, tables_.commits)));
-  return *commits_;
-}
-
 void TableWriter::append_commit(const Commit& commit) {
   if (MUTANT(timeline_outside_transaction)) {
     late_rows(tables_).commits.push_back(commit);
     return;
   }
   const TableKey key = commit_key(commit.revision);
-  const std::string row = wire::encode(commit, key.view());
-  note(Table::commits, key.view(), row);
-  bytes_put_ += row.size();
-  need(commit_cursor().append(key.view(), row));
+  put_row(Table::commits, key.view(), wire::encode(commit, key.view()), MDB_APPEND);
 }
 
 std::optional<Commit> TableWriter::take_commit(std::uint64_t until_millis) {
-  Cursor& cursor = commit_cursor();
-  const auto row = need(cursor.first());
+  const auto row = front_of_queue(Table::commits);
   if (!row) return std::nullopt;
   Commit commit = need(wire::decode_commit(row->value, row->key));
   if (commit.stamp.millis > until_millis) return std::nullopt;
-  note(Table::commits, row->key, {});
-  need(cursor.erase());
+  erase_row(Table::commits, row->key);
   return commit;
 }
 
@@ -220,10 +208,7 @@ void TableWriter::erase_collection(std::string_view name) {
 void TableWriter::write_collections() const {
   for (auto& [name, kept] : collections_) {
     if (!kept.changed) continue;
-    if (kept.row)
-      need(txn_.put(tables_.collections, name, wire::encode(*kept.row, name)));
-    else
-      need(txn_.erase(tables_.collections, name));
+    put_row(Table::collections, name, kept.row ? wire::encode(*kept.row, name) : std::string{});
     kept.changed = false;
   }
 }
@@ -245,41 +230,41 @@ void TableWriter::erase_balance(std::string_view collection, std::string_view po
 void TableWriter::put_index_row(std::uint32_t collection, std::uint16_t index,
                                 std::string_view value, std::string_view key) {
   const TableKey place = index_row_key(collection, index, value, key);
-  need(txn_.put(tables_.index, place.view(), seal(place.view(), {})));
+  put_row(Table::index, place.view(), seal(place.view(), {}));
 }
 
 void TableWriter::erase_index_row(std::uint32_t collection, std::uint16_t index,
                                   std::string_view value, std::string_view key) {
-  need(txn_.erase(tables_.index, index_row_key(collection, index, value, key).view()));
+  erase_row(Table::index, index_row_key(collection, index, value, key).view());
 }
 
 std::size_t TableWriter::erase_index_rows(std::uint32_t collection, std::uint16_t index,
                                           std::size_t most) {
   const TableKey all = index_prefix(collection, index);
-  Cursor cursor = need(Cursor::open(txn_, tables_.index));
-  std::size_t erased = 0;
-  for (; erased < most; ++erased) {
-    const auto row = need(cursor.at_or_after(all.view()));
-    if (!row || !row->key.starts_with(all.view())) break;
-    need(cursor.erase());
-  }
-  return erased;
+  std::vector<std::string> keys;
+  scan(Table::index, all.view(), all.view(), [&](const Row& row) {
+    if (keys.size() == most) return false;
+    need(unseal(row.key, row.value));
+    keys.emplace_back(row.key);
+    return true;
+  });
+  for (const std::string& key : keys) erase_row(Table::index, key);
+  return keys.size();
 }
 
 // --- the expiry queue ---
 
 void TableWriter::put_expiry(const Expiry& expiry) {
   const TableKey place = expiry_key(expiry);
-  need(txn_.put(tables_.expiry, place.view(), seal(place.view(), {})));
+  put_row(Table::expiry, place.view(), seal(place.view(), {}));
 }
 
 std::optional<Expiry> TableWriter::take_expiry(std::uint64_t now_millis) {
-  Cursor cursor = need(Cursor::open(txn_, tables_.expiry));
-  const auto row = need(cursor.first());
+  const auto row = front_of_queue(Table::expiry);
   if (!row) return std::nullopt;
   Expiry expiry = need(expiry_of(*row));
   if (expiry.due_millis > now_millis) return std::nullopt;
-  need(cursor.erase());
+  erase_row(Table::expiry, row->key);
   return expiry;
 }
 

@@ -44,7 +44,8 @@ void PageLoader::run() {
     note_growth();
     const bool has_more = load_next_piece();
     if (!has_more) split_next_piece();
-    const Millis pause = has_more ? Millis{0} : growth_check_interval;
+    Millis pause = has_more ? Millis{0} : growth_check_interval;
+    if (!has_more && loaded_ <= split_) pause = std::max(pause, options_.flushed_after);
     std::unique_lock guard{mutex_};
     if (stopped_.wait_for(guard, pause, [this] { return stopping_; })) return;
   }

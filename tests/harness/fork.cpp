@@ -18,9 +18,7 @@ namespace {
 constexpr SimTime fork_step_time_max = 20 * sim_second;
 
 std::unique_ptr<store::ReadView> records_of(SimNode& node) {
-  store::RecordStore& records = node.store().records();
-  if (const auto visible = records.make_visible(); !visible) throw NodeStopped{visible.error()};
-  auto view = records.read();
+  auto view = node.store().records().read();
   if (!view) throw NodeStopped{view.error()};
   return std::move(*view);
 }

@@ -87,7 +87,8 @@ store::StoreOptions SimNode::store_options() const {
   options.apply = settings_.apply;
   options.free_bytes_min = options.free_bytes_resume = 0;
   options.locked = options.background = false;
-  options.journal_bytes = 32 << 10;  // small: checkpoints come often
+  options.journal_bytes = 32 << 10;                     // small: checkpoints come often
+  options.memory_table_bytes = 4096U << id_.value % 3;  // Tables are often partly flushed.
   options.fatal = [](const Error& error) { throw NodeStopped{error}; };
   return options;
 }

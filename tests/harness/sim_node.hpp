@@ -232,8 +232,8 @@ class SimNode final : private replica::Effects {
   void apply_some();
   void install_some();
   void tell_applied(const store::ApplyResult& result, bool jumped);
-  // Before anybody reads, as the applier does it. False: the power went meanwhile.
-  bool make_visible();
+  // A copy would flush too, but could not stop the node. False: the power went meanwhile.
+  bool flush_records();
   // What the records hold now: the state hash always, everything once in so many times.
   void look_through(std::uint32_t one_in);
   void compare(consensus::Index before, const store::ApplyResult& result) const;

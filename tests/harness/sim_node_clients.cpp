@@ -41,7 +41,6 @@ void SimNode::show(const std::string& collection, const std::string& key, const 
     if (!found) throw NodeStopped{found.error()};
     return on_found(*found);
   }
-  if (!make_visible()) return;
   const auto view = store_->records().read();
   if (!view) throw NodeStopped{view.error()};
   const record::StateReader& state = (*view)->state();

@@ -52,7 +52,7 @@ void SimNode::give_rows(NodeId to, const wire::SnapshotRequest& request) {
     row_server_->close_all();
     return world_.network.send(id_, to, replica::refusal_of(request));
   }
-  if (request.offset == 0 && !make_visible()) return;
+  if (request.offset == 0 && !flush_records()) return;
   if (auto chunk = row_server_->answer(to, request, now()))
     world_.network.send(id_, to, *std::move(chunk));
 }

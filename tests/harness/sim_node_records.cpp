@@ -2,7 +2,7 @@
 // of all of it with the model.
 #include <algorithm>
 
-#include "runtime/base/mutant.hpp"
+#include "runtime/record/state_hash.hpp"
 #include "runtime/wire/codec.hpp"
 #include "tests/harness/audit.hpp"
 #include "tests/harness/collections.hpp"
@@ -65,14 +65,13 @@ void SimNode::install_some() {
   tell_applied(result, true);
 }
 
-bool SimNode::make_visible() {
-  if (MUTANT(read_before_visible)) return true;
-  demand(store_->records().make_visible(), "what was applied becomes visible");
+bool SimNode::flush_records() {
+  demand(store_->records().flush(), "record flush");
   return !disk_.cut_happened();
 }
 
 void SimNode::look_through(std::uint32_t one_in) {
-  if (!make_visible() || world_.invariants.suspended()) return;
+  if (disk_.cut_happened() || world_.invariants.suspended()) return;
   const auto view = store_->records().read();
   if (!view) return;
   // What was altered may have been refused, repeated, undone by a power cut, or forgotten since.
@@ -94,10 +93,16 @@ void SimNode::apply_some() {
   if (alter_next_) alter(entries);
   const Index before = store_->records().applied();
   const bool gathers = world_.random.between(0, 2) == 0;
-  Result<store::ApplyResult> result = store_->records().apply(
-      entries, gathers ? store::Visibility::when_read : store::Visibility::at_once);
+  std::unique_ptr<store::ReadView> earlier;
+  if (has_model && gathers && before % 16 == 0) earlier = local_view();
+  const bool flushes = !gathers && before % 4 == 0;
+  Result<store::ApplyResult> result =
+      store_->records().apply(entries, flushes ? store::Flush::at_once : store::Flush::later);
   if (!result) throw NodeStopped{result.error()};
   if (disk_.cut_happened()) return;
+  if (earlier && record::full_hash(earlier->state()) != earlier->state().counters().hash)
+    throw Violation{"a view keeps its moment", "at " + std::to_string(before)};
+  earlier.reset();
   log_keeper_ ? log_keeper_->applied(entries) : released_keeper_->applied(entries);
   applied_ = result->applied;
   world_.trace.mark("apply", id_.value, applied_);
@@ -160,8 +165,6 @@ void SimNode::compare(Index before, const store::ApplyResult& result) const {
 
 std::unique_ptr<store::ReadView> SimNode::local_view() {
   if (state_ == State::down || !store_ || is_altered(applied_) || !may_serve()) return nullptr;
-  guarded([this] { make_visible(); });
-  if (state_ == State::down) return nullptr;
   Result<std::unique_ptr<store::ReadView>> view = store_->records().read();
   return view ? std::move(*view) : nullptr;
 }

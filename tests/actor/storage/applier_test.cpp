@@ -125,33 +125,27 @@ TEST_F(ApplierTest, WhatIsQueuedIsAppliedInOneGoAndToldOnce) {
   EXPECT_EQ(shared->revision, 5u);
 }
 
-TEST_F(ApplierTest, WhatItAppliesGathersUntilSomebodyReads) {
+TEST_F(ApplierTest, ReadersSeeWhatItAppliesBeforeATickWritesIt) {
   start();
+  const std::uint64_t empty = store->records().bytes_used();
   log_and_apply(1, 5);
-  // The test scheduler is not thread-safe, so the applier can run only after the reader gives up.
-  EXPECT_FALSE(store->records().read());
+  EXPECT_EQ(store->records().read().value()->state().counters().applied_index, 5U);
+  EXPECT_EQ(store->records().bytes_used(), empty);
+  run_for(200ms);
+  EXPECT_GT(store->records().bytes_used(), empty);
+}
+
+TEST_F(ApplierTest, AWriteWakesTheWatchesOfItsCollectionAndASnapshotWakesAll) {
+  start();
+  const auto own = shared->watches.add({record::system_collection::audit}, [] {});
+  const auto other = shared->watches.add({"other"}, [] {});
+  own->is_armed = other->is_armed = true;
+  log_and_apply(1, 1);
+  EXPECT_FALSE(own->is_armed);
+  EXPECT_TRUE(other->is_armed);
+  tell(applier, InstallSnapshot{stage_another_nodes()});
   settle();
-  {
-    const auto view = store->records().read();
-    ASSERT_TRUE(view);
-    EXPECT_EQ((*view)->state().counters().applied_index, 5U);
-  }
-  int awaited = 0;
-  store->records().on_awaited([&] {
-    ++awaited;
-    EXPECT_TRUE(store->records().make_visible());
-  });
-  log_and_apply(6, 6);
-  EXPECT_TRUE(store->records().read());
-  EXPECT_EQ(awaited, 1) << "one reader does not cause a commit per entry";
-  for (int i = 0; i < ReaderForecast::waits_min; ++i) caf::anon_send(applier, ReaderWaits{});
-  log_and_apply(7, 7);
-  EXPECT_TRUE(store->records().read());
-  EXPECT_EQ(awaited, 1) << "after several readers, the next one is expected";
-  run_for(20ms);
-  log_and_apply(8, 8);
-  EXPECT_TRUE(store->records().read());
-  EXPECT_EQ(awaited, 2) << "for a while";
+  EXPECT_FALSE(other->is_armed);
 }
 
 TEST_F(ApplierTest, ARestartedApplierShowsWhatTheRecordsSay) {

@@ -6,6 +6,7 @@ mainstay_test(store_test
           row_appender_test.cpp row_stream_test.cpp
           scrub_test.cpp sealed_file_test.cpp snapshot_copy_test.cpp snapshot_test.cpp stopped_log_test.cpp store_fixture.cpp
           copy_pace_test.cpp watermark_test.cpp frozen_rows_test.cpp version_four_test.cpp small_log_test.cpp
+          flusher_test.cpp record_model_test.cpp
   DEPENDS mainstay_store mainstay_wire mainstay_rapidcheck PkgConfig::LMDB)
 # The same cases in every run; other ones with another seed.
 set_property(TEST store_test APPEND PROPERTY ENVIRONMENT "RC_PARAMS=seed=20261122")

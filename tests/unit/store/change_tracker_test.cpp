@@ -43,11 +43,10 @@ TEST_F(ChangeTrackerTest, EachRowIsListedOnceWithWhatItWasAtFirst) {
   EXPECT_EQ(tracker->between(7, 7).value().rows.size(), 0U);
 }
 
-TEST_F(ChangeTrackerTest, ATransactionThatBeganBeforeTheTrackerIsAGap) {
-  const consensus::Entry open = write_of(2, "A");
-  ASSERT_TRUE(records().apply({&open, 1}, Visibility::when_read));
+TEST_F(ChangeTrackerTest, AFlushBeforeTheTrackerIsAGap) {
+  const consensus::Entry early = write_of(2, "A");
+  ASSERT_TRUE(records().apply({&early, 1}));
   const auto tracker = start();
-  ASSERT_TRUE(records().make_visible());
   const consensus::Entry next = write_of(3, "B");
   ASSERT_TRUE(records().apply({&next, 1}));
   EXPECT_FALSE(tracker->between(1, 3));

@@ -18,11 +18,9 @@ class FrozenRowsTest : public SeededStoreTest {
   }
   void churn(int entries) {
     for (int i = 0; i < entries; ++i)
-      submit(random_commands(4),
-             random_.next() % 2 == 0 ? Visibility::at_once : Visibility::when_read);
+      submit(random_commands(4), random_.next() % 2 == 0 ? Flush::at_once : Flush::later);
   }
   std::unique_ptr<FrozenRows> freeze(std::size_t memory_bytes) {
-    records().on_awaited([this] { EXPECT_TRUE(records().make_visible()); });
     return FrozenRows::open(records(), memory_bytes).value();
   }
   Rows committed_rows() {

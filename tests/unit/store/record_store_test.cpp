@@ -67,72 +67,17 @@ TEST_F(RecordStoreTest, ReplayedEntriesChangeNothing) {
   EXPECT_EQ(records().read().value()->state().counters(), before);
 }
 
-TEST_F(RecordStoreTest, TheFirstReaderEndsWhatGathersAndSeesAllOfIt) {
-  int awaited = 0;
-  records().on_awaited([&] {
-    ++awaited;
-    EXPECT_TRUE(records().make_visible());
-  });
-  for (Index index = 1; index <= 3; ++index) {
-    const std::string name = std::to_string(index);
-    const auto result = records().apply(
-        std::vector<Entry>{batch_entry(index, 1, {put("op" + name, "K" + name, name)})},
-        Visibility::when_read);
-    ASSERT_TRUE(result);
-    EXPECT_EQ(result->outcomes.at(0).outcomes.at(0).revision, index);
-    EXPECT_EQ(records().applied(), index);
-  }
-  EXPECT_EQ(awaited, 0);
-  EXPECT_EQ(keys("", ""), (std::vector<std::string>{"K1", "K2", "K3"}));
-  EXPECT_EQ(value_of("K1"), "1");
-  EXPECT_EQ(awaited, 1);
-}
-
-// Under load the next entries gather before the reader has woken up.
-TEST_F(RecordStoreTest, AReaderWaitsForNothingThatCameAfterIt) {
-  options_.view_wait_ms = 1;
-  reopen();
-  const auto apply = [this](Index index) {
-    const std::string name = std::to_string(index);
-    EXPECT_TRUE(records().apply(
-        std::vector<Entry>{batch_entry(index, 1, {put("op" + name, "K" + name, name)})},
-        Visibility::when_read));
-  };
-  apply(1);
-  records().on_awaited([&] {
-    EXPECT_TRUE(records().make_visible());
-    apply(2);
-  });
-  const auto view = records().read();
-  ASSERT_TRUE(view);
-  EXPECT_EQ((*view)->state().counters().applied_index, 1U);
-}
-
-TEST_F(RecordStoreTest, NobodyReadsPastWhatGathers) {
-  options_.view_wait_ms = 1;
-  reopen();
-  ASSERT_TRUE(records().apply(std::vector<Entry>{batch_entry(1, 1, {put("op1", "A", "1")})},
-                              Visibility::when_read));
-  EXPECT_EQ(records().read().error().code, Errc::busy);
-  EXPECT_TRUE(records().scrub()) << "a scrub reads what is committed, and waits for nobody";
-  ASSERT_TRUE(records().make_visible());
-  EXPECT_EQ(value_of("A"), "1");
-}
-
 TEST_F(RecordStoreTest, OneRecordIsFoundWhileItGathers) {
-  options_.view_wait_ms = 1;
-  reopen();
   run({batch_entry(1, 1, {put("op1", "A", "1"), put("op2", "B", "1")})});
   const auto apply = [this](Index index, const record::Command& command) {
-    ASSERT_TRUE(records().apply(std::vector<Entry>{batch_entry(index, 1, {command})},
-                                Visibility::when_read));
+    ASSERT_TRUE(
+        records().apply(std::vector<Entry>{batch_entry(index, 1, {command})}, Flush::later));
   };
   apply(2, put("op3", "A", "2"));
   apply(3, remove("op4", "B"));
   apply(4, put("op5", "C", "1"));
-  ASSERT_EQ(records().read().error().code, Errc::busy) << "nothing is committed";
   for (const bool committed : {false, true}) {
-    ASSERT_TRUE(!committed || records().make_visible());
+    ASSERT_TRUE(!committed || records().flush());
     const auto found = records().look_up(orders, "A");
     ASSERT_TRUE(found);
     EXPECT_EQ(found->record->value.view(), "2");
@@ -149,9 +94,9 @@ TEST_F(RecordStoreTest, AGlanceLeavesALargeRecordToALookUp) {
   const std::string large = '"' + std::string(16 * limits::kib, 'x') + '"';
   run({batch_entry(1, 1, {put("op1", "A", "1")})});
   ASSERT_TRUE(records().apply(std::vector<Entry>{batch_entry(2, 1, {put("op2", "B", large)})},
-                              Visibility::when_read));
+                              Flush::later));
   for (const bool committed : {false, true}) {
-    ASSERT_TRUE(!committed || records().make_visible());
+    ASSERT_TRUE(!committed || records().flush());
     EXPECT_EQ(records().glance(orders, "A")->record->value.view(), "1");
     const auto glanced = records().glance(orders, "B");
     ASSERT_FALSE(glanced);
@@ -188,7 +133,7 @@ TEST_F(RecordStoreTest, LookupsNeverGoBack) {
     if (index % 2 == 0) actions.push_back(change("B", name));
     EXPECT_TRUE(records().apply(
         std::vector<Entry>{batch_entry(index, 1, {command_of("op" + name, actions)})},
-        index % 2 == 0 ? Visibility::at_once : Visibility::when_read));
+        index % 2 == 0 ? Flush::at_once : Flush::later));
     EXPECT_TRUE(index % 500 != 0 || records().sync());
   }
   is_over = true;
@@ -196,23 +141,10 @@ TEST_F(RecordStoreTest, LookupsNeverGoBack) {
   EXPECT_EQ(late, 0U);
 }
 
-TEST_F(RecordStoreTest, NoMoreGathersThanMemoryIsFor) {
-  options_.view_wait_ms = 1;
-  reopen();
-  const std::string large = '"' + std::string(225'000, 'x') + '"';
-  for (Index index = 1; index <= 5; ++index) {
-    const std::string name = std::to_string(index);
-    ASSERT_TRUE(records().apply(
-        std::vector<Entry>{batch_entry(index, 1, {put("op" + name, "K" + name, large)})},
-        Visibility::when_read));
-    EXPECT_EQ(records().read().has_value(), index == 5) << index;
-  }
-}
-
 TEST_F(RecordStoreTest, WhatGathersIsInTheNextCheckpoint) {
   const std::vector<Entry> entries{batch_entry(1, 1, {put("op1", "A", "1")})};
   ASSERT_TRUE(write(appends(entries)));
-  ASSERT_TRUE(records().apply(entries, Visibility::when_read));
+  ASSERT_TRUE(records().apply(entries, Flush::later));
   EXPECT_EQ(records().durable_applied(), 0U);
   ASSERT_TRUE(records().sync());
   EXPECT_EQ(records().durable_applied(), 1U);
@@ -342,7 +274,7 @@ TEST_F(RecordStoreTest, AFullMapStopsTheProcessAndKeepsTheOldState) {
     many.push_back(
         put("many" + std::to_string(i), "k" + std::to_string(i), std::string(40'000, 'x')));
   const std::vector<Entry> entries{batch_entry(2, 1, many)};
-  EXPECT_THROW((void)records().apply(entries), Stopped);
+  EXPECT_EQ(records().apply(entries).error().code, Errc::storage_full);
   EXPECT_EQ(records().apply(entries).error().code, Errc::io_error);
   EXPECT_EQ(records().sync().error().code, Errc::io_error);
   reopen();

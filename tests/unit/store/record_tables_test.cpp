@@ -9,6 +9,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/memory_state.hpp"
+#include "runtime/store/memory_table.hpp"
 #include "runtime/store/table_keys.hpp"
 #include "runtime/sys/file.hpp"
 #include "tests/unit/store/store_fixture.hpp"
@@ -229,6 +230,37 @@ TEST_F(TablesTest, HoldWhatTheTablesInMemoryHold) {
     const TableReader reader{read, tables_, fatal_};
     ASSERT_EQ(rows_of(reader), rows_of(model_));
     expect_same_scans(reader, model_);
+  }
+}
+
+// Each round writes to LMDB, and then to the two memory tables over it.
+TEST_F(TablesTest, HoldTheSameThroughMemoryTables) {
+  const auto write_some = [this](TableWriter&& writer) {
+    for (std::uint64_t i = random_.between(0, 120); i > 0; --i) {
+      write_once(writer, model_);
+      expect_same_scans(writer, model_);
+    }
+    writer.finish();
+  };
+  for (int round = 0; round < 25 && !HasFailure(); ++round) {
+    SCOPED_TRACE(round);
+    model_ = {};
+    revision_ = 0;
+    Txn txn = begin();
+    write_some({txn, tables_, fatal_, {}});
+    MemoryRows rows;
+    for (int layer = 0; layer < 2; ++layer) {
+      const auto table = std::make_shared<MemoryTable>(4 * limits::kib);
+      rows.frozen = std::exchange(rows.active, {table});
+      write_some({txn, tables_, fatal_, rows, *table});
+      const record::MemoryState earlier = model_;
+      const MemoryRows published{{table, table->end_moment()}, rows.frozen, {}};
+      write_some({txn, tables_, fatal_, rows, *table});
+      TableReader reader{txn, tables_, fatal_};
+      reader.overlay(published);
+      ASSERT_EQ(rows_of(reader), rows_of(earlier));
+      for (int i = 0; i < 20; ++i) expect_same_scans(reader, earlier);
+    }
   }
 }
 

@@ -34,8 +34,7 @@ class SeededStoreTest : public StoreTest {
     run({entry});
   }
   // One second passes with each entry.
-  ApplyResult submit(std::vector<record::Command> commands,
-                     Visibility visibility = Visibility::at_once) {
+  ApplyResult submit(std::vector<record::Command> commands, Flush when = Flush::at_once) {
     record::Batch batch;
     batch.origin = NodeId{1};
     batch.version = static_cast<std::uint16_t>(records().version());
@@ -44,7 +43,7 @@ class SeededStoreTest : public StoreTest {
         opaque(records().applied() + 1, 1,
                wire::encode_log_batch(millis_ += 1000, {Bytes{wire::encode(batch)}}));
     EXPECT_TRUE(write(appends({entry})));
-    return records().apply({&entry, 1}, visibility).value();
+    return records().apply({&entry, 1}, when).value();
   }
   // The removal of a missing record is rejected.
   std::vector<record::Command> random_commands(std::size_t count) {

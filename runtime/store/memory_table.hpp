@@ -1,0 +1,139 @@
+// Rows that are applied but not yet written to LMDB (flusher.hpp). Private to runtime/store.
+//
+// A table only grows. Each key has a list of its values, so a reader sees the rows of its own
+// moment whatever is written later. An empty value means that the row was erased. A hash table
+// finds one key, and a skip list keeps the keys in order. One thread writes, and any thread reads
+// without a lock.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "runtime/store/record_tables.hpp"
+
+namespace mainstay::store {
+
+class MemoryTable {
+ public:
+  static constexpr std::size_t tables = RecordTables::count - 1;  // all but "meta"
+  using Moment = std::uint32_t;
+  static constexpr Moment latest = UINT32_MAX;
+
+  // A key with its values. It lives as long as the table.
+  class Node {
+   public:
+    std::string_view key() const {
+      return {reinterpret_cast<const char*>(links() + height_), key_bytes_};
+    }
+    // Nothing if the key was first written after `moment`.
+    std::optional<std::string_view> value_at(Moment moment) const;
+    const Node* next() const { return links()->load(std::memory_order_acquire); }
+
+   private:
+    friend class MemoryTable;
+    struct Value;
+    using Link = std::atomic<Node*>;
+
+    // The links and then the key follow the node in memory.
+    Link* links() const { return reinterpret_cast<Link*>(const_cast<Node*>(this) + 1); }
+
+    std::atomic<const Value*> newest_{nullptr};
+    Node* same_bucket_ = nullptr;
+    std::uint32_t hash_ = 0;
+    std::uint16_t key_bytes_ = 0;
+    Table table_ = Table::records;
+    std::uint8_t height_ = 0;
+  };
+
+  // The table may exceed `expected_bytes`, but searches then get slower.
+  explicit MemoryTable(std::size_t expected_bytes);
+
+  // --- the writer ---
+  void put(Table table, std::string_view key, std::string_view value);
+  // Returns a moment that includes all rows so far, and no later ones.
+  Moment end_moment() { return moment_++; }
+  // No row of `table` sorts before this key, in memory or in LMDB. The consumer of a queue raises
+  // it, so that it passes each erased row only once. put() lowers it.
+  std::string& front(Table table) { return list_of(table).front; }
+  std::size_t bytes() const { return bytes_; }  // of allocated memory
+  std::size_t keys() const { return keys_; }
+
+  // --- any thread; null if there is no such key ---
+  const Node* find(Table table, std::string_view key) const;
+  const Node* first_from(Table table, std::string_view key) const;
+  const Node* last_before(Table table, std::string_view key) const;
+  // Counts the erased rows that scans had to step over.
+  std::atomic<std::size_t>& erased_passed() const { return erased_passed_; }
+
+ private:
+  static constexpr std::uint8_t height_max = 9;
+  using Path = std::array<Node*, height_max>;  // one node for each level
+  struct List {
+    Node* head = nullptr;
+    Path tail{};
+    std::string front;
+  };
+
+  List& list_of(Table table) { return lists_[static_cast<std::size_t>(table)]; }
+  Node* find(Table table, std::string_view key, std::uint32_t hash) const;
+  // Returns the first node from `key` on, and puts the nodes before it into `path`.
+  const Node* search(Table table, std::string_view key, Path& path) const;
+  void link(Node& node);
+  Node* make_node(Table table, std::string_view key, std::uint8_t height);
+  std::uint8_t draw_height();
+  char* allocate(std::span<char>& block, std::size_t bytes);
+
+  const std::size_t block_bytes_;
+  std::vector<Node::Link> buckets_;
+  std::array<List, tables> lists_;
+  std::vector<std::unique_ptr<char[]>> blocks_;
+  std::span<char> for_nodes_, for_values_;  // Separate blocks let a search touch less memory.
+  std::size_t bytes_;
+  std::size_t keys_ = 0;
+  Moment moment_ = 0;
+  std::uint64_t height_state_ = 0;
+  mutable std::atomic<std::size_t> erased_passed_{0};
+};
+
+// What one reader sees in memory. These rows replace those of its LMDB transaction.
+struct MemoryRows {
+  struct Layer {
+    std::shared_ptr<const MemoryTable> table;  // may be null
+    MemoryTable::Moment moment = MemoryTable::latest;
+  };
+  Layer active, frozen;
+  record::Counters counters;
+
+  // Nothing: LMDB decides. An empty value: the row is erased.
+  std::optional<std::string_view> find(Table table, std::string_view key) const;
+  std::optional<lmdb::Cursor::Row> last_before(Table table, std::string_view key,
+                                               std::string_view prefix) const;
+};
+
+// Walks the rows from a key on while they start with `prefix`, including erased rows.
+class MemoryCursor {
+ public:
+  // `rows` may be null. `rows` and `prefix` must outlive the cursor.
+  MemoryCursor(const MemoryRows* rows, Table table, std::string_view from, std::string_view prefix);
+
+  std::optional<lmdb::Cursor::Row> next();
+
+ private:
+  struct Place {
+    const MemoryRows::Layer* layer = nullptr;
+    const MemoryTable::Node* node = nullptr;
+    std::string_view value;
+  };
+  void move(Place& place, const MemoryTable::Node* from) const;
+
+  std::string_view prefix_;
+  Place active_, frozen_;
+};
+
+}  // namespace mainstay::store
