@@ -6,7 +6,7 @@ mainstay_library(torture
           numbered.cpp open_image.cpp packet.cpp packet_switch.cpp plan.cpp process.cpp registers.cpp report.cpp report_page.cpp
           replacement.cpp report_releases.cpp rollback.cpp sprint.cpp time_faults.cpp time_probe.cpp
           timeline.cpp torture.cpp writers.cpp overload.cpp
-          accounts.cpp account_program.cpp
+          accounts.cpp account_program.cpp recovery.cpp
   DEPENDS mainstay_base mainstay_client mainstay_config mainstay_history mainstay_http mainstay_sys
   PRIVATE_DEPENDS mainstay_actor mainstay_store mainstay_tls fmt::fmt)
 

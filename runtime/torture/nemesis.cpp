@@ -10,6 +10,7 @@
 #include <poll.h>
 
 #include "runtime/sys/clock.hpp"
+#include "runtime/torture/recovery.hpp"
 #include "runtime/torture/time_probe.hpp"
 
 namespace mainstay::torture {
@@ -144,11 +145,21 @@ bool Nemesis::make_well(Millis patience) {
     else if (!start_again_.contains(node))
       start(node);
   }
-  const bool well = wait_until(patience, [this] {
+  std::map<std::vector<std::uint32_t>, Recovery> clusters;
+  for (const std::uint32_t node : all_nodes(lab_))
+    clusters.try_emplace(lab_.sites().cluster_of(node));
+  const auto has_caught_up = [this](auto& cluster) {
+    std::vector<json::Value> views;
+    views.reserve(cluster.first.size());
+    for (const std::uint32_t node : cluster.first)
+      views.push_back(view(node).value_or(json::Value{}));
+    return cluster.second.is_complete(views);
+  };
+  const bool well = wait_until(patience, [&] {
     for (std::uint32_t node = 1; node <= lab_.nodes(); ++node)
       if (!ready(node)) return false;
     // A node that was added again may be a learner still: the next fault would find no majority.
-    return all_voters();
+    return all_voters() && std::ranges::all_of(clusters, has_caught_up);
   });
   if (well) faulty_disk_ = rolled_back_ = 0;
   return well;
@@ -231,11 +242,10 @@ bool Nemesis::strike(const Fault& fault) {
     if (struck.happened()) evidence_.looked(check::recovers);
     well = make_well(well_within);
     if (!well)
-      evidence_.wrong(
-          check::recovers,
-          fmt::format(
-              "at least one node was still not ready {} s after the test injected the fault: {}",
-              well_within.count() / 1000, to_string(fault)));
+      evidence_.wrong(check::recovers,
+                      fmt::format("at least one node was still behind or not ready {} s after the "
+                                  "test injected the fault: {}",
+                                  well_within.count() / 1000, to_string(fault)));
     if (options_.regions != nullptr) await_regions(struck);
     struck.well = timeline_.since_begin(sys::monotonic_now());
     struck.releases = releases();
@@ -328,10 +338,11 @@ bool Nemesis::drain_in_turn(const std::vector<std::uint32_t>& nodes, Struck& str
     drain(node, struck);
     if (make_well(well_within)) continue;
     // The next one would take the majority along.
-    evidence_.wrong(check::recovers,
-                    fmt::format("at least one node was still not ready {} s after the test drained "
-                                "node {}. The test did not drain the remaining nodes",
-                                well_within.count() / 1000, node));
+    evidence_.wrong(
+        check::recovers,
+        fmt::format("at least one node was still behind or not ready {} s after the test drained "
+                    "node {}. The test did not drain the remaining nodes",
+                    well_within.count() / 1000, node));
     return false;
   }
   return true;

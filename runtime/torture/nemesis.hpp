@@ -85,7 +85,8 @@ class Nemesis {
   bool strike(const Fault& fault);
   // Waits until then, and starts nodes that end.
   void idle_until(Millis since_begin);
-  // Everything as it was; true when all nodes are ready, and voters, within `patience`.
+  // Everything as it was; true when all nodes are ready voters that have caught up, within
+  // `patience`.
   bool make_well(Millis patience);
   // Takes a new cluster to version 1, so that any release can start on its nodes; false: it did
   // not.

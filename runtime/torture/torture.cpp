@@ -482,7 +482,8 @@ class Torture {
 
   void check_end(Nemesis& nemesis, Load& load) {
     if (!nemesis.make_well(start_within))
-      evidence_.wrong(check::recovers, "at least one node is not ready at the end of the test");
+      evidence_.wrong(check::recovers,
+                      "at least one node is behind or not ready at the end of the test");
     load.check();
     if (interrupted_) return;
     evidence_.looked(check::hashes, options_.nodes);
