@@ -24,6 +24,7 @@ from . import restate
 
 SHARDS = ("cell", "cell.1", "cell.2")
 WAIT_SECONDS = 90
+SPREAD_SOON: dict[str, Any] = {"cluster.failback_delay": "1s"}  # Shards then spread sooner after a start.
 KEYED = ("--idempotency-keys", "ordered")
 # The warm-up covers two windows: one for a receipt, and one for its tombstone.
 RETENTION_SECONDS = 2
@@ -68,23 +69,31 @@ def calls(cluster: Mainstay | restate.Restate, path: str, load: Load) -> tuple[S
     return side, dataclasses.replace(load, extra=(*load.extra, "--path", path, *KEYED))
 
 
+def nodes_of_shards(ours: Mainstay) -> list[int]:
+    """Has one item for each running shard."""
+    status, body = Api(ours.endpoints).request("GET", "/v1/services")
+    services = json.loads(body)["services"] if status == 200 else []
+    return [one["node"] for one in services if one["service"] in SHARDS and one["state"] == "running"]
+
+
 def wait_spread(ours: Mainstay) -> None:
-    def is_spread() -> bool:
-        status, body = Api(ours.endpoints).request("GET", "/v1/services")
-        services = json.loads(body)["services"] if status == 200 else []
-        return len({one["node"] for one in services if one["service"] in SHARDS and one["state"] == "running"}) == len(SHARDS)
-    wait_until(is_spread, WAIT_SECONDS, "each node runs one shard", pause=0.2)
+    wait_until(lambda: len(set(nodes_of_shards(ours))) == len(SHARDS), WAIT_SECONDS, "each node runs one shard", pause=0.2)
+
+
+def deploy_cells(place: pathlib.Path, cluster: Cluster) -> None:
+    """Call it before the cluster starts."""
+    program = json.dumps([str((cluster.build / "bench/actor_runs/mainstay-bench-cell").resolve(strict=True))])
+    (place / "services/actors").mkdir(parents=True, exist_ok=True)
+    (place / "services/actors/cell.toml").write_text(f"shards = {len(SHARDS)}\n[settings]\nprogram = {program}\n", encoding="utf-8")
+    options: dict[str, Any] = cluster.options
+    options["services.directory"] = str(place / "services")
 
 
 @contextlib.contextmanager
 def cells(environment: dict[str, str] | None = None) -> Iterator[Mainstay]:
     def prepare(place: pathlib.Path, cluster: Cluster) -> None:
-        program = json.dumps([str(cluster.build / "bench/actor_runs/mainstay-bench-cell")])
-        (place / "services/actors").mkdir(parents=True)
-        (place / "services/actors/cell.toml").write_text(f"shards = {len(SHARDS)}\n[settings]\nprogram = {program}\n", encoding="utf-8")
-        options: dict[str, Any] = cluster.options
-        options["services.directory"] = str(place / "services")
-        options["cluster.failback_delay"] = "1s"  # Shards then spread sooner after a start.
+        deploy_cells(place, cluster)
+        cluster.options.update(SPREAD_SOON)
     with command.cluster("actors", environment=environment, prepare=prepare) as (ours, _):
         wait_spread(ours)
         yield ours

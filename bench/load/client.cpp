@@ -58,7 +58,7 @@ void Client::connect() {
 }
 
 void Client::connected(Outcome outcome) {
-  attempt_.cancel();
+  attempt_.expires_at(SteadyTime::max());
   if (outcome != Outcome::done) return failed();
   if (run_.options.pool)
     returns_home_ = now() + std::chrono::milliseconds{random_.between(away_ms_min, away_ms_max)};
@@ -92,6 +92,11 @@ void Client::next() {
 
 void Client::begin(SteadyTime since) {
   if (!run_.goes_on(now(), since) || !choose()) return done();
+  if (request_.write) {
+    next_value();
+    if (const std::string& keys = run_.options.idempotency_keys; keys != "none")
+      request_.idempotency_key = idempotency_key(keys == "ordered", random_);
+  }
   request_.since = since;
   request_.pending = true;
   // A node that said good-bye is left without a request lost: where to go next is the client's
@@ -102,9 +107,6 @@ void Client::begin(SteadyTime since) {
 
 bool Client::choose() {
   const Options& options = run_.options;
-  next_value();
-  if (options.idempotency_keys != "none")
-    request_.idempotency_key = idempotency_key(options.idempotency_keys == "ordered", random_);
   request_.count = 1;
   if (run_.fills()) {
     request_.write = true;
@@ -138,12 +140,13 @@ void Client::send() {
       request_.count = 1;
     }
   }
+  if (!request_.write) return session_->read(request_.key);
   session_->identify_writes(request_.idempotency_key);
-  request_.write ? session_->write(request_.key, value_) : session_->read(request_.key);
+  session_->write(request_.key, value_);
 }
 
 void Client::answered(Outcome outcome) {
-  attempt_.cancel();
+  attempt_.expires_at(SteadyTime::max());
   if (outcome == Outcome::done) return succeeded();
   if (outcome == Outcome::busy) return busy();
   if (outcome == Outcome::refused && !run_.options.failover) return refused(pause_after_failure);
@@ -201,7 +204,8 @@ void Client::watch_attempt() {
   if (run_.options.attempt_ms == 0) return;
   attempt_.expires_after(std::chrono::milliseconds{run_.options.attempt_ms});
   attempt_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) failed();
+    // The response may have come while this handler was already queued.
+    if (!error && attempt_.expiry() <= now()) failed();
   });
 }
 

@@ -1,5 +1,4 @@
-"""etcd 3.4 of Debian: default settings, every write flushed. Loaded over its JSON gateway, at the leader, and over gRPC, spread over "
-"all nodes."""
+"""etcd 3.4 of Debian: default settings, every write flushed. It is loaded over its JSON gateway and over gRPC."""
 import json
 import subprocess
 import urllib.request
@@ -12,6 +11,7 @@ from .peer import Peer, Side, program
 class Etcd(Peer):
     name = "etcd"
     package = "etcd-server"
+    suspendable = True
 
     def __init__(self, directory, nodes=3):
         super().__init__(directory, nodes)
@@ -60,8 +60,12 @@ class Etcd(Peer):
         self.ask(node, "/v3/maintenance/transfer-leadership", {"targetID": target})
 
     def sides(self):
-        return [Side(self, "etcd HTTP", "etcd", lambda: [self.endpoint(self.leader())], "JSON gateway, all clients at the leader"),
+        return [Side(self, "etcd HTTP", "etcd", lambda: [self.endpoint(self.leader())], "JSON gateway", at_leader=True),
+                self.leader_side(),
                 Side(self, "etcd gRPC", "etcd-grpc", lambda: self.endpoints, "gRPC, clients spread over the nodes, 6 connections a node")]
+
+    def leader_side(self) -> Side:
+        return Side(self, "etcd gRPC at the leader", "etcd-grpc", lambda: [self.endpoint(self.leader())], "gRPC", at_leader=True)
 
     def failover_side(self):
         return Side(self, "etcd HTTP", "etcd", lambda: self.endpoints, "JSON gateway")

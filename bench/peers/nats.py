@@ -76,7 +76,8 @@ cluster {{ name: bench, listen: "127.0.0.1:{self.route_ports[node]}", routes: [ 
 
     def sides(self):
         return [Side(self, "NATS R3", "nats", lambda: [self.endpoint(self.leader())],
-                     "JetStream, no flush before the acknowledgement; all clients at the stream's leader; reads are its last message")]
+                     "JetStream, no flush before the acknowledgement; all clients at the stream's leader; reads are its last message",
+                     at_leader=True)]
 
     def failover_side(self):
         return Side(self, "NATS R3", "nats", lambda: self.endpoints, "JetStream")

@@ -7,7 +7,6 @@ from tests.system.lab.process import wait_until
 from .peer import Side, cpu_of, tree
 
 FIRST_TOKEN = "mst_bootstrp_" + 43 * "x"  # of clusters that end with the command; clients show one that the cluster keeps
-AT_LEADER = "Mainstay at the leader"
 BUILD = {"directory": "build/check"}  # set by the commands
 
 
@@ -15,6 +14,7 @@ class Mainstay:
     """The same questions as of a Peer; nodes are 1..n."""
 
     name = "mainstay"
+    suspendable = True
     attempt_ms = 250
 
     def __init__(self, directory, nodes=3, options=None, environment=None, build=None, tokens=False):
@@ -42,8 +42,8 @@ class Mainstay:
                      self._token(), self.cluster.ca)]
 
     def leader_side(self):
-        return Side(self, AT_LEADER, "mainstay", lambda: [self.endpoint(self.leader())], "HTTP and JSON, all clients at the leader",
-                    self._token(), self.cluster.ca)
+        return Side(self, "Mainstay at the leader", "mainstay", lambda: [self.endpoint(self.leader())], "HTTP and JSON",
+                    self._token(), self.cluster.ca, at_leader=True)
 
     def _token(self):
         if self.cluster.token and not self._client_token:

@@ -3,6 +3,7 @@
 A peer is started as its package ships it, with what the comparison demands (three nodes, every acknowledged write on a majority) and,
 where it can, a flush of each commit to disk. Its processes are children of this one and are gone at the end.
 """
+import copy
 import os
 import pathlib
 import pwd
@@ -48,14 +49,24 @@ def as_user(name, death_signal):
 class Side:
     """One way of loading a cluster: a protocol of the generator, and the nodes its clients go to."""
 
-    def __init__(self, cluster, name, protocol, endpoints, note="", token=None, ca=None):
+    def __init__(self, cluster, name, protocol, endpoints, note="", token=None, ca=None, at_leader=False):
         self.cluster, self.name, self.protocol, self.note, self.token = cluster, name, protocol, note, token
         self.ca = ca  # with it, clients use HTTPS
+        self.at_leader = at_leader  # Otherwise the clients are spread over the nodes.
         self._endpoints = endpoints  # a function: the leader may have moved
 
     @property
     def endpoints(self):
         return self._endpoints()
+
+    def followers_first(self) -> "Side":
+        """The same side, but an election no longer decides whether the first client talks to the leader."""
+        def ordered() -> list[str]:
+            leader = self.cluster.endpoint(self.cluster.leader())
+            return sorted(self.endpoints, key=lambda endpoint: endpoint == leader)
+        side = copy.copy(self)
+        side._endpoints = ordered
+        return side
 
 
 class Peer:
@@ -65,6 +76,7 @@ class Peer:
     package = ""
     linearizable_reads = True  # or reads that at least wait for what was committed before
     fails_over = True  # by itself, when its leader dies
+    suspendable = False  # whether it continues at once after all its nodes were suspended
     attempt_ms = 250  # a client of the failover rows gives one attempt up after so long
 
     def __init__(self, directory, nodes=3):

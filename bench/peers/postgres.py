@@ -2,6 +2,7 @@
 import pathlib
 import signal
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 from tests.system.lab.process import wait_until
 
@@ -14,6 +15,7 @@ class Postgres(Peer):
     name = "postgres"
     package = "postgresql-15"
     linearizable_reads = False  # a primary answers by itself, even when another has taken over
+    suspendable = True
     fails_over = False  # that takes a cluster manager
 
     @classmethod
@@ -32,7 +34,8 @@ class Postgres(Peer):
         self.run(["initdb", "-D", self.data(0), "-U", "postgres", "--auth=trust", "--data-checksums", "--no-locale", "--encoding=UTF8"])
         with open(f"{self.data(0)}/postgresql.conf", "a", encoding="utf-8") as file:
             file.write(f"listen_addresses='127.0.0.1'\nunix_socket_directories='{self.directory}'\nmax_connections=600\n"
-                       "shared_buffers=256MB\nwal_level=replica\nmax_wal_size=2GB\nmax_wal_senders=10\nhot_standby=on\n")
+                       "shared_buffers=256MB\nwal_level=replica\nmax_wal_size=2GB\nmax_wal_senders=10\nhot_standby=on\n"
+                       "wal_keep_size=64MB\n")  # One base backup's checkpoint must not remove the log that the other needs.
         self.start_node(0)
         wait_until(lambda: self._accepts(0), 60, "the primary accepts connections")
         self.add_standbys()
@@ -40,11 +43,14 @@ class Postgres(Peer):
 
     def add_standbys(self):
         """Copies of the primary, one of which has to flush each commit."""
-        for node in self.ids[1:]:
+        def copy(node: int) -> None:
             source = f"host=127.0.0.1 port={self.client_ports[0]} user=postgres application_name=s{node}"
             self.run(["pg_basebackup", "-D", self.data(node), "-R", "-c", "fast", "-X", "stream", "-d", source], seconds=600)
             with open(f"{self.data(node)}/postgresql.auto.conf", "a", encoding="utf-8") as file:
                 file.write(f"primary_conninfo='{source}'\n")
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(copy, self.ids[1:]))
+        for node in self.ids[1:]:
             self.start_node(node)
         standbys = ",".join(f"s{node}" for node in self.ids[1:])
         self.sql(f"alter system set synchronous_standby_names='ANY 1 ({standbys})'")
@@ -64,7 +70,7 @@ class Postgres(Peer):
 
     def sides(self):
         return [Side(self, "PostgreSQL", "postgres", lambda: [self.endpoint(0)],
-                     "one of two standbys synchronous; all clients at the primary")]
+                     "one of two standbys synchronous; all clients at the primary", at_leader=True)]
 
     def failover_side(self):
         raise NotImplementedError("PostgreSQL by itself has no failover")

@@ -6,8 +6,7 @@ from bench.measure.evidence import Report, facts_table, generated_by
 from bench.measure.statistics import median, quantile
 from bench.measure.table import number, text
 
-HEADER = ["system", "drills", "data loss, s: median", "p99", "first write, s: median", "p95", "all nodes, s: p95",
-          "exact point-in-time restores"]
+HEADER = ["system", "drills", "data loss, s: median", "p99", "three copies, s: median", "p95", "exact point-in-time restores"]
 BACKUPS = ["system", "backup method", "full backup, s", "size, MB", "backup after 1 % of the records changed, s", "size, MB",
            "write p99 without backups, ms", "write p99 during backups, ms"]
 
@@ -16,18 +15,18 @@ Each system runs three nodes on one machine. During a write load, all nodes are 
 restored from its backup. Each system uses its own backup format, and only Mainstay compresses its backups.
 
 - **Data loss** is the number of seconds of writes that were lost, counted back from the failure.
-- **First write** is the time from the start of the restore until the system acknowledges a new write.
-- **All nodes** is the time until all three nodes are running again. Mainstay restores its three nodes at the same time."""
+- **Three copies** is the time from the start of the restore until three nodes run with the data, and a new write has been acknowledged.
+  Mainstay and etcd restore their nodes at the same time. PostgreSQL restores its primary, and then copies both standbys at once."""
 
 
 def drill_rows(systems: dict[str, Any]) -> list[list[str]]:
     found = []
     for name, of in systems.items():
         drills, moments = of.get("drills", []), of.get("moments", [])
-        lost, first, whole = ([one[key] for one in drills] for key in ("lost_s", "first_write_s", "all_nodes_s"))
+        lost, whole = ([one[key] for one in drills] for key in ("lost_s", "all_nodes_s"))
         if drills:
-            found.append([name, str(len(drills)), number(median(lost), 2), number(quantile(lost, 0.99), 2), number(median(first), 1),
-                          number(quantile(first, 0.95), 1), number(quantile(whole, 0.95), 1),
+            found.append([name, str(len(drills)), number(median(lost), 2), number(quantile(lost, 0.99), 2), number(median(whole), 1),
+                          number(quantile(whole, 0.95), 1),
                           f"{sum(one['exact'] for one in moments)} of {len(moments)}" if moments else "–"])
     return found
 
@@ -62,7 +61,7 @@ def write_report(path: str, data: dict[str, Any]) -> None:
     page.table(HEADER, drill_rows(systems))
     page.text(promises(systems))
     page.table(BACKUPS, backup_rows(systems))
-    for name, key, title in (("first-write", "first_write_s", "Time to the first write, cumulative distribution"),
+    for name, key, title in (("three-copies", "all_nodes_s", "Time to restore three copies, cumulative distribution"),
                              ("lost", "lost_s", "Data loss, cumulative distribution")):
         series = {system: shares([one[key] for one in of["drills"]]) for system, of in systems.items() if of.get("drills")}
         if series:

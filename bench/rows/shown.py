@@ -29,8 +29,8 @@ def _rate_line(row):
     text = f"{row['row']:>8}  {row['case']:<18} mainstay {side(row['mainstay'])}"
     if row["peer_figures"]:
         text += f"   {row['peer']} {side(row['peer_figures'])}   ratio {number(row['ratio'], 2)}"
-    if "at_leader" in row:
-        text += f"   at the leader {side(row['at_leader'])}   ratio {number(row['at_leader_ratio'], 2)}"
+    if "role" in row:
+        text += f"   clients at: {row['role']}"
     return text
 
 
@@ -99,17 +99,11 @@ def _rates(page, rows, name, title, words):
     if not found:
         return
     page.text(f"## {title}", words)
-    page.table(["clients", "peer", "Mainstay /s", "p50 ms", "p99 ms", "µs CPU", "spread", "peer /s", "p50 ms", "p99 ms", "µs CPU",
-                "spread", "ratio"],
-               [(row["clients"], row["peer"], *_side_cells(row["mainstay"]), *_side_cells(row["peer_figures"]),
+    page.table(["clients", "connected to", "peer", "Mainstay /s", "p50 ms", "p99 ms", "µs CPU", "spread", "peer /s", "p50 ms", "p99 ms",
+                "µs CPU", "spread", "ratio"],
+               [(row["clients"], row.get("role", "–"), row["peer"], *_side_cells(row["mainstay"]), *_side_cells(row["peer_figures"]),
                  f"**{number(row['ratio'], 2)}**")
                 for row in sorted(found, key=lambda row: (row["clients"], row["peer"]))])
-    if routed := sorted((row for row in found if "at_leader" in row), key=lambda row: (row["clients"], row["peer"])):
-        page.text("In the previous table, Mainstay's clients are spread over all nodes. In the next table, they all send their writes to "
-                  "the leader.")
-        page.table(["clients", "peer", "Mainstay /s", "p50 ms", "p99 ms", "µs CPU", "spread", "ratio"],
-                   [(row["clients"], row["peer"], *_side_cells(row["at_leader"]), f"**{number(row['at_leader_ratio'], 2)}**")
-                    for row in routed])
     for figure, label in (("ops_per_s", "requests/s"), ("p99_ms", "p99, ms"), ("cpu_us_per_op", "µs CPU per request")):
         groups = _groups(found, figure)
         names = [OURS, *dict.fromkeys(row["peer"] for row in found)]

@@ -1,6 +1,7 @@
 """What a node's data costs: how far followers lag, memory of an idle node, and writes and restarts with many records on it."""
 import http.client
 import json
+import random
 import time
 
 from bench.measure.load import FILL_PER_SECOND, Load, Running, fill, measure
@@ -35,25 +36,30 @@ def _p99(values):
     return sorted(values)[max(0, int(len(values) * 0.99) - 1)] if values else 0.0
 
 
-def probe_lag(leader, follower, seconds):
+def probe_lag(leader, follower, seconds, pause=0.0):
     """Milliseconds from the leader's acknowledgement of a write until the follower has shown it to a local read; one probe after the other.
-    The read's own time is in it: rather too much than too little."""
+    The read's own time is in it: rather too much than too little. `pause` is the time between two requests, in seconds."""
     writer, reader = _connect(leader), _connect(follower)
-    lags, number, ends = [], 0, time.monotonic() + seconds
+    lags, number, ends = [], random.getrandbits(48), time.monotonic() + seconds
     while time.monotonic() < ends:
         number += 1
-        _ask(writer, "PUT", "/v1/collections/bench/records/lag-probe", str(number))
+        if _ask(writer, "PUT", "/v1/collections/bench/records/lag-probe", str(number))[0] >= 300:
+            continue
         acknowledged = time.perf_counter()
         while True:
             status, body = _ask(reader, "GET", "/v1/collections/bench/records/lag-probe?level=local")
             shown = time.perf_counter()
-            if status == 200 and json.loads(body) >= number:
+            if status == 200 and json.loads(body) == number:
                 break
             if time.monotonic() > ends + 10:
                 raise TimeoutError("the follower does not show what the leader has acknowledged")
+            time.sleep(pause)
         lags.append(1000 * (shown - acknowledged))
+        time.sleep(pause)
     writer.close()
     reader.close()
+    if not lags:
+        raise RuntimeError("the leader acknowledged no probe")
     return lags
 
 

@@ -37,6 +37,7 @@ class AloneTest(unittest.TestCase):
             self.assertEqual(run["due"], run["figures"]["ops"] + run["figures"]["dropped"], run)
             self.assertEqual(4, len(run["seconds"]))
             self.assertGreaterEqual(run["figures"]["p9999_ms"], run["figures"]["p999_ms"])
+        self.assertLess(min(run["history_s"] for run in runs), 6)  # Without expiry, the fill alone would leave 12 seconds.
         killed = [event for second in runs[1]["seconds"] for event in second["events"]]
         self.assertRegex(killed[0], "node [123] killed")
         self.assertEqual(4, len(figures["runs"]))
@@ -126,14 +127,23 @@ class AloneTest(unittest.TestCase):
             self.assertGreater(read[what], 0, what)
         self.assertIn("µs CPU: mainstayd", write)
 
-    def test_a_build_is_compared_with_another(self):
-        run = subprocess.run(["bench/builds", "--quick", "--json", "--build", OPTIONS.build, "--against", OPTIONS.build],
+    def compare_builds(self, *more):
+        run = subprocess.run(["bench/builds", "--quick", "--json", "--build", OPTIONS.build, "--against", OPTIONS.build, *more],
                              capture_output=True, text=True, timeout=180)
         self.assertEqual(0, run.returncode, run.stderr)
-        (row,) = (json.loads(line) for line in run.stdout.splitlines())
-        self.assertGreater(row["ratio"], 0)
-        for side in ("this", "other"):
-            self.assertEqual(0, row[side]["failures"], row)
+        return {f"{row['row']}: {row['figure']}": row for row in map(json.loads, run.stdout.splitlines())}
+
+    def test_a_build_is_compared_with_another(self):
+        rows = self.compare_builds()
+        self.assertGreater(rows["speed: 4 clients, requests/s"]["ratio"], 0)
+        self.assertEqual({"this": [0], "other": [0]}, rows["speed: 4 clients, failed"]["rounds"])
+
+    def test_builds_are_compared_in_every_row(self):
+        rows = self.compare_builds("--all")
+        for name in ("capacity: requests/s", "capacity: peak MiB of a node", "lag: under load, longest ms", "pause: actors, ms",
+                     "idle: % of one core", "failover: kill, ms", "overload: writes/s in time"):
+            self.assertGreater(rows[name]["ratio"], 0, name)
+        self.assertGreater(rows["bytes: per write and node"]["this"], 512)
 
 
 if __name__ == "__main__":

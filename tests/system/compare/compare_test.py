@@ -42,7 +42,7 @@ class CompareTest(unittest.TestCase):
         rows, _ = self.compare("--peer", *peers, "--rows", "writes", "reads")
         for kind in ("writes", "reads"):
             expected = [side.name for name in peers if kind == "writes" or PEERS[name].linearizable_reads
-                        for side in PEERS[name].sides(argparse.Namespace(endpoint=None, endpoints=None))]
+                        for side in object.__new__(PEERS[name]).sides()]
             self.assertEqual(expected, [row["peer"] for row in rows if row["row"] == kind])
         for row in rows:
             for side in (row["mainstay"], row["peer_figures"]):

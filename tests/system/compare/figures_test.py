@@ -20,7 +20,7 @@ from bench.measure import cores, disk, evidence, load, phases, plot, slowest, st
 from bench.measure.progress import Plan, Step
 from bench.measure.saving import AWAY, SAVED, UNSAVED, cost, cost_by_pair
 from bench.measure.soak import Series, planned_faults
-from bench.peers.peer import free_ports
+from bench.peers.peer import Side, free_ports
 from bench.rows import faults, shown, speed, state
 from bench.rows.headlines import headlines
 from bench.site_runs import shown as sites_shown
@@ -244,16 +244,38 @@ class LoadTest(unittest.TestCase):
 class RowsTest(unittest.TestCase):
     def setUp(self):
         self.done = []
-        options = SimpleNamespace(clients=[64], seconds=1, warmup=0, rounds=2, keys=10, seed=1, mixed_seconds=1)
-        side = SimpleNamespace(name="Mainstay")
-        self.arena = SimpleNamespace(options=options, ours=SimpleNamespace(sides=lambda: [side]), peer=None, add=lambda row: None)
+        options = SimpleNamespace(clients=[64], seconds=1, warmup=0, rounds=2, keys=10, seed=1, mixed_seconds=1, sides=None)
+        self.rows = []
+        self.arena = SimpleNamespace(options=options, ours=self.system("Mainstay", 0), peer=None, add=self.rows.append)
+        self.enterContext(mock.patch.object(speed, "RESUME_SECONDS", 0))
+
+    @staticmethod
+    def system(name, leader):
+        nodes, frozen = ["leader" if node == leader else "follower" for node in range(3)], set()
+        cluster = SimpleNamespace(ids=range(3), leader=lambda: leader, endpoint=nodes.__getitem__, suspendable=True, frozen=frozen,
+                                  hang=frozen.add, resume=frozen.remove, wait_healthy=lambda: None)
+        cluster.sides = lambda: [Side(cluster, name, "", lambda: nodes)]
+        cluster.leader_side = lambda: Side(cluster, f"{name} at the leader", "", lambda: ["leader"], at_leader=True)
+        return cluster
+
+    def test_systems_are_compared_in_equal_roles_while_the_other_is_suspended(self):
+        peer = self.arena.peer = self.system("etcd", 1)
+        peer.sides = mock.Mock(return_value=[peer.leader_side(), *peer.sides()])
+
+        def measure(side, _):
+            self.assertEqual((0, 3), (len(side.cluster.frozen), len(peer.frozen) + len(self.arena.ours.frozen)))
+            return figures({"leader": 900, "follower": 600}[side.endpoints[0]])
+        with mock.patch.object(speed, "measure", measure):
+            speed._closed_loop(self.arena, "writes", "write", 1)()
+        self.assertEqual([("leader", 900, 1), ("follower", 600, 1)],
+                         [(row["role"], row["mainstay"]["ops_per_s"], row["ratio"]) for row in self.rows])
 
     def note(self, side, what, *_, **__):
         self.done.append((side.name, what))
         return figures(100)
 
     def test_reads_are_of_keys_that_were_written(self):
-        self.arena.peer = SimpleNamespace(sides=lambda: [SimpleNamespace(name="etcd gRPC", protocol="etcd-grpc")])
+        self.arena.peer = self.system("etcd gRPC", 0)
         self.arena.options.rounds = 1
         for steps in (speed.closed_loop_steps(self.arena, "etcd", "reads", "read", 1), speed.mixed_steps(self.arena, [100], True)):
             self.done.clear()
@@ -269,14 +291,18 @@ class RowsTest(unittest.TestCase):
         self.assertEqual([(5000, 1), (5000, 2)], [(asked.keys, asked.seed) for _, asked in self.done])
 
     def test_lag_ends_when_the_follower_has_answered(self):
-        clock = SimpleNamespace(now=0.0, monotonic=lambda: clock.now, perf_counter=lambda: clock.now)
+        clock = SimpleNamespace(now=0.0, monotonic=lambda: clock.now, perf_counter=lambda: clock.now, sleep=lambda _: None)
+        values = [str(2**60)]  # An earlier probe has left this value.
 
-        def ask(*_):
+        def ask(_, method, path, body=None):
             clock.now += 0.005
-            return 200, b"1000"
+            if method == "PUT":
+                values.append(body)
+                return 200, b""
+            return 200, values.pop(0) if len(values) > 1 else values[0]
         with mock.patch.object(state, "time", clock), mock.patch.object(state, "_ask", ask):
             lags = state.probe_lag("127.0.0.1:1", "127.0.0.1:2", 0.1)
-        self.assertEqual({5.0}, {round(lag, 6) for lag in lags})
+        self.assertEqual({10.0}, {round(lag, 6) for lag in lags})
 
     def test_clients_are_settled_when_each_is_served(self):
         steady = 10 * [40]

@@ -25,7 +25,7 @@ class RecoveryTest(unittest.TestCase):
             self.assertEqual(0, run.returncode, run.stderr)
             page = report.read_text(encoding="utf-8")
             facts = json.loads(report.with_suffix(".json").read_text(encoding="utf-8"))["facts"]
-        for plot in ("first-write", "lost"):
+        for plot in ("three-copies", "lost"):
             self.assertIn(f"report-{plot}.svg", page)
         found = json.loads(run.stdout)
         self.assertEqual(set(OPTIONS.systems), found.keys() | facts["unavailable"].keys())
