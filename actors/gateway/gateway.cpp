@@ -197,6 +197,7 @@ void Gateway::announce_reader(bool is_feed) {
   if (now < announce_reader_from_ || (is_feed && (is_quiet || feed_pace_.is_busy()))) return;
   announce_reader_from_ = now + announce_every;
   announced_revision_ = newest;
+  if (leader_.leader == options_.node) return ports_->expect_outcomes({});
   ports_->ask_read_point(replica::AskReadPoint{0});
 }
 

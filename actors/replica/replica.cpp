@@ -93,13 +93,13 @@ caf::behavior Replica::make_behavior() {
         awake().administer(NodeId{}, ask.request), soon();
       },
       [this](const DumpInputs& ask) { ask.done(driver_.inputs().dump()); },
-      [this](SetDraining set) { awake().set_draining(set.draining), soon(); },
+      [this](SetDraining set) { awake().set_draining(set.draining), publish_soon(); },
       [this](const peer_link::PeerUp& up) {
         awake().peer_up(up.node, up.hello.cluster_version_max, up.hello.release);
-        on_link_changed();
+        publish_soon();
       },
       [this](const peer_link::PeerDown& down) {
-        majority_.forget(down.node), awake().peer_down(down.node), on_link_changed();
+        majority_.forget(down.node), awake().peer_down(down.node), publish_soon();
       },
       [](const peer_link::PeerCongested&) {},
   };
@@ -144,7 +144,7 @@ void Replica::on_tick(std::uint32_t periods, std::uint32_t slept, Micros latenes
   ticks_since_publish_ += periods;
 }
 
-void Replica::on_link_changed() {
+void Replica::publish_soon() {
   ticks_since_publish_ = ticks_per_publish;
   soon();
 }

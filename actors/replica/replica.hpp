@@ -69,7 +69,7 @@ class Replica final : public kit::NetworkActor, private Effects {
   void take_ticks();
   void await_tick();
   void on_tick(std::uint32_t periods, std::uint32_t slept, Micros lateness);
-  void on_link_changed();
+  void publish_soon();
   void on_run_effects();
   void on_frame(wire::Frame frame);
   void compare_clocks();

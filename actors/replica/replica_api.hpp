@@ -28,7 +28,7 @@ struct BatchAnswered {
   wire::ProposeReply reply;
 };
 
-// From the gateway, now and then: it forwards writes to the leader.
+// From the gateway, now and then: its clients wait for entries to be applied.
 struct ExpectOutcomes {};
 
 // From the gateway: a linearizable read point is wanted. Answered by ReadPoints, not always (ask

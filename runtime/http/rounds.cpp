@@ -4,8 +4,6 @@
 
 #include <boost/asio/post.hpp>
 
-#include "runtime/sys/page_faults.hpp"
-
 namespace mainstay::http {
 
 namespace {
@@ -68,12 +66,18 @@ void Rounds::run_slice() {
     else
       job.exchange->post(std::move(job.work));
   }
-  if (now - began >= slice) {
-    const std::int64_t faults = sys::major_faults_of_thread();
-    if (std::exchange(faults_, faults) != faults || now - began >= stall) share_.spend(began, now);
-  }
+  charge(began, now);
   is_running_ = !ready_.empty();
   if (is_running_) run_after(passes_for_owner);
+}
+
+// Short slices add up, so that not each request pays for a system call.
+void Rounds::charge(MonotonicTime began, MonotonicTime now) {
+  uncharged_ += now - began;
+  if (uncharged_ < slice) return;
+  const auto worked = std::exchange(uncharged_, {});
+  const std::int64_t faults = count_faults_();
+  if (std::exchange(faults_, faults) != faults || worked >= stall) share_.spend(now - worked, now);
 }
 
 }  // namespace mainstay::http

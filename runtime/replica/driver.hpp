@@ -86,7 +86,7 @@ class Driver {
   void step(std::vector<consensus::Message> messages);
   // An encoded record::Batch; `from` none: this node's gateway.
   void propose(NodeId from, std::uint64_t id, Bytes batch);
-  // This node's gateway has sent writes to the leader, and waits until they are applied here.
+  // Clients of this node wait for entries to be applied, such as those of their forwarded writes.
   void expect_outcomes() { deferral_.note_client(options_.core.id); }
   void ask_read_point(std::uint64_t context);
   void administer(NodeId from, const wire::AdminRequest& request);  // from none: this node's admin

@@ -50,7 +50,9 @@ class RoundsTest : public ::testing::Test, public sys::Clock {
   MonotonicTime now_{Millis{10'000}};
   boost::asio::io_context loop_{1};
   LoopShare share_;
-  std::shared_ptr<Rounds> rounds_ = std::make_shared<Rounds>(loop_, *this, share_);
+  std::int64_t faults_ = 0;
+  std::shared_ptr<Rounds> rounds_ =
+      std::make_shared<Rounds>(loop_, *this, share_, [this] { return faults_; });
   int served_ = 0;
 };
 
@@ -92,6 +94,14 @@ TEST_F(RoundsTest, APeerWaitsForOneSliceHoweverManyClientsWait) {
   EXPECT_EQ(handled - sent, Rounds::slice);
   EXPECT_EQ(now_ - sent, Millis{100});
   EXPECT_TRUE(share_.is_open(now_)) << "clients may use all the time that the owner leaves";
+}
+
+TEST_F(RoundsTest, ManyShortDiskReadsCloseTheLoop) {
+  while (share_.is_open(now_) && faults_ < 100) {
+    rounds_->add({nullptr, [this] { now_ += Micros{500}, ++faults_; }});
+    run_loop();
+  }
+  EXPECT_EQ(faults_ * Micros{500}, LoopShare::ahead_max + Rounds::slice);
 }
 
 TEST_F(RoundsTest, NothingRunsAfterTheEnd) {
