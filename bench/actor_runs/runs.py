@@ -31,6 +31,7 @@ RETENTION_SECONDS = 2
 FILL_CLIENTS, FILL_STEPS = 384, 4
 # Elections take a random time, so a failover counts as slower only beyond this factor.
 FAILOVER_NOISE = 1.1
+PAUSE_MS_MAX = 250
 KILLED_LEADER = "killed leader: pause, ms"
 
 
@@ -209,7 +210,7 @@ def median_pause_ms(ours: Mainstay, sizes: Sizes, kills_node: bool) -> float:
 def failover(sizes: Sizes) -> Iterator[Row]:
     with cells() as ours:
         yield Row("killed worker: pause, ms", median_pause_ms(ours, sizes, kills_node=False), at_most=200)
-        yield Row(KILLED_LEADER, median_pause_ms(ours, sizes, kills_node=True), at_most=2000)
+        yield Row(KILLED_LEADER, median_pause_ms(ours, sizes, kills_node=True), at_most=PAUSE_MS_MAX)
 
 
 def idle_actors(sizes: Sizes, earlier: dict[str, float]) -> Iterator[Row]:
@@ -227,5 +228,5 @@ def idle_actors(sizes: Sizes, earlier: dict[str, float]) -> Iterator[Row]:
         time.sleep(sizes.warmup + sizes.seconds)  # The allocator returns freed memory within ten seconds.
         name = f"{FILL_STEPS * share:,} idle actors"
         yield Row(f"{name}: more heap per node, MiB", growth(), at_most=50)
-        limit = round(FAILOVER_NOISE * earlier[KILLED_LEADER]) if KILLED_LEADER in earlier else 2000
+        limit = max(PAUSE_MS_MAX, round(FAILOVER_NOISE * earlier.get(KILLED_LEADER, 0)))
         yield Row(f"{name}: killed leader, ms", median_pause_ms(ours, sizes, kills_node=True), at_most=limit)

@@ -119,7 +119,10 @@ def record_bytes(ours: Mainstay, options: Namespace) -> Figures:
     load = Load("write", 4, seconds, 0, LIGHT_RATE, VALUE_BYTES, options.large_records, options.seed, ("--by-due", *KEYED))
     writes = measure(ours.sides()[0], load)["ops"]
     _wait_for_checkpoints(ours)
-    return {"per write and node": (sum(map(_written_beside_log, _pids(ours))) - before) / len(ours.ids) / max(writes, 1)}
+    written = (sum(map(_written_beside_log, _pids(ours))) - before) / len(ours.ids)
+    if not writes or written < writes * VALUE_BYTES:
+        raise RuntimeError(f"{written:.0f} bytes were counted for {writes} writes, which cannot be all")
+    return {"per write and node": written / writes}
 
 
 def pause(ours: Mainstay, _: Namespace) -> Figures:

@@ -44,6 +44,7 @@ def probe_lag(leader, follower, seconds, pause=0.0):
     while time.monotonic() < ends:
         number += 1
         if _ask(writer, "PUT", "/v1/collections/bench/records/lag-probe", str(number))[0] >= 300:
+            time.sleep(pause)
             continue
         acknowledged = time.perf_counter()
         while True:
