@@ -184,7 +184,7 @@ class Runner final : actor::Records, sys::Clock {
         scanned_revision_ - before > static_cast<record::Revision>(elapsed / busy_revision_every);
     watch_->is_armed = true;
     const auto state = self_.view();
-    if (!state) return;
+    if (!state) return scan_soon(busy_scan_pause);
     shard_.scan(**state, current_millis_);
     // A later timer is seen again by the next scan, which also follows changes of the cluster time.
     if (const std::uint64_t due = shard_.next_timer_millis();
