@@ -4,6 +4,7 @@
 
 #include <pthread.h>
 
+#include "runtime/base/stagger.hpp"
 #include "runtime/store/record_store_impl.hpp"
 #include "runtime/store/table_flush.hpp"
 
@@ -19,6 +20,8 @@ constexpr std::size_t flush_piece_bytes = limits::mib;
 constexpr std::uint64_t disk_bytes_per_table_byte = 64;
 // A table that gains this many keys in each tick stays active for several ticks.
 constexpr std::size_t busy_keys_per_tick = 128, active_ticks_max = 5;
+// A flush without progress then stops the applier, which is how the replica notices a dead disk.
+constexpr std::size_t stalled_ticks_max = 2;
 // When scans have stepped over this many erased rows, a flush is cheaper than further scans.
 constexpr std::size_t erased_passed_max = 250'000;
 // A checkpoint of fewer rows lets the journal go to the disk first. A larger one would fall behind,
@@ -65,12 +68,30 @@ std::size_t Flusher::active_bytes_max() const {
   return half + half * rows_flushed_ / (published_.frozen.table->keys() + 1);
 }
 
+// All nodes apply the same rows. The first table under load has another size on each node, so that
+// they do not flush at the same time.
+bool Flusher::is_active_full() const {
+  const std::size_t early =
+      follows_full_table_ ? 0 : phase_of(store_.options.owner.node, table_bytes());
+  return active_->bytes() + early >= table_bytes();
+}
+
+bool Flusher::may_apply() const {
+  if (!flush_) return true;
+  return stalled_ticks_ < stalled_ticks_max && (!active_ || active_->bytes() < active_bytes_max());
+}
+
 Result<Flusher::Room> Flusher::begin_applying() {
   Guard guard{mutex_};
-  TRY(await(guard, Caller::applier,
-            [this] { return !active_ || !flush_ || active_->bytes() < active_bytes_max(); }));
+  TRY(await(guard, Caller::applier, [this] { return may_apply(); }));
   is_applying_ = true;
-  if (!active_) active_ = std::make_shared<MemoryTable>(table_bytes());
+  if (!active_) {
+    const std::size_t bytes = table_bytes();
+    guard.unlock();
+    auto table = std::make_shared<MemoryTable>(bytes);
+    guard.lock();
+    active_ = std::move(table);
+  }
   return Room{active_, active_bytes_max()};
 }
 
@@ -81,7 +102,7 @@ void Flusher::publish(const record::Counters& counters, const RecordVersion& ver
   version_ = version;
   ++published_step_;
   is_applying_ = false;
-  if (active_->bytes() >= table_bytes() || active_->erased_passed() >= erased_passed_max) {
+  if (is_active_full() || active_->erased_passed() >= erased_passed_max) {
     flush_wanted_ = published_step_;
     start_thread();
   }
@@ -103,6 +124,7 @@ Result<void> Flusher::flush_and_stop() {
 Result<void> Flusher::tick() {
   const Guard guard{mutex_};
   start_thread();
+  if (flush_) ++stalled_ticks_;
   if (active_) {
     const std::size_t gained = active_->keys() - std::exchange(keys_at_tick_, active_->keys());
     const bool has_space = fitting_bytes_ >= store_.options.memory_table_bytes;
@@ -130,12 +152,12 @@ Result<MemoryRows> Flusher::rows_over(const lmdb::Txn& txn) {
   return published_;
 }
 
-// One full table is allowed, because even a short view can outlast the end of a flush.
+// A single view can hold two full tables, and should not slow down the others.
 bool Flusher::may_pin() {
   const Guard guard{mutex_};
   std::size_t pinned = 0;
   for (const auto& [table, bytes] : retired_) pinned += table.expired() ? 0 : bytes;
-  return pinned <= store_.options.memory_table_bytes / 4 * 5;
+  return pinned <= store_.options.memory_table_bytes / 8 * 17;
 }
 
 Result<void> Flusher::between_flushes(const Action& action) {
@@ -200,6 +222,7 @@ Result<void> Flusher::flush(Guard& guard, Caller caller) {
 // An apply that failed never publishes, so its half-written table is never frozen.
 void Flusher::freeze_if_wanted() {
   if (flush_ || is_applying_ || flush_wanted_ <= flushed_step_) return;
+  follows_full_table_ = is_active_full();
   flush_ = std::make_unique<TableFlush>(store_, std::exchange(active_, nullptr), flushed_,
                                         published_.counters, version_);
   published_.frozen = std::exchange(published_.active, {});
@@ -223,6 +246,7 @@ void Flusher::write_piece(Guard& guard) {
   const Result<std::size_t> commit = flush_->write_piece(rows, bytes);
   guard.lock();
   is_writing_ = false;
+  stalled_ticks_ = 0;
   rows_flushed_ = flush_->rows_written();
   auto table = published_.frozen.table;
   if (!commit)

@@ -84,6 +84,8 @@ class Flusher {
   Result<void> flush(Guard& guard, Caller caller);
   std::size_t table_bytes() const;
   std::size_t active_bytes_max() const;
+  bool is_active_full() const;
+  bool may_apply() const;
   void freeze_if_wanted();
   bool can_write() const;
   void write_piece(Guard& guard);
@@ -110,6 +112,7 @@ class Flusher {
   RecordVersion version_;  // goes with `published_`
   std::shared_ptr<MemoryTable> active_;
   bool is_applying_ = false;
+  bool follows_full_table_ = false;
   std::size_t fitting_bytes_ = small_table_bytes;
   std::size_t active_ticks_ = 0;  // the age of the active table
   std::size_t keys_at_tick_ = 0;  // its keys at the last tick
@@ -121,7 +124,8 @@ class Flusher {
   bool is_flushing_ = false;           // LMDB may hold a part of the frozen table.
   bool is_writing_ = false;            // A thread is writing a piece.
   std::size_t rows_flushed_ = 0;
-  std::size_t holders_ = 0;  // callers of between_flushes()
+  std::size_t stalled_ticks_ = 0;  // since the last piece
+  std::size_t holders_ = 0;        // callers of between_flushes()
   bool keeps_tables_small_ = false, commits_whole_ = false;
 
   record::Counters flushed_;        // as of the last complete flush

@@ -22,8 +22,8 @@ namespace mainstay::store {
 
 struct CopiedRecords;
 
-// A node holds two such tables, and slow views can keep a little more than three others alive.
-inline constexpr std::size_t memory_table_bytes_default = 20 << 20;
+// A node holds two such tables, and slow views can keep a little more than four others alive.
+inline constexpr std::size_t memory_table_bytes_default = 18 << 20;
 
 // A consistent moment. Keep it short: it pins LMDB's pages and the memory tables of that moment.
 class ReadView {

@@ -73,7 +73,7 @@ Result<void> TableFlush::write_row(lmdb::Txn& txn, RowChanges* for_scrub) {
     TRY(note(row, before.value_or(""), for_scrub));
   }
   if (row.value.empty())
-    return MUTANT(erasure_not_flushed) ? Result<void>{} : txn.erase(handle, row.key);
+    return is_new || MUTANT(erasure_not_flushed) ? Result<void>{} : txn.erase(handle, row.key);
   const bool appends = is_new || table() == Table::commits;
   return txn.put(handle, row.key, row.value, appends ? unsigned{MDB_APPEND} : 0U);
 }

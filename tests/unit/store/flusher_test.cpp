@@ -84,6 +84,30 @@ TEST_F(FlusherTest, AStalledFlushStopsTheApplierOnlyAtItsLimitAndNeverAReader) {
   EXPECT_TRUE(value_of("100"));
 }
 
+TEST_F(FlusherTest, ALongStallAlsoStopsAnApplierWithFewWrites) {
+  start(true);
+  ASSERT_TRUE(add(1));
+  lmdb::Txn stall = begin(lmdb::Txn::Kind::write);
+  for (int tick = 0; tick < 3; ++tick) ASSERT_TRUE(records().sync_in_background());
+  auto applier = std::async(std::launch::async, [this] {
+    return records().apply(std::vector{noop(2, 1)}, Flush::later);
+  });
+  EXPECT_EQ(applier.wait_for(Millis{100}), std::future_status::timeout);
+  stall.abort();
+  EXPECT_TRUE(applier.get());
+}
+
+TEST_F(FlusherTest, AnotherNodeEndsOnlyItsFirstTableEarlier) {
+  options_.node = NodeId{3};
+  start(false);
+  for (const std::size_t expected : {table_bytes / 4, table_bytes}) {
+    do ASSERT_TRUE(add(1, large_bytes));
+    while (in_memory().active.table);
+    EXPECT_NEAR(in_memory().frozen.table->bytes(), expected, 2 * large_bytes);
+    ASSERT_TRUE(records().flush());
+  }
+}
+
 TEST_F(FlusherTest, SlowViewsPinBoundedMemoryAndKeepTheirMoments) {
   start(false);
   std::vector<std::unique_ptr<ReadView>> views;
@@ -95,7 +119,7 @@ TEST_F(FlusherTest, SlowViewsPinBoundedMemoryAndKeepTheirMoments) {
   }
   std::size_t alive = 0;
   for (const auto& table : tables) alive += table.expired() ? 0 : table.lock()->bytes();
-  EXPECT_LE(alive, table_bytes / 4 * 13);
+  EXPECT_LE(alive, table_bytes / 8 * 33);
   for (std::size_t i = 0; i < views.size(); ++i) {
     EXPECT_TRUE(views[i]->state().find_record(orders, std::to_string(i + 1)));
     EXPECT_FALSE(views[i]->state().find_record(orders, std::to_string(i + 2)));
