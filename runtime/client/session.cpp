@@ -42,6 +42,14 @@ bool awaits_balancer(const Result<http::Reply>& reply, const Terms& terms) {
          reply->headers.find("Mainstay-Balancer") && problem_of(*reply).code == Errc::wrong_region;
 }
 
+// These rejections can come before the idempotency key is looked up. A proxy's have the code
+// internal.
+bool ignores_earlier_attempts(const http::Call& call, Errc code) {
+  const int status = http_status_of(code);
+  return status == 401 || status == 403 || status >= 500 ||
+         (code == Errc::wrong_region && call.target.starts_with("/v1/actors/"));
+}
+
 }  // namespace
 
 Error problem_of(const http::Reply& reply) {
@@ -141,7 +149,7 @@ std::optional<Answer> Session::try_leader(const http::Call& call, const Terms& t
     return Answer{*std::move(reply), *place};
   }
   route_.failed(*place, clock_.monotonic());
-  perhaps_done = !http::retry_soon(good.error().code) && good.error().code != Errc::unauthorized;
+  perhaps_done |= !http::retry_soon(good.error().code) && good.error().code != Errc::unauthorized;
   return std::nullopt;
 }
 
@@ -161,19 +169,27 @@ void Session::stay_at(std::size_t endpoint) {
 
 Result<Answer> Session::seek(const http::Call& call, const Terms& terms) {
   const std::string used = token();
-  auto answer = try_endpoints(call, terms);
-  if (answer && answer->reply.status == 401 && renew_token(used)) return try_endpoints(call, terms);
-  return answer;
+  bool perhaps_done = false;
+  auto answer = try_endpoints(call, terms, perhaps_done);
+  if (answer && answer->reply.status == 401 && renew_token(used))
+    answer = try_endpoints(call, terms, perhaps_done);
+  if (!perhaps_done || call.method == http::Method::get) return answer;
+  if (!answer) return fail(Errc::outcome_unknown, answer.error().message);
+  const auto good = judge(options_.endpoints[answer->endpoint], answer->reply);
+  if (good || !ignores_earlier_attempts(call, good.error().code)) return answer;
+  return fail(Errc::outcome_unknown,
+              "an earlier attempt may have been applied, and the retry was rejected by " +
+                  good.error().message);
 }
 
-Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms) {
+Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms,
+                                      bool& perhaps_done) {
   const std::vector<config::Endpoint>& endpoints = options_.endpoints;
   const MonotonicTime begin = clock_.monotonic();
   const MonotonicTime end = begin + terms.deadline;
   if (begin - away_since_.load() > options_.away_max) first_ = options_.home;
   const std::size_t first = first_;
   Error last{Errc::deadline_exceeded, "the deadline passed before the request was sent"};
-  bool perhaps_done = false;
   const bool is_routed = may_route(call, terms);
   if (is_routed)
     if (auto answer = try_leader(call, terms, perhaps_done)) return *std::move(answer);
@@ -216,8 +232,7 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
     perhaps_done = true;
     if (terms.repeat == Repeat::unless_sent) break;
   }
-  const bool unknown = perhaps_done && call.method != http::Method::get;
-  return fail(unknown ? Errc::outcome_unknown : last.code, last.message + distrust);
+  return fail(last.code, last.message + distrust);
 }
 
 Result<http::Reply> Session::ask(const http::Call& call, const Terms& terms) {

@@ -99,7 +99,7 @@ class Session {
   std::string token() const;
   // True if the token file holds another token than `rejected`. Later requests then use it.
   bool renew_token(const std::string& rejected);
-  Result<Answer> try_endpoints(const http::Call& call, const Terms& terms);
+  Result<Answer> try_endpoints(const http::Call& call, const Terms& terms, bool& perhaps_done);
   bool is_definite(const Error& error) const;
   bool may_route(const http::Call& call, const Terms& terms) const;
   // Sets `perhaps_done` if the write may have been applied although there is no answer.

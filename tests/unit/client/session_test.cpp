@@ -120,6 +120,21 @@ TEST_F(SessionTest, GoesOnToANodeThatServesAndStaysThereForAWhile) {
   EXPECT_EQ(session.seek(write_, {})->endpoint, 0U) << "at home again";
 }
 
+TEST_F(SessionTest, ARejectedRetryDoesNotSettleAnEarlierAttempt) {
+  const http::Call call{http::Method::post, "/v1/actors/a/k/m"};
+  for (const Errc rejection :
+       {Errc::unauthorized, Errc::forbidden, Errc::storage_full, Errc::wrong_region}) {
+    second_.say(rejection);
+    first_.say(Errc::not_ready);
+    EXPECT_EQ(error_of(call, {}), rejection);
+    first_.say(Errc::outcome_unknown);
+    EXPECT_EQ(error_of(call, {}), Errc::outcome_unknown);
+    EXPECT_EQ(error_of({http::Method::get, write_.target}, {}), rejection);
+  }
+  second_.say(Errc::conflict);
+  EXPECT_EQ(error_of(call, {}), Errc::conflict);
+}
+
 TEST_F(SessionTest, TheWrongRegionIsRetriedOnlyBehindABalancer) {
   first_.say(Errc::wrong_region);
   Session session{
