@@ -93,7 +93,8 @@ def wait_an_hour(world, dice):
     world.expect(HEARD, lambda: unheard(world))
 
 
-def wait_a_day(world):
+def wait_a_day(world, dice):
+    token_raises_an_alert(world, dice)  # The sender has now dated its earlier messages, which it does after their delivery.
     messages = world.pager.accepted[world.site.name]
     earlier = len(messages)
     step_clock(world, DAY + 60)
@@ -111,7 +112,7 @@ def hour_passes(world, dice):
     verify(world)
     wait_an_hour(world, dice)
     if dice.random() < 0.3 and not world.is_apart():
-        wait_a_day(world)
+        wait_a_day(world, dice)
 
 
 @event("alerting !old-release !soaking !shop-paused", weight=0.7)
