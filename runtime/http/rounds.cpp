@@ -66,7 +66,7 @@ void Rounds::run_slice() {
     else
       job.exchange->post(std::move(job.work));
   }
-  charge(began, now);
+  if (share_.is_open(began)) charge(began, now);
   is_running_ = !ready_.empty();
   if (is_running_) run_after(passes_for_owner);
 }
