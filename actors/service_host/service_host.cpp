@@ -224,7 +224,7 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
     if (keeps_place) start(one);
   }
   for (record::Command& command : writes) TRY(write(std::move(command)));
-  is_settled_ = starts.empty() && writes.empty() && !postpones_moves;
+  is_settled_ = starts.empty() && writes.empty() && !(postpones_moves && is_used_);
   return {};
 }
 

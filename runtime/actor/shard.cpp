@@ -156,6 +156,7 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
     if (batch.is_closed && batch.turns != 0) return;
     item.has_run = false;
     auto [turn, ahead] = prepare(group, draft, item);
+    const bool takes_time = ahead.last.is(json::Type::null);
     const Result<bool> ran =
         item.call ? run_call(item, turn, ahead) : run_stored(item, turn, ahead);
     // No condition guards the response to a postponed call, so it needs current, committed data.
@@ -173,8 +174,9 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
     } else {
       batch.is_closed = true;
     }
+    const auto closes_at = batch.closes_at + (ready_.empty() ? lone_key_extra_time : Millis{0});
     if (batch.turns >= options_.batch_turns_max || !program_.is_ready() ||
-        clock_.monotonic() >= batch.closes_at + (ready_.empty() ? lone_key_extra_time : Millis{0}))
+        (takes_time && clock_.monotonic() >= closes_at))
       batch.is_closed = true;
   }
   if (is_contended) batch.is_closed = true;

@@ -146,7 +146,8 @@ class Shard {
   Prepared prepare(Group& group, Draft& draft, const Item& item);
 
   bool set_up(const record::StateReader& view);
-  void scan_slot(const record::StateReader& view, std::uint32_t slot, std::uint64_t timers_before);
+  void scan_slot(const record::StateReader& view, std::uint32_t slot, std::uint64_t timers_before,
+                 bool has_messages, bool has_timers);
   bool add_message(std::string_view key, std::string_view name, std::uint64_t millis);
   void add_timer(std::string_view key, std::string_view name, std::uint64_t due);
   std::deque<record::Command> sweep(const record::StateReader& view) const;

@@ -1,5 +1,6 @@
 // The part of Shard that finds stored work.
 #include <algorithm>
+#include <bitset>
 #include <utility>
 
 #include <fmt/format.h>
@@ -8,6 +9,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/shards.hpp"
+#include "runtime/record/index_key.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::actor {
@@ -19,6 +21,31 @@ constexpr std::size_t window_messages_max = 3'072, window_items_max = 4'096;
 constexpr std::size_t key_items_max = 512;
 constexpr std::size_t slot_rows_max = 20'000;
 constexpr std::size_t sweep_rows_max = 250, sweep_commands_max = 16;
+
+// Finds the shard's slots that have rows. A search in an empty slot would pass over all recently
+// erased rows up to the next stored one, so each search here settles all slots before its result.
+std::bitset<mail::slots> used_slots(const record::StateReader& view, const ShardOptions& options,
+                                    mail::Lane lane) {
+  std::bitset<mail::slots> used;
+  const auto stored =
+      view.find_collection(mail::collection_of(options.kind)).value_or(record::Collection{});
+  const auto index = std::ranges::find(stored.indexes, "queue", &record::IndexState::name);
+  if (index == stored.indexes.end()) return used;
+  std::string next;
+  for (std::uint32_t slot = options.shard; slot < mail::slots; slot += options.shards) {
+    const std::string from =
+        record::index_key(json::Value::string(queue_prefix(lane, slot))).value_or("");
+    if (next < from)
+      view.scan_index(stored.id, index->id, from, "",
+                      [&next](std::string_view value, std::string_view) {
+                        next = value;
+                        return false;
+                      });
+    if (next < from) break;
+    used[slot] = next.starts_with(from);
+  }
+  return used;
+}
 
 }  // namespace
 
@@ -70,8 +97,12 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   // Each scan begins with another slot, so that all get their turn when the window is full.
   const std::uint32_t own = mail::slots / options_.shards;
   scans_ = (scans_ + 1) % own;
-  for (std::uint32_t at = 0; at < own; ++at)
-    scan_slot(view, (scans_ + at) % own * options_.shards + options_.shard, timers_before);
+  const auto messages = used_slots(view, options_, mail::Lane::message);
+  const auto timers = used_slots(view, options_, mail::Lane::timer);
+  for (std::uint32_t at = 0; at < own; ++at) {
+    const std::uint32_t slot = (scans_ + at) % own * options_.shards + options_.shard;
+    scan_slot(view, slot, timers_before, messages[slot], timers[slot]);
+  }
 }
 
 // Only missing collections are declared, because a declaration replaces the user's schema.
@@ -101,7 +132,7 @@ bool Shard::set_up(const record::StateReader& view) {
 }
 
 void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
-                      std::uint64_t timers_before) {
+                      std::uint64_t timers_before, bool has_messages, bool has_timers) {
   std::map<std::string, std::uint64_t, std::less<>> left_out;  // Each key's first such item.
   std::size_t rows = 0;
   std::uint64_t newest_message = 0;
@@ -122,7 +153,8 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
     if (!left_out.contains(key) && !add_message(key, name, millis)) left_out.emplace(key, millis);
     return true;
   };
-  mail::scan(view, options_.kind, queue_prefix(mail::Lane::message, slot), on_message);
+  if (has_messages)
+    mail::scan(view, options_.kind, queue_prefix(mail::Lane::message, slot), on_message);
 
   rows = 0;
   const auto on_timer = [&](std::string_view queue, std::string_view name) {
@@ -143,7 +175,7 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
       yield_to_timer(box->second, due);
     return true;
   };
-  mail::scan(view, options_.kind, queue_prefix(mail::Lane::timer, slot), on_timer);
+  if (has_timers) mail::scan(view, options_.kind, queue_prefix(mail::Lane::timer, slot), on_timer);
 }
 
 // Returns false if the key's later messages must wait for another scan.

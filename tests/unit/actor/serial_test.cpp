@@ -13,6 +13,7 @@
 #include "runtime/record/rows.hpp"
 #include "tests/unit/actor/replica.hpp"
 #include "tests/unit/actor/serial_model.hpp"
+#include "tests/unit/integration/hub/counting_view.hpp"
 
 namespace mainstay::actor::script {
 namespace {
@@ -325,6 +326,10 @@ TEST(SerialReplay, ATurnThatRanAheadRunsAgainIfAnEarlierOneWritesItsState) {
   for (int count = 0; count < 3; ++count) commit_next();  // Two of them declare collections.
   EXPECT_EQ(Json(record::find_value(records.state(), "script", "B").value()).integer("turns"), 11);
   EXPECT_EQ(program.alone, 1U);
+
+  const integration::CountingView view{records.state()};
+  shard.scan(view, clock.millis);
+  EXPECT_EQ(view.index_searches(), 4U) << "one for each lane, and none for an empty slot";
 }
 
 }  // namespace

@@ -13,6 +13,7 @@ class CountingView final : public record::StateReader {
   explicit CountingView(const record::StateReader& state) : state_{state} {}
 
   std::size_t letters() const { return letters_; }
+  std::size_t index_searches() const { return index_searches_; }
 
   std::optional<record::Record> find_record(std::string_view collection,
                                             std::string_view key) const override {
@@ -57,6 +58,7 @@ class CountingView final : public record::StateReader {
   }
   void scan_index(std::uint32_t collection, std::uint16_t index, std::string_view from,
                   std::string_view after_key, const IndexVisitor& visit) const override {
+    ++index_searches_;
     state_.scan_index(collection, index, from, after_key, visit);
   }
   void scan_all_records(const std::function<bool(std::string_view, std::string_view,
@@ -80,7 +82,7 @@ class CountingView final : public record::StateReader {
   void count(std::string_view collection) const { letters_ += collection == hub::letters ? 1 : 0; }
 
   const record::StateReader& state_;
-  mutable std::size_t letters_ = 0;
+  mutable std::size_t letters_ = 0, index_searches_ = 0;
 };
 
 }  // namespace mainstay::integration
