@@ -23,7 +23,7 @@ constexpr std::size_t busy_keys_per_tick = 128, active_ticks_max = 5;
 // A flush without progress then stops the applier, which is how the replica notices a dead disk.
 constexpr std::size_t stalled_ticks_max = 2;
 // When scans have stepped over this many erased rows, a flush is cheaper than further scans.
-constexpr std::size_t erased_passed_max = 250'000;
+constexpr std::size_t erased_passed_min = 32'000, erased_passed_per_key = 4;
 // A checkpoint of fewer rows lets the journal go to the disk first. A larger one would fall behind,
 // pin ever more pages, and end with a flush so large that the journal stalls.
 constexpr std::size_t leisurely_bytes_max = limits::mib;
@@ -102,6 +102,7 @@ void Flusher::publish(const record::Counters& counters, const RecordVersion& ver
   version_ = version;
   ++published_step_;
   is_applying_ = false;
+  const std::size_t erased_passed_max = erased_passed_min + erased_passed_per_key * active_->keys();
   if (is_active_full() || active_->erased_passed() >= erased_passed_max) {
     flush_wanted_ = published_step_;
     start_thread();
