@@ -113,6 +113,13 @@ def the_shop_is_read(world):
             yield key, f"the resync does not finish: {command}"
 
 
+@check(RECOVERS, "!old-release")
+def no_readable_past_is_given_up(world):
+    for system in world.plant.parties:
+        if types := noticed(world, system, "lost_period", "unsent_period"):
+            yield f"recovery of {system}", f"it has given up on {sorted(types)}, although the system keeps them"
+
+
 @check(RECOVERS, audit_only=True)
 def the_plant_comes_to_rest(world):
     if world.plant.trouble or not world.plant.is_settled():

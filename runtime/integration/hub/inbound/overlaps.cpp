@@ -19,6 +19,13 @@ namespace {
 
 using json::Value;
 
+constexpr const char* silent_machines = "%overlaps/silent/";
+constexpr const char* heard_machines = "%overlaps/heard/";
+
+bool has_counter_sessions(const AdapterDefinition& definition) {
+  return definition.kind == "mqtt" && !json::items_at(definition.settings, "counters").empty();
+}
+
 // The inbox row of a message from a counter, whose ID names the device and the session.
 struct SessionReading {
   HlcStamp stamp;
@@ -76,12 +83,106 @@ LetterRow overlap_letter(const Value& earlier, const Value& later, WallTime now)
   return letter;
 }
 
+std::vector<record::Action> name_overlap(const Value& earlier, const Value& later, WallTime now) {
+  if (text_of(earlier, "id") == text_of(later, "id") ||
+      total_named_in(earlier) == total_named_in(later))
+    return {};
+  const LetterRow letter = overlap_letter(earlier, later, now);
+  return {put_action(hub::letters, letter_key(letter.adapter, "in", letter.id), to_value(letter))};
+}
+
+// A machine can stand still for longer than the inbox keeps its last reading, so that is copied.
+ActionGroups compare_seams(const std::string& adapter, const SessionSeams& seams, WallTime now) {
+  ActionGroups groups;
+  std::map<std::string, SessionSeam> machines;
+  for (const auto& [name, seam] : seams) {
+    SessionSeam& machine = machines[inbox_key(adapter, std::get<0>(name), std::get<1>(name))];
+    if (seam.first_new) machine.first_new = seam.first_new;
+    if (!seam.last_lost) continue;
+    if (!machine.last_lost || machine.last_lost->stamp < seam.last_lost->stamp)
+      machine.last_lost = seam.last_lost;
+    if (!seam.first_new) continue;
+    if (auto letter = name_overlap(seam.last_lost->row, seam.first_new->row, now); !letter.empty())
+      groups.push_back(std::move(letter));
+  }
+  for (const auto& [machine, seam] : machines) {
+    if (seam.first_new || !seam.last_lost) continue;
+    Value kept = Value::object();
+    for (const char* member : {"adapter", "id", "type", "trace", "records"})
+      if (const Value* value = seam.last_lost->row.find(member)) kept.set(member, *value);
+    groups.push_back({put_action(hub::states, silent_machines + machine, kept)});
+  }
+  return groups;
+}
+
+// The machine stays silent if no reading of the session has made a record since.
+std::vector<record::Action> end_silence(const record::StateReader& view, const std::string& key,
+                                        const std::string& session, WallTime now) {
+  const auto silent = view.find_record(hub::states, key);
+  if (!silent || silent->tombstone) return {};
+  const Value earlier = json::parse(silent->value.view()).value_or(Value{});
+  std::string prefix = inbox_key(text_of(earlier, "adapter"), session, "");
+  prefix.resize(prefix.rfind('/') + 1);
+  std::vector<record::Action> actions;
+  bool has_counted = false;
+  view.scan_records(hub::inbox, prefix, "", [&](std::string_view, const record::Record& stored) {
+    if (stored.tombstone || stored.stamp < silent->stamp) return true;
+    const Value later = json::parse(stored.value.view()).value_or(Value{});
+    if (text_of(later, "type") != text_of(earlier, "type") ||
+        json::items_at(later, "records").empty())
+      return true;
+    has_counted = true;
+    if (text_of(later, "trace") == text_of(earlier, "trace"))
+      actions = name_overlap(earlier, later, now);
+    return actions.empty();
+  });
+  if (has_counted) actions.push_back(record::remove_action(hub::states, key));
+  return actions;
+}
+
+ActionGroups compare_heard(const record::StateReader& view, const std::string& adapter,
+                           WallTime now) {
+  std::map<std::string, std::string> sessions;
+  scan_rows(view, hub::states, heard_machines + adapter + "/",
+            [&sessions](std::string_view, const Value& row) {
+              sessions[text_of(row, "machine")] = text_of(row, "session");
+              return true;
+            });
+  ActionGroups groups;
+  for (const auto& [machine, session] : sessions) {
+    groups.push_back(end_silence(view, silent_machines + machine, session, now));
+    groups.back().push_back(record::remove_action(hub::states, heard_machines + machine));
+  }
+  return groups;
+}
+
 }  // namespace
+
+Result<void> note_first_readings(cluster::Port& port, const Tenure& tenure,
+                                 const AdapterDefinition& definition,
+                                 const std::vector<RawMessage>& messages) {
+  if (messages.empty() || !has_counter_sessions(definition)) return {};
+  TRY_ASSIGN(auto view, port.view());
+  std::set<std::string> seen;
+  ActionGroups groups;
+  for (const RawMessage& message : messages) {
+    const std::string machine = inbox_key(definition.name, message.type, message.subject);
+    if (seen.insert(machine).second && find_value(*view, hub::states, silent_machines + machine) &&
+        !find_value(*view, hub::states, heard_machines + machine))
+      groups.push_back({put_action(hub::states, heard_machines + machine,
+                                   Value::object({{"machine", Value::string(machine)},
+                                                  {"session", Value::string(message.id)}}))});
+  }
+  view.reset();
+  if (groups.empty()) return {};
+  TRY(commit_groups(port, tenure, std::move(groups)));
+  return {};
+}
 
 ActionGroups watch_overlaps(const record::StateReader& view, const AdapterDefinition& definition,
                             WallTime now) {
-  if (definition.kind != "mqtt" || json::items_at(definition.settings, "counters").empty())
-    return {};
+  if (!has_counter_sessions(definition)) return {};
+  if (ActionGroups late = compare_heard(view, definition.name, now); !late.empty()) return late;
   const auto take_over = placement::region_role(view).take_over;
   if (!take_over) return {};
   const std::string key = "%overlaps/" + definition.name;
@@ -91,18 +192,9 @@ ActionGroups watch_overlaps(const record::StateReader& view, const AdapterDefini
     const Value since = Value::number(record::read_pairing(view).position_millis);
     return {{put_action(hub::states, key, Value::object({{"lost_since_millis", since}}))}};
   }
-  ActionGroups groups;
-  for (const auto& [name, seam] :
-       session_seams(view, definition, *take_over, json::number_at(*due, "lost_since_millis"))) {
-    if (!seam.last_lost || !seam.first_new) continue;
-    const Value &earlier = seam.last_lost->row, &later = seam.first_new->row;
-    if (text_of(earlier, "id") == text_of(later, "id") ||
-        total_named_in(earlier) == total_named_in(later))
-      continue;
-    const LetterRow letter = overlap_letter(earlier, later, now);
-    groups.push_back(
-        {put_action(hub::letters, letter_key(letter.adapter, "in", letter.id), to_value(letter))});
-  }
+  ActionGroups groups = compare_seams(
+      definition.name,
+      session_seams(view, definition, *take_over, json::number_at(*due, "lost_since_millis")), now);
   groups.push_back({record::remove_action(hub::states, key)});
   return groups;
 }

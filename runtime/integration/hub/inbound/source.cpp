@@ -308,6 +308,7 @@ Result<Step> Source::fetch() {
   if (more && !empty) path.waiting = files_ != nullptr ? files_->waiting() : 0;
   if (more && moved && unreadable.empty()) note_progress(path, port_.wall());
   if (beats || path != path_) with.push_back(put_path(path));
+  TRY(note_first_readings(port_, tenure_, definition_, page->messages));
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), nullptr));
   if (memory_.is_reset || !empty) {
     memory_.is_reset = memory_.is_reset && (more || !unreadable.empty());

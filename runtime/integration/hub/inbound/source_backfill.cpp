@@ -25,6 +25,16 @@ void leave_type(CommandRow& sweep, const std::string& type, const std::string& w
   sweep.progress.set("left_types", Value::array(std::move(types)));
 }
 
+Range range_to_read(const CommandRow& command, const SourceDefinition& source) {
+  Range range{text_of(command.arguments, "type"), text_of(command.arguments, "from"),
+              text_of(command.arguments, "to")};
+  if (command.command == "sweep" && range.type.empty()) {
+    range.type = text_of(command.progress, "type");
+    if (range.type.empty()) range.type = source.types.begin()->first;
+  }
+  return range;
+}
+
 }  // namespace
 
 Result<Step> Source::finish_backfill(std::string state, std::string detail) {
@@ -113,14 +123,19 @@ Result<Step> Source::backfill() {
       !has_caught_up_)
     return Step::idle;
   const bool sweeps = command.command == "sweep";
-  Range range{text_of(command.arguments, "type"), text_of(command.arguments, "from"),
-              text_of(command.arguments, "to")};
   if (command.progress.is(Type::null)) command.progress = Value::object();
-  if (sweeps && range.type.empty()) {
-    range.type = text_of(command.progress, "type");
-    if (range.type.empty()) range.type = definition_.source->types.begin()->first;
-  }
+  const Range range = range_to_read(command, *definition_.source);
   auto page = read_past(command, range);
+  // An outage can have any error, such as that of a lost mount or an expired password. Nobody
+  // repeats a recovery, so it gives up on the past only while the present can be read.
+  if (!page && is_recovery(command) && !is_passing(page.error()) &&
+      page.error().code != Errc::unsupported) {
+    rested_ = {};
+    TRY_ASSIGN(const Step fetched, fetch());
+    const bool has_failed = rested_ != MonotonicTime{};
+    if (fetched == Step::ended || has_failed) return fetched;
+    page = read_past(command, range);
+  }
   if (!page) {
     const bool later = is_passing(page.error());
     if (!later && sweeps) return go_on_sweeping(range.type, &page.error());

@@ -142,6 +142,42 @@ TEST_F(TakeOverTest, AnOrderThatEachRegionCountedInAnotherSessionIsNamedOnce) {
   EXPECT_EQ(south.text(hub::letters, key, "/state"), "discarded");
 }
 
+TEST_F(TakeOverTest, AMachineThatIsSilentUntilThePeerHasReturnedIsComparedAtItsNextCount) {
+  definition.kind = "mqtt";
+  definition.settings = json::parse(R"({"counters":[{"type":"order"}]})").value();
+  definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"trace":"/state",
+      "records":[{"collection":"orders","key":"/id","value":{"good":"/seq"}}]})");
+  const auto count = [this](const std::string& machine, const char* session, const char* job) {
+    auto& sent = counterpart.messages;
+    sent.push_back(order_message(machine + "#" + session, std::to_string(sent.size()), job));
+    sent.back().subject = machine;
+  };
+  pair();
+  for (const char* machine : {"hall/press", "steady", "next"}) count(machine, "1@5", "M");
+  read_in(north);
+  const auto lost_counts = std::exchange(counterpart.messages, {});
+  lose_north();
+  read_in(south);
+  return_north();
+  read_in(south);
+  EXPECT_EQ(south.count(hub::letters), 0U);
+  counterpart.messages = lost_counts;
+  read_in(south);
+  count("hall/press", "1@9", "M");
+  count("steady", "1@5", "M");
+  count("next", "1@9", "N");
+  read_in(south);
+  count("steady", "2@9", "M");
+  read_in(south);
+  const std::string key = letter_key("erp", "in", "orders/hall/press#1@5/overlap");
+  EXPECT_THAT(south.text(hub::letters, key, "/reason"), testing::HasSubstr("press#1@9'"));
+  EXPECT_EQ(south.count(hub::letters), 1U);
+  scan_rows(south.state, hub::states, "%overlaps/", [](std::string_view left, const json::Value&) {
+    ADD_FAILURE() << left;
+    return true;
+  });
+}
+
 struct LostPeriodTest : RereadTest {
   void expect_named_period() {
     definition.exports.clear();
@@ -164,6 +200,22 @@ struct LostPeriodTest : RereadTest {
 TEST_F(LostPeriodTest, AFailedResyncKeepsTheVerificationOpen) {
   counterpart.without_past = {"order"};
   expect_named_period();
+}
+
+TEST_F(LostPeriodTest, ARecoveryOutlastsAnOutageWhateverItsErrorIs) {
+  run();
+  give(order_message("A", "1"));
+  restore();
+  write(prepare_adapter(cluster.state, definition, cluster.wall()));
+  counterpart.down = true;
+  counterpart.without_past = {"order"};
+  run();
+  EXPECT_TRUE(is_recovering(cluster.state, "erp"));
+  counterpart.down = false;
+  counterpart.without_past.clear();
+  run();
+  EXPECT_EQ(state_of("A"), "confirmed");
+  EXPECT_FALSE(incomplete_recovery(cluster.state, "erp"));
 }
 
 TEST_F(LostPeriodTest, AnOutboxWhoseRowsAreDeletedKeepsItOpenToo) {
