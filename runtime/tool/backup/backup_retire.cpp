@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "runtime/backup/lineage.hpp"
+#include "runtime/backup/retirement.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
 #include "runtime/tool/print.hpp"
@@ -28,12 +28,26 @@ Result<int> retire_cluster(const Run& run, const BackupPlace& place) {
                 "cannot retire cluster " + place.cluster +
                     ", because no other cluster would remain to be restored. Wait for the first "
                     "backup of the new cluster");
-  const std::string what =
+  std::string what =
       "cluster " + place.cluster + ", which was last backed up at " + time_text(own->last_activity);
+  backup::RetirementPlan plan = backup::plan_retirement(all, *own);
+  json::Array abandoned;
+  for (const ClusterSeen& one : plan.abandoned) {
+    what += ", and cluster " + to_string(one.cluster) + ", which it had replaced";
+    abandoned.push_back(text(to_string(one.cluster)));
+  }
+  for (const ClusterId source : plan.current_again)
+    what += ". This makes cluster " + to_string(source) +
+            " current again. If that is not production, retire it too";
   if (run.plan) return tell_plan(run, "retire " + what);
-  TRY(backup::write_retirement(*repository, id, {own->end, own->mark ? own->mark->revision : 0}));
+  plan.abandoned.push_back(*own);  // It comes last, so that an interrupted run can be repeated.
+  for (const ClusterSeen& one : plan.abandoned)
+    TRY(backup::write_retirement(*repository, one.cluster,
+                                 {one.end, one.mark ? one.mark->revision : 0}));
   return print(run,
-               json::Value::object({{"cluster", text(place.cluster)}, {"entry", number(own->end)}}),
+               json::Value::object({{"cluster", text(place.cluster)},
+                                    {"entry", number(own->end)},
+                                    {"also_retired", json::Value::array(std::move(abandoned))}}),
                "retired " + what);
 }
 

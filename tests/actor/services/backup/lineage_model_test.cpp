@@ -9,6 +9,7 @@
 #include "runtime/backup/archive/retention.hpp"
 #include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/last_actions.hpp"
+#include "runtime/backup/retirement.hpp"
 #include "tests/actor/services/backup/plant_fixture.hpp"
 #include "tests/harness/effort.hpp"
 
@@ -266,6 +267,55 @@ TEST_F(LineageTest, ATestRestoreDoesNotReplaceAnIdleCluster) {
   EXPECT_FALSE(default_cluster());
   retire(test.host.id());
   EXPECT_TRUE(default_cluster() == cluster.id());
+}
+
+struct RetirementTest : LineageTest {
+  Site& replace(Site& running, const Site& source, bool loses_writes = false) {
+    const consensus::Index earlier = plan_from(source).entry;
+    add_orders(running);
+    halt(running);
+    Plan plan = plan_from(source);
+    if (loses_writes) plan.entry = earlier;
+    Site& next = add_site(plan);
+    boot(next);
+    return next;
+  }
+  backup::RetirementPlan retirement_of(const Site& site) {
+    return backup::plan_retirement(backup::survey_clusters(place).value(),
+                                   backup::survey_cluster(place, site.host.id()).value());
+  }
+  void expect_return_of(const Site& source, const Site& retired) {
+    const backup::RetirementPlan plan = retirement_of(retired);
+    EXPECT_TRUE(plan.abandoned.empty());
+    EXPECT_TRUE(plan.current_again == std::vector{source.host.id()});
+  }
+
+  Site& first = sites.front();
+  Site& second = replace(first, first);
+};
+
+TEST_F(RetirementTest, ABranchThatALaterRestoreHasLeftIsRetiredAsAWhole) {
+  Site& third = replace(second, second);
+  Site& fourth = replace(third, third);
+  expect_return_of(third, fourth);
+  const Site& plant = replace(fourth, first);
+  const backup::RetirementPlan plan = retirement_of(fourth);
+  EXPECT_EQ(plan.abandoned.size(), 2U);
+  EXPECT_TRUE(plan.current_again.empty());
+  for (const backup::ClusterSeen& one : plan.abandoned) retire(one.cluster);
+  retire(fourth.host.id());
+  EXPECT_TRUE(default_cluster() == plant.host.id());
+}
+
+TEST_F(RetirementTest, ASourceWithWritesOfItsOwnIsOnlyNamed) {
+  Site& third = replace(second, second, true);
+  replace(third, first);
+  expect_return_of(second, third);
+}
+
+TEST_F(RetirementTest, AnEarlierTestIsNoReasonToRetireTheSource) {
+  boot(add_site(plan_from(first)));
+  expect_return_of(second, replace(second, second));
 }
 
 class LineageModelTest : public LineageTest, public ::testing::WithParamInterface<std::uint64_t> {

@@ -47,7 +47,8 @@ def restore_cluster(world, _):
 @event(f"{CONNECTED} !repository-away !moment", sets="moment", weight=4)
 def note_moment(world, _):
     world.wait_replicated()
-    world.wait_protected()
+    for _ in range(2):  # The first marker can be older than the cluster's first backup.
+        world.wait_protected()
     time = world.read(record_path(MARKERS, f"lifetime-{world.site.name}") + "/history?limit=1")["versions"][0]["time"]
     world.moment = world.site, ["--cluster", world.read("/v1/cluster")["cluster"], "--at", time]
     world.model.note_moment()
