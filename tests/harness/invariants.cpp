@@ -154,6 +154,7 @@ void Invariants::after_input(MemberKey who, const Core& core) {
   const bool new_leader = role == CoreRole::leader && (node.role != role || node.term != term);
   node.role = role;
   node.term = term;
+  if (role == CoreRole::leader) note_durable_commit(node, core);
   if (!new_leader) return;
   auto [at, fresh] = leaders_.try_emplace(term, who);
   require(at->second == who, "one leader per term", "{} and {} both lead term {}", name(at->second),
@@ -256,10 +257,21 @@ void Invariants::check_counted_own_term(MemberKey who, const Core& core,
           name(who), core.term(), commit, reached);
 }
 
+// Applying may wait for a tick, which may also promote a learner. A commit is therefore judged by
+// the membership of its own moment.
+void Invariants::note_durable_commit(const Node& leader, const Core& core) {
+  Entry last;
+  last.index = core.status().commit;
+  if (last.index <= durably_committed_) return;
+  last.term = leader.believed.term(last.index).value_or(0);
+  if (majority_holds(core.membership(), last)) durably_committed_ = last.index;
+}
+
 // A leader decides by the latest membership of its log, about the entries before it, too; a
 // follower that hears of the commit first may know an older or a newer one, and that of its leader
 // may not be committed yet.
 void Invariants::check_durable_on_majority(MemberKey who, const Core& core, const Entry& entry) {
+  if (entry.index <= durably_committed_) return;
   const bool leads = core.role() == CoreRole::leader;
   const bool held = majority_holds(core.membership(), entry) ||
                     (!leads && (majority_holds(membership(), entry) ||

@@ -112,6 +112,7 @@ class Invariants {
                               const std::vector<consensus::Entry>& entries) const;
   bool majority_holds(const consensus::Membership& members, const consensus::Entry& entry) const;
   bool leaders_majority_holds(consensus::Term term, const consensus::Entry& entry) const;
+  void note_durable_commit(const Node& leader, const consensus::Core& core);
   void check_durable_on_majority(MemberKey who, const consensus::Core& core,
                                  const consensus::Entry& entry);
   void check_new_leader(MemberKey who, const Node& node);
@@ -120,6 +121,7 @@ class Invariants {
   void check_candidate(MemberKey who, const consensus::Message& message) const;
   void check_append_reply(MemberKey who, const consensus::Message& message);
 
+  consensus::Index durably_committed_ = 0;  // A majority held it when its leader committed it.
   bool suspended_ = false;
   consensus::Membership initial_;
   std::map<MemberKey, Node> nodes_;
