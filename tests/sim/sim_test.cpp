@@ -64,7 +64,7 @@ TEST(Simulator, RareCases) {
   const std::pair<std::uint64_t, const char*> cases[] = {
       {5, "as a follower's rows"},
       {4'923, "compacts between the receipt of a snapshot and its installation"},
-      {11'517, "one entry dropped an index and then its collection"},
+      {23'892'675, "one entry dropped an index and then its collection"},
       {13'067, "meets a later version after the faults"},
       {64'196, "starts in quarantine before it is replaced"}};
   for (const auto& [seed, line] : cases) {
