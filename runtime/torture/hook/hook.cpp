@@ -234,10 +234,10 @@ int do_rename(const char* from, const char* to) {
   char both[2 * PATH_MAX];
   char source[PATH_MAX], target[PATH_MAX];
   if (!is_recording() || !absolute(AT_FDCWD, from, source) || !absolute(AT_FDCWD, to, target))
-    return static_cast<int>(::syscall(SYS_rename, from, to));
+    return static_cast<int>(::syscall(SYS_renameat, AT_FDCWD, from, AT_FDCWD, to));
   const Locked locked;
   forget(target);
-  const int done = static_cast<int>(::syscall(SYS_rename, from, to));
+  const int done = static_cast<int>(::syscall(SYS_renameat, AT_FDCWD, from, AT_FDCWD, to));
   if (done != 0) return done;
   const std::size_t first = std::strlen(source) + 1;
   std::memcpy(both, source, first);
@@ -356,7 +356,7 @@ int remove(const char* path) noexcept {
   return do_remove(AT_FDCWD, path, S_ISDIR(status.st_mode));
 }
 int mkdir(const char* path, mode_t mode) noexcept {
-  const int done = static_cast<int>(::syscall(SYS_mkdir, path, mode));
+  const int done = static_cast<int>(::syscall(SYS_mkdirat, AT_FDCWD, path, mode));
   char whole[PATH_MAX];
   if (done != 0 || !is_recording() || !absolute(AT_FDCWD, path, whole)) return done;
   const Locked locked;
