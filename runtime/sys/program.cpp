@@ -109,7 +109,10 @@ void end_with_parent() {
 
 Error become_program(std::vector<std::string> words) {
   const std::vector<char*> arguments = pointers_to(words);
-  ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+  // The flag needs Linux 5.11.
+  if (::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) != 0)
+    for (int file = std::min(::getdtablesize(), 1 << 20); file > STDERR_FILENO; --file)
+      ::fcntl(file, F_SETFD, FD_CLOEXEC);
   ::execv(words[0].c_str(), arguments.data());
   return system_error("start", words[0], errno);
 }
