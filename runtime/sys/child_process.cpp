@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <sstream>
 #include <utility>
 
 #include <fcntl.h>
@@ -102,11 +103,38 @@ Failure closed_by_child() {
   return fail(Errc::unavailable, "the process has closed its connection");
 }
 
+// The release archives include Python, because the system's may be missing or too old. It takes the
+// place of the system's, so a directory that the administrator has put first in PATH still wins.
+std::vector<std::string> directories_for_children() {
+  const char* path = std::getenv("PATH");
+  std::istringstream parts{path != nullptr ? path : "/usr/bin:/bin"};
+  std::vector<std::string> directories;
+  for (std::string part; std::getline(parts, part, ':');) directories.push_back(part);
+  std::error_code error;
+  const Path releases =
+      std::filesystem::read_symlink("/proc/self/exe", error).parent_path().parent_path();
+  const Path included = releases.parent_path() / "python/bin";
+  constexpr std::array<std::string_view, 6> of_system{
+      "/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"};
+  if (releases.filename() == "releases" && std::filesystem::exists(included / "python3", error))
+    directories.insert(std::ranges::find_first_of(directories, of_system), included.string());
+  return directories;
+}
+
+// execvpe() would search this process's PATH instead of the child's.
+std::string python_in(const std::vector<std::string>& directories) {
+  for (const std::string& directory : directories)
+    if (std::string program = directory + "/python3"; ::access(program.c_str(), X_OK) == 0)
+      return program;
+  return "python3";
+}
+
 }  // namespace
 
 Result<std::unique_ptr<ChildProcess>> ChildProcess::start(Options options) {
-  const char* path = std::getenv("PATH");
-  std::vector<std::string> variables{std::string{"PATH="} + (path ? path : "/usr/bin:/bin"),
+  const std::vector<std::string> directories = directories_for_children();
+  if (options.words[0] == "python3") options.words[0] = python_in(directories);
+  std::vector<std::string> variables{fmt::format("PATH={}", fmt::join(directories, ":")),
                                      "LANG=C.UTF-8", "PYTHONDONTWRITEBYTECODE=1"};
   const std::vector<char*> arguments = c_strings(options.words), environment = c_strings(variables);
   auto child = std::make_unique<ChildProcess>();
