@@ -106,7 +106,22 @@ spec:
           lifecycle:
             # Keep serving until Kubernetes has removed the pod from the service. Then wait until the other nodes form a quorum
             # without this one, because a rollout neither obeys the disruption budget nor waits for pods with lower numbers.
-            preStop: {exec: {command: [sh, -c, "sleep 5; exec mainstay can-stop --wait 55m --accept-gap"]}}
+            # The Python script ends that wait if the whole cluster stops. If the script fails, the wait continues.
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - |
+                    sleep 5
+                    mainstay can-stop --wait 55m --accept-gap &
+                    check=$!
+                    trap 'kill -KILL $check; exit 0' USR1
+                    (python3 -I -c "$1" && kill -USR1 $$) >/dev/null 2>&1 &
+                    wait $check
+                  - preStop
+                  - |
+                    {{- .Files.Get "await_cluster_stop.py" | trim | nindent 20 }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
