@@ -14,6 +14,7 @@ all_stages=(
   "tsan         the thread sanitizer"
   "coverage     coverage by the tests with real processes"
   "packages     the Debian packages and the container image"
+  "kubernetes   the Kubernetes guide with real pods of the release image, under load"
   "platforms    the build and the packages on Debian 13, and a cluster that mixes Debian 12 and 13"
   "upgrades     upgrades from each release, and back"
   "lifetime     a customized plant through months of seeded events"
@@ -163,6 +164,13 @@ stage_packages() {
   step "the test release" next_daemon
   step "Debian packages" debian_packages
   step "containers" containers
+}
+
+stage_kubernetes() {
+  step "Kubernetes" ensure_kubernetes
+  step "the previous release" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
+  step "the release image" release/make --image
+  step "real pods" real_pods
 }
 
 stage_platforms() {

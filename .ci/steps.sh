@@ -238,6 +238,22 @@ containers() {
     as_root env PATH="$PATH" /usr/bin/python3 -B -m tests.system.containers.main_job build
 }
 
+# The kubelet and kubectl must be of the tested release, so programs that are already on the PATH do not count.
+ensure_kubernetes() {
+  ensure_packages kubernetes && ensure_tools tool containerd || return 1
+  [ -x "$top/build/conda/pods/bin/kubelet" ] && return
+  local installer
+  installer=$(command -v micromamba mamba conda | head -n 1) || true
+  [ -n "$installer" ] || die "This stage needs Kubernetes, Helm and CoreDNS from conda-forge. Install micromamba or conda."
+  "$installer" create --yes --quiet --prefix "$top/build/conda/pods" --override-channels --channel conda-forge \
+    kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4 coredns
+}
+
+real_pods() {
+  as_root env PATH="$top/build/conda/pods/bin:$PATH" tests/system/kubernetes/isolate \
+    /usr/bin/python3 -B -m tests.system.kubernetes.pods_test --build build
+}
+
 # released_daemon RELEASE COMMIT: builds its mainstayd once, into build/released/RELEASE/build/check.
 released_daemon() {
   local source
