@@ -14,17 +14,18 @@ import hashlib
 import io
 import pathlib
 import re
+import runpy
 import sys
 import tarfile
-import tomllib
 import zipfile
-from typing import Any, Mapping
+from typing import Any, Mapping, Optional
 
 HERE = pathlib.Path(__file__).resolve().parent
-PROJECT = tomllib.loads((HERE / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+read_toml = runpy.run_path(str(HERE / "src/mainstay/_toml.py"))["loads"]
+PROJECT = read_toml((HERE / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 # On the Python Package Index, the name "mainstay" belongs to another project. The module is `mainstay` under either name.
 PUBLIC_NAME = "mainstay-runtime-client"
-Settings = Mapping[str, Any] | None
+Settings = Optional[Mapping[str, Any]]
 
 
 def build_wheel(wheel_directory: str, config_settings: Settings = None, metadata_directory: str | None = None) -> str:

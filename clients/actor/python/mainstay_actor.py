@@ -1,4 +1,4 @@
-"""Durable actors for Mainstay. Deploy this file next to your program. It needs only Python 3.11.
+"""Durable actors for Mainstay. Deploy this file next to your program. It needs only Python 3.9 or later.
 
 A handler may run more than once, but its effects commit once. It must therefore change nothing except through its Turn.
 JSON numbers with a fraction are Decimal. A datetime is written as an RFC 3339 string, a dataclass as an object, a set as a

@@ -168,7 +168,7 @@ class Blocking:
         try:
             while True:
                 try:
-                    yield self._loop.run_until_complete(anext(generator))
+                    yield self._loop.run_until_complete(generator.__anext__())
                 except StopAsyncIteration:
                     return
         finally:

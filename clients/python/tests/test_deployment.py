@@ -1,5 +1,6 @@
 """Both clients as applications deploy them: in worker processes, behind gateways, with rotated tokens and with large data."""
 import asyncio
+import contextlib
 import datetime
 import gc
 import json
@@ -27,7 +28,8 @@ class Deployment:
 
     def in_child(self, work):
         child = multiprocessing.get_context("fork").Process(target=work)
-        with warnings.catch_warnings(action="ignore", category=DeprecationWarning):  # The fake node has threads.
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", DeprecationWarning)  # The fake node has threads.
             child.start()
         self.addCleanup(child.kill)
         child.join(120)
@@ -65,9 +67,11 @@ class Deployment:
         self.assertEqual({node.address}, {asked.headers["host"] for asked in node.asked})
 
     def token_file(self):
-        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "token")
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        file = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()), "token")
         file.write_text("old\n")
-        self.enterContext(mock.patch.dict(os.environ, {"MAINSTAY_TOKEN_FILE": str(file)}, clear=True))
+        stack.enter_context(mock.patch.dict(os.environ, {"MAINSTAY_TOKEN_FILE": str(file)}, clear=True))
         return file
 
     def test_a_rejected_token_is_replaced_from_its_file(self):
@@ -115,7 +119,7 @@ class Deployment:
         page = {"entries": [{"id": "R", "time": "2026-01-31T16:00:00.000Z", "entry": entry.content()}], "next": None}
         with self.make(self.node(lambda _: answer(200, page)).address) as client:
             found = client.ledger("stock").find("R")
-        self.assertEqual((entry, datetime.datetime(2026, 1, 31, 16, tzinfo=datetime.UTC)), (found, found.time))
+        self.assertEqual((entry, datetime.datetime(2026, 1, 31, 16, tzinfo=datetime.timezone.utc)), (found, found.time))
 
     def test_a_balance_keeps_all_its_digits(self):
         digits = "1234567890" * 3 + ".12345678"
@@ -168,7 +172,8 @@ class AsyncClientDeployment(Deployment, unittest.TestCase):
     def test_each_event_loop_gets_its_own_connection(self):
         node = self.node(lambda _: written())
         client = AsyncClient(node.address, policy=UNHURRIED)
-        with warnings.catch_warnings(action="ignore", category=ResourceWarning):  # Each loop ends with an open connection.
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", ResourceWarning)  # Each loop ends with an open connection.
             for value in range(2):
                 asyncio.run(client.collection("orders").put("A", value))
             asyncio.run(client.close())

@@ -3,6 +3,8 @@
 A signal has the machine's `status` and its counters `good` and `scrap`. A silent machine is offline, which counts as downtime.
 All times come from `sent_at`, so signals that have waited during an outage still give the right durations.
 """
+from __future__ import annotations
+
 from datetime import datetime, timezone
 from decimal import Decimal
 

@@ -6,6 +6,8 @@
 An order with a `customer` is on account, and needs approval above a certain amount. An order with a `postcode` needs a carrier.
 An order that ends as expired, cancelled or rejected returns its stock, and releases its credit or refunds its payment.
 """
+from __future__ import annotations
+
 import re
 from decimal import Decimal
 

@@ -1,3 +1,5 @@
+from __future__ import annotations
+
 import unittest
 
 from mainstay_sandbox import Refused, Sandbox

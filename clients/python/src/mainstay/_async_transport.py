@@ -6,6 +6,7 @@ import contextlib
 import os
 import socket
 import ssl
+import sys
 from typing import Awaitable, Mapping, TypeVar
 
 from . import _http1
@@ -18,6 +19,24 @@ _Owner = tuple[int, asyncio.AbstractEventLoop]
 
 def _caller() -> _Owner:
     return os.getpid(), asyncio.get_running_loop()
+
+
+async def _within(seconds: float, work: Awaitable[T]) -> T:
+    """Raises TimeoutError."""
+    if sys.version_info >= (3, 11):
+        async with asyncio.timeout(seconds):
+            return await work
+    # asyncio.wait_for() would lose a cancellation that arrives together with the result.
+    task = asyncio.ensure_future(work)
+    task.add_done_callback(lambda ended: ended.cancelled() or ended.exception())  # Else asyncio logs an error that nobody reads.
+    try:
+        await asyncio.wait([task], timeout=seconds)
+    finally:
+        if task.cancel():
+            await asyncio.wait([task])
+    if task.cancelled():
+        raise TimeoutError
+    return task.result()
 
 
 class _Connection:
@@ -58,11 +77,13 @@ class AsyncTransport:
         # A kept connection may be closed already; what must not be sent twice takes a new one.
         connection, kept = (await self._connect(node, connect_timeout), False) if request.once else \
             await self._connection(node, connect_timeout)
+
+        async def exchange() -> tuple[Response, int | None, bytes]:
+            response, left = await _ask(connection, kept, request, headers, node)
+            check_belongs(request, response)
+            return response, left, await _body(connection, left)
         try:
-            async with asyncio.timeout(timeout):
-                response, left = await _ask(connection, kept, request, headers, node)
-                check_belongs(request, response)
-                body = await _body(connection, left)
+            response, left, body = await _within(timeout, exchange())
         except BaseException as error:
             connection.close()
             if isinstance(error, TimeoutError):
@@ -79,12 +100,14 @@ class AsyncTransport:
                    timeout: float, connect_timeout: float) -> AsyncStream:
         """An answer whose body is read line by line, on a connection of its own."""
         connection = await self._connect(node, connect_timeout)
+
+        async def exchange() -> tuple[Response, int | None]:
+            response, left = await _ask(connection, False, request, headers, node)
+            if response.status != 200:
+                response = Response(response.status, response.headers, await _body(connection, left), node)
+            return response, left
         try:
-            async with asyncio.timeout(timeout):
-                response, left = await _ask(connection, False, request, headers, node)
-                if response.status != 200:
-                    response = Response(response.status, response.headers,
-                                        await _body(connection, left), node)
+            response, left = await _within(timeout, exchange())
         except BaseException as error:
             connection.close()
             if isinstance(error, TimeoutError):
@@ -122,9 +145,8 @@ class AsyncTransport:
     async def _connect(self, node: str, timeout: float) -> _Connection:
         host, _, port = split_prefix(node)[0].rpartition(":")
         try:
-            async with asyncio.timeout(timeout):
-                reader, writer = await asyncio.open_connection(
-                    host.strip("[]"), int(port), ssl=self._tls, limit=LINE_BYTES_MAX)
+            reader, writer = await _within(timeout, asyncio.open_connection(
+                host.strip("[]"), int(port), ssl=self._tls, limit=LINE_BYTES_MAX))
         except OSError as error:
             raise not_connected(error) from error
         return _Connection(reader, writer)
@@ -147,21 +169,23 @@ class AsyncStream:
         if self._connection.owner != _caller():
             return b""  # The caller must open a stream of its own.
         try:
-            async with asyncio.timeout(timeout):
-                while True:
-                    end = self._buffer.find(b"\n")
-                    if end >= 0:
-                        line = bytes(self._buffer[:end + 1])
-                        del self._buffer[:end + 1]
-                        return line
-                    if len(self._buffer) > LINE_BYTES_MAX:
-                        raise AttemptFailed("a line of the stream is too long", sent=True)
-                    part = await _whole(self._part())
-                    if not part:
-                        return b""
-                    self._buffer += part
+            if b"\n" not in self._buffer:
+                await _within(timeout, self._fill())
         except TimeoutError as error:
             raise AttemptFailed("the stream timed out", sent=True) from error
+        line = bytes(self._buffer[:self._buffer.find(b"\n") + 1])
+        del self._buffer[:len(line)]
+        return line
+
+    async def _fill(self) -> None:
+        """Reads until the buffer has a whole line, or the stream ends."""
+        while b"\n" not in self._buffer:
+            if len(self._buffer) > LINE_BYTES_MAX:
+                raise AttemptFailed("a line of the stream is too long", sent=True)
+            part = await _whole(self._part())
+            if not part:
+                return
+            self._buffer += part
 
     async def _part(self) -> bytes:
         reader = self._connection.reader

@@ -5,10 +5,10 @@ from __future__ import annotations
 import os
 import pathlib
 import ssl
-import tomllib
 from dataclasses import dataclass
 from typing import Iterable, Mapping
 
+from . import _toml
 from ._core import address_of
 
 STANDARD_NODE = "127.0.0.1:7400"
@@ -111,8 +111,8 @@ def _section(environment: Mapping[str, str], name: str) -> dict[str, str]:
     """The members of [name]; "" is the section at the top of the file."""
     path = _file(environment)
     try:
-        content = tomllib.loads(path.read_text(encoding="utf-8")) if path else {}
-    except tomllib.TOMLDecodeError as error:
+        content = _toml.loads(path.read_text(encoding="utf-8")) if path else {}
+    except ValueError as error:
         raise ValueError(f"{path}: {error}") from error
     except FileNotFoundError:
         content = {}

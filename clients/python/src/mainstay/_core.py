@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import secrets
+import socket
 import ssl
 import time
 from dataclasses import dataclass, field
@@ -89,7 +90,7 @@ def not_connected(error: OSError) -> AttemptFailed:
         advice = _ADVICE.get(error.verify_code)
         return AttemptFailed(f"the certificate is not trusted: {error.verify_message}"
                              + (f": {advice}" if advice else ""), sent=False, distrusted=True)
-    if isinstance(error, TimeoutError):
+    if isinstance(error, (TimeoutError, socket.timeout)):  # They differ in Python 3.9.
         return AttemptFailed("cannot connect: timed out", sent=False, slow_connect=True)
     return AttemptFailed(f"cannot connect: {str(error) or type(error).__name__}", sent=False)
 

@@ -17,7 +17,7 @@ def time_of(text: object) -> datetime.datetime | None:
     if not isinstance(text, str):
         return None
     try:
-        return datetime.datetime.fromisoformat(text)
+        return datetime.datetime.fromisoformat(text.replace("Z", "+00:00"))  # Python 3.9 does not know "Z".
     except ValueError:
         return None
 

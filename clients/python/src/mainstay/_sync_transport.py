@@ -137,7 +137,7 @@ def _ask(connection: http.client.HTTPConnection, kept: bool, request: Request,
         _allow(connection, until)
         connection.request(request.method, split_prefix(node)[1] + request.target, request.body, dict(headers))
         return connection.getresponse()
-    except TimeoutError as error:
+    except (TimeoutError, socket.timeout) as error:
         raise AttemptFailed("the node did not respond in time", sent=True) from error
     except (OSError, http.client.HTTPException) as error:
         raise AttemptFailed(f"the connection failed: {error or type(error).__name__}", sent=True,
@@ -157,7 +157,7 @@ def _body(connection: http.client.HTTPConnection, answer: http.client.HTTPRespon
         if answer.length:
             raise http.client.IncompleteRead(b"", answer.length)
         answer.close()  # lets the connection take the next request
-    except TimeoutError as error:
+    except (TimeoutError, socket.timeout) as error:
         raise AttemptFailed("the response did not finish in time", sent=True) from error
     except (OSError, http.client.HTTPException, ValueError) as error:
         raise AttemptFailed(f"the response was interrupted: {error or type(error).__name__}",

@@ -5,13 +5,13 @@ import datetime
 import enum
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import Any, Iterable, Mapping
+from typing import Any, Iterable, Mapping, Union
 
 from ._author import Author
 from .errors import MainstayError
 
 JSON = Any  # None, bool, int, Decimal, str, list, dict
-Quantity = Decimal | int | str  # exact; a float is refused
+Quantity = Union[Decimal, int, str]  # exact; a float is refused
 
 
 class Level(str, enum.Enum):
