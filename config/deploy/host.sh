@@ -1,5 +1,5 @@
 #!/bin/sh
-# host.sh plan|apply NODE DATA-DIRECTORY API-ADDRESS [running|none]: installs or updates a Mainstay node on this Debian or Ubuntu host.
+# host.sh plan|apply NODE DATA-DIRECTORY API-ADDRESS [running|none]: installs or updates a Mainstay node on this host.
 # Run it as root. With "running", a stopped node stays stopped. With "none", the node is not restarted either.
 # Its own directory holds etc/ (the files for /etc/mainstay), packages/, and peers (a line "ID API-ADDRESS" for each other node). It may
 # hold unit.conf (settings for the systemd unit), and the paths of the backup directory and of services.directory in share and services.
@@ -55,12 +55,32 @@ system_of_packages() {
   echo "debian 12"
 }
 
-check_host() {
-  [ "$(id -u)" = 0 ] || refuse "$(id -un) is not root. Log in as root, or as a user who can run sudo without a password"
+archive_guide='"Install from the archive" in the installation guide'
+
+check_system() {
   # shellcheck disable=SC1091
   system=$(. /etc/os-release && echo "$ID ${VERSION_ID:-}")
   required=$(system_of_packages)
-  [ "$system" = "$required" ] || refuse "this is $system, but the packages require $required"
+  [ "$system" = "$required" ] ||
+    refuse "this is $system, but the packages require $required. To deploy without packages, follow $archive_guide"
+}
+
+# Only the archives include Python.
+uses_archive() { [ ! -e packages ] && [ -x "$(dirname "$(readlink -f /usr/bin/mainstayd)")/../lib/mainstay/python/bin/python3" ]; }
+
+# No package manager has checked such a host.
+check_archive() {
+  for program in awk cmp diff find flock openssl setpriv systemctl; do
+    command -v $program >/dev/null || refuse "the program $program is missing. Install it on this host"
+  done
+  /usr/bin/mainstayd --version >/dev/null || refuse "the installed archive does not run on this host. See $archive_guide"
+  { id mainstay && [ -d $settings ] && systemctl cat mainstayd; } >/dev/null 2>&1 ||
+    refuse "the user mainstay, the directory $settings or the systemd unit is missing. Follow $archive_guide"
+}
+
+check_host() {
+  [ "$(id -u)" = 0 ] || refuse "$(id -un) is not root. Log in as root, or as a user who can run sudo without a password"
+  if uses_archive; then check_archive; else check_system; fi
   [ "${data#/}" != "$data" ] || refuse "data.directory is '$data', but it must be an absolute path"
   if [ -e "$data/identity.json" ] || [ -e $settings/ca.pem ]; then
     [ -e $settings/ca.pem ] ||
@@ -81,7 +101,7 @@ install_packages() {
     name=${name%%_*} version=${version%_*}
     [ "$(dpkg-query -W -f '${db:Status-Status} ${Version}' "$name" 2>/dev/null)" = "installed $version" ] || missing="$missing ./$file"
   done
-  [ -e packages ] || dpkg-query -W mainstay >/dev/null 2>&1 || missing=mainstay
+  [ -e packages ] || uses_archive || dpkg-query -W mainstay >/dev/null 2>&1 || missing=mainstay
   [ -n "$missing" ] || return 0
   step "update the lists of packages" sh -c 'apt-get update -q || true'
   # shellcheck disable=SC2086

@@ -214,7 +214,7 @@ void add_deploy_command(CLI::App& app, Run& run) {
   const auto options = std::make_shared<DeployOptions>();
   CLI::App* command = app.add_subcommand(
       "deploy",
-      "Install a cluster on Debian hosts over SSH. You can safely run the command again: it "
+      "Install a cluster on Linux hosts over SSH. You can safely run the command again: it "
       "updates only outdated parts of the installation, and replaces stored records only with "
       "--replace. The "
       "command checks each node's new configuration on the node's host. It restarts a node only "
@@ -237,7 +237,8 @@ void add_deploy_command(CLI::App& app, Run& run) {
   command->add_option(
       "--packages", options->settings.packages,
       "Directory that contains the Debian packages to install. You can build them with "
-      "`release/make`. By default, each host installs `mainstay` from its own APT repositories.");
+      "`release/make`. By default, each host installs `mainstay` from its own APT repositories, "
+      "unless it has been installed from an archive.");
   CLI::Option* output =
       command->add_option("--output", options->output,
                           "Directory to write an Ansible playbook and the cluster's files to. With "
