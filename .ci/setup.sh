@@ -110,12 +110,14 @@ fresh_debian() (
   own=$(. /etc/os-release && say "$VERSION_CODENAME")
   suite=${DEBIAN_SUITE:-$own} settings=$(mktemp)
   trap 'rm -f "$settings"' EXIT
+  # Debian 11 lacks the package that the last of these hooks installs.
+  hooks=/usr/share/mmdebstrap/hooks/merged-usr
+  if [ "$suite" = bullseye ]; then merge=--setup-hook=$hooks/setup00.sh; else merge=--hook-dir=$hooks; fi
   apt-config dump | grep -e '^Acquire::http' -e '^Acquire::Check' >"$settings" || true
   # shellcheck disable=SC2016
   apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Identifier: Packages' 'Origin: Debian' |
     sed "s/ $own/ $suite/" |
-    mmdebstrap --quiet --aptopt="$settings" --dpkgopt=force-unsafe-io --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr \
-      "${@:2}" "$suite" "$1" -
+    mmdebstrap --quiet --aptopt="$settings" --dpkgopt=force-unsafe-io "$merge" "${@:2}" "$suite" "$1" -
 )
 
 # Puts single programs of the packages of the groups (`tool`, unless others are named) into build/tools and on the PATH; nothing is

@@ -16,6 +16,7 @@ all_stages=(
   "packages     the Debian packages and the container image"
   "kubernetes   the Kubernetes guide with real pods of the release image, under load"
   "platforms    the build and the packages on Debian 13, and a cluster that mixes Debian 12 and 13"
+  "old-linux    the archive with glibc on glibc 2.28 and on Debian 11, and Python 3.9"
   "upgrades     upgrades from each release, and back"
   "lifetime     a customized plant through months of seeded events"
 )
@@ -178,6 +179,18 @@ stage_platforms() {
   step "packages of the image" ensure_packages image
   step "Debian 12: packages" release/make
   step "Debian 13" as_root tests/system/packages/platforms.sh
+}
+
+stage_old-linux() {
+  step "packages of --all" ensure_packages all image
+  step "external systems" ensure_counterparts
+  step "the previous release" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
+  [ -x build/tools/busybox ] || unpack_tool busybox-static busybox
+  [ -d build/conda/glibc-2.28/x86_64-conda-linux-gnu ] ||
+    step "glibc 2.28" from_conda glibc-2.28 sysroot_linux-64=2.28 "unpack that package in build/conda/glibc-2.28"
+  step "arm64: the torture hook" clang++-14 --target=aarch64-linux-gnu -std=c++20 -I. -fsyntax-only runtime/torture/hook/hook.cpp
+  step "archives" release/make
+  step "older systems" as_root tests/system/packages/old_linux.sh
 }
 
 stage_upgrades() {

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# boot.sh PLACE PROGRAMS SHARE ADDRESS: process 1 of a host of machines.py. The host's root is in memory, and its /usr is an overlay on
-# this machine's. It runs systemd and sshd, and has no package installed.
+# boot.sh PLACE PROGRAMS SHARE ADDRESS [SYSTEM]: process 1 of a host of machines.py. The host's root is in memory, and its /usr is an
+# overlay on this machine's, or on that of the root directory SYSTEM. It runs systemd and sshd, and has no package installed.
 set -euo pipefail
-place=$1 programs=$2 share=$3 address=$4
+place=$1 programs=$2 share=$3 address=$4 system=${5:-}
 [ $$ = 1 ] || { echo "run this script only in new namespaces" >&2 && exit 2; }
 
 echo started
@@ -22,17 +22,21 @@ cp -a /dev/{null,zero,full,random,urandom,tty} dev
 mount --bind dev dev
 mount -t devpts devpts dev/pts
 ln -s pts/ptmx dev/ptmx
-mount -t overlay -o lowerdir=/usr,upperdir=changes/upper,workdir=changes/work usr usr
-mount --bind -o ro "$programs" opt
+mount -t overlay -o "lowerdir=$system/usr,upperdir=changes/upper,workdir=changes/work" usr usr
+[ -n "$system" ] || mount --bind -o ro "$programs" opt
 mount --bind "$share" ".$share"
 mount -t proc proc proc
 mount --bind -o ro proc/sys proc/sys
 mount -t sysfs -o ro sysfs sys
 mount -t cgroup2 cgroup2 sys/fs/cgroup
 
-cp -a /etc/alternatives etc
+cp -a "$system/etc/alternatives" etc
 cp "$place"/{sshd,host-key,admin-key.pub} etc/ssh
 printf '%s\n' ID=debian VERSION_ID=12 >etc/os-release
+if [ -n "$system" ]; then
+  cp -rL "$system"/etc/{ld.so.cache,login.defs,nsswitch.conf,odbcinst.ini,os-release,ssl} etc
+  cp "$system/usr/sbin/sshd" etc/ssh
+fi
 printf '%s\n' root::0:0::/:/bin/sh sshd:x:100:100::/:/bin/false >etc/passwd
 echo root:x:0: >etc/group
 printf '%s\n' 'HostKey /etc/ssh/host-key' 'AuthorizedKeysFile /etc/ssh/admin-key.pub' 'AuthenticationMethods publickey' >etc/ssh/sshd_config

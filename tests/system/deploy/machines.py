@@ -33,7 +33,9 @@ def become_admin_machine(module: str) -> None:
 
 
 class Machines:
-    def __init__(self, place: pathlib.Path, build: pathlib.Path) -> None:
+    def __init__(self, place: pathlib.Path, build: pathlib.Path, system: pathlib.Path | str = "") -> None:
+        """`system` is the root directory of the hosts' operating system, if that is not this machine's."""
+        self.system = system
         self.place, self.programs, self.home = place, build / "bin", place / "admin"
         self.hosts: dict[str, tuple[subprocess.Popen[bytes], pathlib.Path]] = {}
         self.environment = {"PATH": f"{place}/bin:{self.programs}:/usr/sbin:/usr/bin", "HOME": str(self.home), "TMPDIR": f"{place}/tmp"}
@@ -71,7 +73,7 @@ class Machines:
             group = own_control_group() / f"{self.place.name}-{address}"
             group.mkdir()
             host = subprocess.Popen(["sh", "-c", 'echo 0 >"$0/cgroup.procs" && exec "$@"', group, *NAMESPACES, "--cgroup", "--ipc", "--uts",
-                                     pathlib.Path(__file__).with_name("boot.sh"), self.place, self.programs, SHARE, address],
+                                     pathlib.Path(__file__).with_name("boot.sh"), self.place, self.programs, SHARE, address, self.system],
                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE)
             self.hosts[address] = host, group
             with host.stdin, host.stdout:

@@ -8,6 +8,7 @@ if [ "$1" != --inside ]; then
   fresh_debian /dev/null --variant=essential --format=null \
     --customize-hook="upload '$(readlink -f "$1")' /archive.tar.gz" \
     --customize-hook="upload '$(readlink -f "$0")' /archive.sh" \
+    --customize-hook="upload '$top/tests/system/packages/archive_uses.sh' /archive_uses.sh" \
     --customize-hook="chroot \"\$1\" bash /archive.sh --inside"
   exit
 fi
@@ -18,8 +19,8 @@ if command -v python3; then exit 1; fi
 mkdir "/opt/any place" && tar -xzf /archive.tar.gz -C "/opt/any place"
 PATH="/opt/any place/mainstay/bin:$PATH"
 
-echo "-- the demo"
-mainstay demo --exit --orders 10
+echo "-- the demo, an actor and a GBK file"
+sh /archive_uses.sh "/opt/any place/mainstay"
 
 echo "-- a node with TLS keeps a record across a restart"
 mainstay certs init-ca --directory /certs
