@@ -3,6 +3,10 @@
 # against the schemas here; tests/system/openapi has it judged by an independent validator.
 #
 # x-role: the role that a request needs (open: none). Parameters with an `example` are what those tests put in.
+#
+# Two forms exist for generated clients, and tests/system/openapi/generator_rules.py demands them:
+#   {type: [T, "null"], not: {type: "null"}}           An optional T that is never null. Otherwise, C# sends 0 or false for an unset field.
+#   {oneOf: [{not: {type: "null"}}, {type: "null"}]}   Any JSON value. Otherwise, C# rejects null.
 openapi: 3.1.0
 info:
   title: Mainstay
@@ -266,8 +270,10 @@ paths:
       tags: [records]
       x-role: reader
       parameters:
-        - {name: revision, in: query, schema: {type: integer, minimum: 1}, description: Return the record as it was at this revision.}
-        - {name: at, in: query, schema: {type: string, format: date-time}, description: "Return the record as it was at this time. Fails with
+        - {name: revision, in: query, schema: {type: integer, format: int64, minimum: 1},
+            description: Return the record as it was at this revision.}
+        - {name: at, in: query, schema: {$ref: "#/components/schemas/QueryTime"},
+            description: "Return the record as it was at this time. Fails with
             `conflict` if the clocks were wrong at that time."}
         - $ref: "#/components/parameters/level"
         - $ref: "#/components/parameters/Mainstay-Session"
@@ -282,7 +288,7 @@ paths:
             Mainstay-Author: {schema: {type: string}, description: "The version's `Author` as JSON, if it is known."}
             Mainstay-Revision: {$ref: "#/components/headers/Mainstay-Revision"}
             Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
-          content: {application/json: {schema: {}}}
+          content: {application/json: {schema: {oneOf: [{not: {type: "null"}}, {type: "null"}]}}}
         "304":
           description: The current version matches If-None-Match.
           headers: {ETag: {$ref: "#/components/headers/ETag"}}
@@ -353,7 +359,8 @@ paths:
       tags: [records]
       x-role: reader
       parameters:
-        - {name: before, in: query, schema: {type: integer, minimum: 1}, description: "Return only versions written before this revision.
+        - {name: before, in: query, schema: {type: integer, format: int64, minimum: 1},
+            description: "Return only versions written before this revision.
             Use `next` from the previous page."}
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/level"
@@ -396,14 +403,17 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                revision: {type: integer, minimum: 1, description: Restore the value that the record had at this revision.}
-                at: {type: string, format: date-time, description: "Restore the value that the record had at this time, instead."}
-                state_only: {type: boolean, const: true, description: Restore an actor's state although its later turns had other effects.}
+                revision: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1,
+                    description: Restore the value that the record had at this revision.}
+                at: {type: [string, "null"], not: {type: "null"}, format: date-time,
+                    description: "Restore the value that the record had at this time, instead."}
+                state_only: {type: [boolean, "null"], not: {type: "null"}, const: true,
+                    description: Restore an actor's state although its later turns had other effects.}
             examples:
               at a time: {value: {at: "2036-05-04T14:05:00Z"}}
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -594,7 +604,7 @@ paths:
         - {name: overdue, in: query, schema: {type: boolean}, description: "Whether the order is open and was due before `today`."}
         - {name: today, in: query, schema: {type: string}, description: "The plant's date. The default is the date in UTC."}
         - {name: count, in: query, schema: {type: boolean}, description: "Return only the counts."}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
+        - {name: limit, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 1000},
            description: "The most orders to return. The default is all."}
         - $ref: "#/components/parameters/after"
         - $ref: "#/components/parameters/format"
@@ -649,7 +659,7 @@ paths:
       x-role: reader
       parameters:
         - {name: q, in: query, schema: {type: string}, required: true, example: A-1, description: "The number to find."}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
+        - {name: limit, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 1000},
            description: "The most records per collection. The default is 20."}
         - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - $ref: "#/components/parameters/format"
@@ -723,7 +733,6 @@ paths:
     parameters:
       - $ref: "#/components/parameters/actor_kind"
       - $ref: "#/components/parameters/actor_key"
-      - $ref: "#/components/parameters/actor_key_in_query"
       - {name: method, in: path, required: true, schema: {type: string}, example: add, description: The name of the method.}
     post:
       operationId: callActor
@@ -752,15 +761,18 @@ paths:
             Mainstay-Operation: {$ref: "#/components/headers/Mainstay-Operation"}
             Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
             Mainstay-Replayed: {$ref: "#/components/headers/Mainstay-Replayed"}
-          content: {application/json: {schema: {description: "The handler's reply, or null."}}}
+          content: {application/json: {schema: {oneOf: [{not: {type: "null"}}, {type: "null"}],
+              description: "The handler's reply, or null."}}}
         "202":
-          description: The message was stored.
+          description: The message was stored. The body is an object with its `id`.
           headers:
             Mainstay-Operation: {$ref: "#/components/headers/Mainstay-Operation"}
             Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
             Mainstay-Replayed: {$ref: "#/components/headers/Mainstay-Replayed"}
             Location: {schema: {type: string}, description: The path at which the result will be.}
-          content: {application/json: {schema: {type: object, required: [id], properties: {id: {type: string}}}}}
+          content:
+            # NSwag throws for a success whose type differs from that of 200. It ignores `if`, which is always true here.
+            application/json: {schema: {if: {}, then: {type: object, required: [id], properties: {id: {type: string}}}}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
@@ -796,7 +808,6 @@ paths:
     parameters:
       - $ref: "#/components/parameters/actor_kind"
       - $ref: "#/components/parameters/actor_key"
-      - $ref: "#/components/parameters/actor_key_in_query"
     delete:
       operationId: deleteActor
       summary: Delete an actor's state, timers, messages and dead letters
@@ -843,7 +854,6 @@ paths:
     parameters:
       - $ref: "#/components/parameters/actor_kind"
       - $ref: "#/components/parameters/actor_key"
-      - $ref: "#/components/parameters/actor_key_in_query"
       - {name: id, in: path, required: true, schema: {type: string}, example: call-1, description: The idempotency key of the call.}
     get:
       operationId: getActorCall
@@ -933,15 +943,18 @@ paths:
       tags: [changes]
       x-role: reader
       parameters:
-        - {name: after, in: query, schema: {oneOf: [{type: integer, minimum: 0}, {const: now}], default: 0}, description: "The last revision
+        - {name: after, in: query, schema: {oneOf: [{type: integer, format: int64, minimum: 0}, {const: now}], default: 0},
+            description: "The last revision
             that you have processed. Use `now` to receive only new changes."}
         - {name: history, in: query, schema: {type: string, pattern: "^[0-9a-f]{32}$"}, description: "The Mainstay-History header of the
             response that `after` came from. If the cluster has been restored or recreated since then, the response is 410."}
         - {name: collection, in: query, schema: {type: string}, description: "A comma-separated list of collections to include. System
             collections are included only if you list them.", example: orders}
-        - {name: wait, in: query, schema: {type: integer, minimum: 0, maximum: 60000}, description: "How long to wait for a change, in
+        - {name: wait, in: query, schema: {type: integer, format: int64, minimum: 0, maximum: 60000},
+            description: "How long to wait for a change, in
             milliseconds."}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: "The maximum number of
+        - {name: limit, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 1000},
+            description: "The maximum number of
             changes in a page (application/json). A page always includes at least one complete commit, even if that exceeds the limit."}
         - $ref: "#/components/parameters/level"
         - $ref: "#/components/parameters/Mainstay-Session"
@@ -1095,7 +1108,8 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                to: {type: integer, minimum: 1, maximum: 65535, description: "The ID of the new leader. The default is the most up-to-date
+                to: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1, maximum: 65535,
+                    description: "The ID of the new leader. The default is the most up-to-date
                     voter."}
             examples:
               to node 2: {value: {to: 2}}
@@ -1126,10 +1140,12 @@ paths:
                 properties:
                   time: {type: [string, "null"], description: "The cluster time, or null while the node knows too few clocks."}
                   confirmed: {type: boolean, description: Whether a majority of the voters' clocks has confirmed the time.}
-                  jump_ms: {type: integer, description: "The size of the last jump of most clocks. It is 0 after 24 hours or a reset."}
+                  jump_ms: {type: integer, format: int64,
+                      description: "The size of the last jump of most clocks. It is 0 after 24 hours or a reset."}
                   stored_time: {type: [string, "null"], description: "The timestamp of the last write, or null if there was none."}
-                  stored_ahead_ms: {type: integer, description: "How far that timestamp is ahead of the cluster time, or 0."}
-                  retention_delay_ms: {type: integer, description: How much later than usual data expires because of stops and jumps.}
+                  stored_ahead_ms: {type: integer, format: int64, description: "How far that timestamp is ahead of the cluster time, or 0."}
+                  retention_delay_ms: {type: integer, format: int64,
+                      description: How much later than usual data expires because of stops and jumps.}
                   uncertain:
                     type: array
                     description: The periods in which timestamps do not show reliably when a write happened.
@@ -1195,7 +1211,7 @@ paths:
       parameters:
         - name: since
           in: query
-          schema: {type: integer, minimum: 0}
+          schema: {type: integer, format: int64, minimum: 0}
           description: >-
             List the writes after this revision, which must be in this region's history. The default is the last revision that the other
             region has acknowledged.
@@ -1227,9 +1243,9 @@ paths:
                       properties:
                         collection: {type: string, description: The name of the collection.}
                         key: {type: string, description: "The key of the record, or the ID of a ledger entry."}
-                        revision: {type: integer, description: This region's revision of the write.}
+                        revision: {type: integer, format: int64, description: This region's revision of the write.}
                         time: {type: string, description: The time of the write.}
-                        value: {description: The value. It is absent for a deletion.}
+                        value: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: The value. It is absent for a deletion.}
                         deleted: {type: boolean, description: True if the write was a deletion.}
                   may_lack_deletions: {type: boolean, description: True if deletions after `since` may have expired. Otherwise absent.}
                   next: {type: [string, "null"], description: "The value of `after` for the next page, or null on the last page."}
@@ -1272,11 +1288,11 @@ paths:
           in: query
           required: true
           example: 0
-          schema: {type: integer, minimum: 0}
+          schema: {type: integer, format: int64, minimum: 0}
           description: The revision of this region that the caller has merged.
         - name: after_ms
           in: query
-          schema: {type: integer, minimum: 0, default: 0}
+          schema: {type: integer, format: int64, minimum: 0, default: 0}
           description: The time of that revision in milliseconds, or 0 if it is unknown. The request fails if the revision has another time here.
         - name: pairing
           in: query
@@ -1284,11 +1300,11 @@ paths:
           description: The ID of the caller's pairing. The request fails if this region has another one.
         - name: bytes
           in: query
-          schema: {type: integer, minimum: 1, maximum: 1572864}
+          schema: {type: integer, format: int64, minimum: 1, maximum: 1572864}
           description: The size at which the page ends. A page covers at least one commit.
         - name: wait_ms
           in: query
-          schema: {type: integer, minimum: 0, maximum: 120000, default: 0}
+          schema: {type: integer, format: int64, minimum: 0, maximum: 120000, default: 0}
           description: How long to wait if this region has written nothing for the caller.
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -1324,9 +1340,12 @@ paths:
               properties:
                 peer: {type: string, description: The name of the other region.}
                 this: {type: string, description: The name of this region.}
-                hold_ms: {type: integer, minimum: 1000, description: How long unacknowledged commits are kept. The default is 7 days.}
-                lease_ms: {type: integer, minimum: 1500, maximum: 600000, description: The duration of the lease. The default is 15 s.}
-                silence_ms: {type: integer, description: The silence before a take-over. It is 30 s by default and at least twice the lease.}
+                hold_ms: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1000,
+                    description: How long unacknowledged commits are kept. The default is 7 days.}
+                lease_ms: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1500, maximum: 600000,
+                    description: The duration of the lease. The default is 15 s.}
+                silence_ms: {type: [integer, "null"], not: {type: "null"}, format: int64,
+                    description: The silence before a take-over. It is 30 s by default and at least twice the lease.}
             examples: {example: {value: {peer: south, this: north}}}
       responses:
         "200": {$ref: "#/components/responses/RegionResultOrPlan"}
@@ -1398,7 +1417,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                back: {type: boolean, description: Give only the homes that belong to the other region.}
+                back: {type: [boolean, "null"], not: {type: "null"}, description: Give only the homes that belong to the other region.}
             examples: {example: {value: {back: false}}}
       responses:
         "200": {$ref: "#/components/responses/RegionResultOrPlan"}
@@ -1425,7 +1444,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                peer_is_stopped: {type: boolean, description: Must be true unless the request is a dry run.}
+                peer_is_stopped: {type: [boolean, "null"], not: {type: "null"}, description: Must be true unless the request is a dry run.}
             examples: {example: {value: {peer_is_stopped: true}}}
       responses:
         "200": {$ref: "#/components/responses/RegionResultOrPlan"}
@@ -1472,8 +1491,9 @@ paths:
               additionalProperties: false
               required: [lease_ms]
               properties:
-                lease_ms: {type: integer, minimum: 1500, maximum: 600000}
-                silence_ms: {type: integer, format: int64, minimum: 3000, description: The default and the minimum are twice the lease.}
+                lease_ms: {type: integer, format: int64, minimum: 1500, maximum: 600000}
+                silence_ms: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 3000,
+                    description: The default and the minimum are twice the lease.}
             examples: {example: {value: {lease_ms: 7000, silence_ms: 14000}}}
       responses:
         "200": {$ref: "#/components/responses/RegionResultOrPlan"}
@@ -1498,7 +1518,8 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                seconds: {type: integer, minimum: 1, maximum: 86400, description: When the pause ends automatically. The default is 600.}
+                seconds: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1, maximum: 86400,
+                    description: When the pause ends automatically. The default is 600.}
             examples: {example: {value: {seconds: 60}}}
       responses:
         "200": {$ref: "#/components/responses/RegionResultOrPlan"}
@@ -1591,7 +1612,8 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                version: {type: integer, minimum: 0, description: "The version that the record must have, or 0 if it must not exist."}
+                version: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 0,
+                    description: "The version that the record must have, or 0 if it must not exist."}
             examples: {example: {value: {}}}
       responses:
         "200": {$ref: "#/components/responses/RegionResultOrPlan"}
@@ -1639,7 +1661,7 @@ paths:
                 additionalProperties: false
                 required: [window_hours, oldest_change]
                 properties:
-                  window_hours: {type: integer, description: The length of the window. It is 48 unless it was changed.}
+                  window_hours: {type: integer, format: int64, description: The length of the window. It is 48 unless it was changed.}
                   oldest_change: {type: [string, "null"], description: "The time of the oldest change in the feed, or null if there is none."}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
@@ -1661,8 +1683,9 @@ paths:
               required: [window_hours]
               additionalProperties: false
               properties:
-                window_hours: {type: integer, minimum: 2, maximum: 720}
-                accept_loss: {type: boolean, description: "Allow a shorter window, which permanently deletes older data."}
+                window_hours: {type: integer, format: int64, minimum: 2, maximum: 720}
+                accept_loss: {type: [boolean, "null"], not: {type: "null"},
+                    description: "Allow a shorter window, which permanently deletes older data."}
             examples:
               one week: {value: {window_hours: 168}}
               half a day: {value: {window_hours: 12, accept_loss: true}}
@@ -1686,7 +1709,8 @@ paths:
       tags: [cluster]
       x-role: operator
       parameters:
-        - {name: to, in: query, schema: {type: integer, minimum: 1, maximum: 65535}, description: "The target version. The default is the
+        - {name: to, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 65535},
+            description: "The target version. The default is the
             current version."}
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -1699,10 +1723,11 @@ paths:
                 additionalProperties: false
                 required: [version, to, rows, lossy, obstacles]
                 properties:
-                  version: {type: integer, description: The current cluster version.}
-                  to: {type: integer}
-                  rows: {type: integer, description: The number of records and earlier record versions that would be converted.}
-                  lossy: {type: integer, description: The number of those rows that would lose data in the target version.}
+                  version: {type: integer, format: int64, description: The current cluster version.}
+                  to: {type: integer, format: int64}
+                  rows: {type: integer, format: int64,
+                      description: The number of records and earlier record versions that would be converted.}
+                  lossy: {type: integer, format: int64, description: The number of those rows that would lose data in the target version.}
                   obstacles: {type: array, items: {type: string}, description: The reasons why the change would be rejected now.}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
@@ -1722,8 +1747,9 @@ paths:
               required: [to]
               additionalProperties: false
               properties:
-                to: {type: integer, minimum: 1, maximum: 65535}
-                accept_loss: {type: boolean, description: "Allow the loss of data that the earlier version cannot represent. Without this
+                to: {type: integer, format: int64, minimum: 1, maximum: 65535}
+                accept_loss: {type: [boolean, "null"], not: {type: "null"},
+                    description: "Allow the loss of data that the earlier version cannot represent. Without this
                     field, the error reports how many records are affected."}
             examples:
               the first version: {value: {to: 1}}
@@ -1801,7 +1827,7 @@ paths:
               additionalProperties: false
               required: [seconds]
               properties:
-                seconds: {type: integer, minimum: 1, maximum: 600, description: The duration of the isolation.}
+                seconds: {type: integer, format: int64, minimum: 1, maximum: 600, description: The duration of the isolation.}
             examples:
               minute: {value: {seconds: 60}}
       responses:
@@ -1816,8 +1842,8 @@ paths:
                 properties:
                   result: {type: string}
                   zone: {type: string}
-                  nodes: {type: array, items: {type: integer}}
-                  seconds: {type: integer}
+                  nodes: {type: array, items: {type: integer, format: int64}}
+                  seconds: {type: integer, format: int64}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -1906,21 +1932,26 @@ paths:
               required: [to]
               properties:
                 to: {type: string, description: The target release. It must be installed on every host.}
-                watch_ms: {type: integer, minimum: 0, maximum: 86400000, description: "How long to monitor each node, in milliseconds.
+                watch_ms: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 0, maximum: 86400000,
+                    description: "How long to monitor each node, in milliseconds.
                     The default is 120000."}
-                accept_gap: {type: boolean, description: "Allow an upgrade with fewer than three voters. Requests wait while a node
+                accept_gap: {type: [boolean, "null"], not: {type: "null"},
+                    description: "Allow an upgrade with fewer than three voters. Requests wait while a node
                     restarts."}
-                accept_loss: {type: boolean, description: "Allow the loss of data that the older release cannot represent. Without this
+                accept_loss: {type: [boolean, "null"], not: {type: "null"},
+                    description: "Allow the loss of data that the older release cannot represent. Without this
                     field, the error reports how many records are affected."}
-                skip_rehearsal: {type: boolean, description: "Skip the rehearsal, in which the new release first applies a copy of a node's
+                skip_rehearsal: {type: [boolean, "null"], not: {type: "null"},
+                    description: "Skip the rehearsal, in which the new release first applies a copy of a node's
                     log."}
-                skip_shadow_reads: {type: boolean, description: "Skip the check that the new release returns the same read results as the
+                skip_shadow_reads: {type: [boolean, "null"], not: {type: "null"},
+                    description: "Skip the check that the new release returns the same read results as the
                     old release."}
             examples:
               to a release: {value: {to: 0.5.2}}
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Problem"}
@@ -2047,7 +2078,7 @@ paths:
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
@@ -2066,7 +2097,7 @@ paths:
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
@@ -2111,12 +2142,13 @@ paths:
               additionalProperties: false
               required: [to]
               properties:
-                to: {type: integer, minimum: 0, maximum: 65535, description: "The ID of a node that has the definition, or 0 for any node."}
+                to: {type: integer, format: int64, minimum: 0, maximum: 65535,
+                    description: "The ID of a node that has the definition, or 0 for any node."}
             examples:
               to node 3: {value: {to: 3}}
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -2237,15 +2269,17 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                what: {type: string, enum: [full, increment], description: "The type of backup, by default `full`. `increment` is a
+                what: {type: [string, "null"], not: {type: "null"}, enum: [full, increment],
+                    description: "The type of backup, by default `full`. `increment` is a
                     differential backup, which contains the changes since the last full backup."}
-                new_repository: {type: boolean, enum: [true], description: Accept a repository that was emptied or replaced on purpose.}
+                new_repository: {type: [boolean, "null"], not: {type: "null"}, enum: [true],
+                    description: Accept a repository that was emptied or replaced on purpose.}
             examples:
               everything: {value: {}}
               an increment: {value: {what: increment}}
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -2382,7 +2416,7 @@ paths:
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
@@ -2401,7 +2435,7 @@ paths:
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
@@ -2465,13 +2499,14 @@ paths:
               additionalProperties: false
               required: [to]
               properties:
-                to: {type: integer, minimum: 0, maximum: 65535, description: "The ID of a node that has the definition, or 0 for any node."}
+                to: {type: integer, format: int64, minimum: 0, maximum: 65535,
+                    description: "The ID of a node that has the definition, or 0 for any node."}
             examples:
               to node 3: {value: {to: 3}}
               to any node: {value: {to: 0}}
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
-        "201": {$ref: "#/components/responses/Written"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -2598,7 +2633,7 @@ paths:
               description: Exactly one of the two fields is required.
               properties:
                 position: {type: string, description: Continue reading after this position.}
-                reset: {type: boolean, description: Read from the beginning.}
+                reset: {type: [boolean, "null"], not: {type: "null"}, description: Read from the beginning.}
             examples:
               reset: {value: {reset: true}}
       responses:
@@ -2644,8 +2679,8 @@ paths:
                   maxItems: 8
                   items: {type: string}
                   description: Conditions such as `/status=done`, which match like those of a list.
-                any_status: {type: boolean, const: true, description: Include unfinished documents.}
-                dry_run: {type: boolean, const: true, description: Only count the records.}
+                any_status: {type: [boolean, "null"], not: {type: "null"}, const: true, description: Include unfinished documents.}
+                dry_run: {type: [boolean, "null"], not: {type: "null"}, const: true, description: Only count the records.}
                 after: {type: string, description: "The `next` of the previous page, unless that is empty."}
                 archived: {type: string, description: "The SHA-256 of the `lines` of all parts in order, in lowercase hexadecimal."}
             examples:
@@ -2669,13 +2704,14 @@ paths:
                       required: [collection, records]
                       properties:
                         collection: {type: string}
-                        records: {type: integer}
+                        records: {type: integer, format: int64}
                         lines: {type: string, description: The records as NDJSON.}
                   refused:
                     type: array
                     items: {type: object, required: [key, reason], properties: {key: {type: string}, reason: {type: string}}}
-                  scanned: {type: integer}
-                  unfinished: {type: integer, description: Old records that stay because they are unfinished or have recent facts.}
+                  scanned: {type: integer, format: int64}
+                  unfinished: {type: integer, format: int64,
+                      description: Old records that stay because they are unfinished or have recent facts.}
                   next: {type: [string, "null"], description: Null after the last page.}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
@@ -2702,8 +2738,9 @@ paths:
               required: [text]
               properties:
                 text: {type: string, description: "From 4 to 1,024 bytes."}
-                history: {type: boolean, const: true, description: Let the history of each match with `in_history` expire early.}
-                dry_run: {type: boolean, const: true}
+                history: {type: [boolean, "null"], not: {type: "null"}, const: true,
+                    description: Let the history of each match with `in_history` expire early.}
+                dry_run: {type: [boolean, "null"], not: {type: "null"}, const: true}
                 after: {type: string, description: The `next` of the previous page.}
             examples:
               a phone number: {value: {text: "13800138000"}}
@@ -2805,7 +2842,7 @@ paths:
                 type: object
                 required: [after_seconds]
                 properties:
-                  after_seconds: {type: integer, description: 0 means never.}
+                  after_seconds: {type: integer, format: int64, description: 0 means never.}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         default: {$ref: "#/components/responses/Problem"}
     post:
@@ -2826,7 +2863,7 @@ paths:
               additionalProperties: false
               required: [after_seconds]
               properties:
-                after_seconds: {type: integer, minimum: 0, maximum: 632448000, description: 0 means never.}
+                after_seconds: {type: integer, format: int64, minimum: 0, maximum: 632448000, description: 0 means never.}
             examples:
               ninety days: {value: {after_seconds: 7776000}}
       responses:
@@ -2858,7 +2895,7 @@ paths:
               additionalProperties: false
               properties:
                 name: {type: string, description: The name of a reconciliation. The default is all reconciliations.}
-                repair: {type: boolean, const: true}
+                repair: {type: [boolean, "null"], not: {type: "null"}, const: true}
                 key: {type: string, description: Repair only the discrepancy with this key. Requires `repair`.}
             examples:
               one: {value: {name: orders}}
@@ -2866,7 +2903,7 @@ paths:
       responses:
         "200":
           description: The plan, with `dry_run`.
-          content: {application/json: {schema: {$ref: "#/components/schemas/PlannedChange"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AskedCommandOrPlan"}}}
         "201":
           description: >-
             The command was accepted and runs on the adapter's node. The record hub-commands/{adapter}/{command} shows its progress.
@@ -2874,7 +2911,7 @@ paths:
             Mainstay-Operation: {$ref: "#/components/headers/Mainstay-Operation"}
             Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
             Mainstay-Replayed: {$ref: "#/components/headers/Mainstay-Replayed"}
-          content: {application/json: {schema: {$ref: "#/components/schemas/AskedCommand"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AskedCommandOrPlan"}}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
@@ -2897,14 +2934,16 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                direction: {type: string, enum: [in, out, export]}
+                direction: {type: [string, "null"], not: {type: "null"}, enum: [in, out, export]}
                 class: {type: string}
                 type: {type: string}
                 subject: {type: string}
                 trace: {type: string}
-                since: {type: string, format: date-time, description: "Include only items that first became dead letters at or after this
+                since: {type: [string, "null"], not: {type: "null"}, format: date-time,
+                    description: "Include only items that first became dead letters at or after this
                     time."}
-                until: {type: string, format: date-time, description: Include only items that first became dead letters before this time.}
+                until: {type: [string, "null"], not: {type: "null"}, format: date-time,
+                    description: Include only items that first became dead letters before this time.}
             examples:
               refused ones: {value: {direction: out, class: refused}}
               of one hour: {value: {since: "2036-01-01T10:00:00Z", until: "2036-01-01T11:00:00Z"}}
@@ -2938,9 +2977,9 @@ paths:
         - {name: type, in: query, schema: {type: string}, description: Return only items with this value.}
         - {name: subject, in: query, schema: {type: string}, description: Return only items with this value.}
         - {name: trace, in: query, schema: {type: string}, description: Return only items with this value.}
-        - {name: since, in: query, schema: {type: string, format: date-time}, description: "Include only items that first became dead
+        - {name: since, in: query, schema: {$ref: "#/components/schemas/QueryTime"}, description: "Include only items that first became dead
             letters at or after this time."}
-        - {name: until, in: query, schema: {type: string, format: date-time}, description: "Include only items that first became dead
+        - {name: until, in: query, schema: {$ref: "#/components/schemas/QueryTime"}, description: "Include only items that first became dead
             letters before this time."}
         - {name: group, in: query, schema: {type: string}, description: Return only the open dead letters of this group.}
         - {name: q, in: query, schema: {type: string}, description: "Return only items whose ID, ordering key, trace ID, reason or body
@@ -3004,7 +3043,8 @@ paths:
               properties:
                 body: {type: string}
                 content_type: {type: string}
-                revision: {type: integer, description: Save the body only if the dead letter still has this `revision`.}
+                revision: {type: [integer, "null"], not: {type: "null"}, format: int64,
+                    description: Save the body only if the dead letter still has this `revision`.}
             examples:
               corrected: {value: {body: "{\"number\":\"A-1\"}", content_type: application/json}}
       responses:
@@ -3170,7 +3210,7 @@ paths:
               additionalProperties: false
               properties:
                 body: {type: string, description: The new value as JSON text.}
-                delete: {const: true, description: Preview a deletion instead.}
+                delete: {type: [boolean, "null"], not: {type: "null"}, const: true, description: Preview a deletion instead.}
             examples:
               write: {value: {body: "{\"item\":\"ACME-8\"}"}}
               deletion: {value: {delete: true}}
@@ -3231,7 +3271,8 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                revision: {type: integer, minimum: 1, description: The `revision` from the plan.}
+                revision: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1,
+                    description: The `revision` from the plan.}
             examples:
               as planned: {value: {revision: 4711}}
       responses:
@@ -3267,7 +3308,8 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                revision: {type: integer, minimum: 1, description: The `revision` from the plan.}
+                revision: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1,
+                    description: The `revision` from the plan.}
             examples:
               as planned: {value: {revision: 4711}}
       responses:
@@ -3565,8 +3607,10 @@ paths:
           in: query
           schema: {type: string, enum: [hour, day], default: hour}
           description: An hour has steps of 5 seconds, and a day has steps of 5 minutes.
-        - {name: node, in: query, schema: {type: integer, minimum: 1, maximum: 65535}, description: Show this node instead of the cluster.}
-        - {name: since, in: query, schema: {type: string, format: date-time}, description: Omit the steps that ended before this time.}
+        - {name: node, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 65535},
+            description: Show this node instead of the cluster.}
+        - {name: since, in: query, schema: {$ref: "#/components/schemas/QueryTime"},
+            description: Omit the steps that ended before this time.}
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
         "200":
@@ -3592,7 +3636,7 @@ paths:
                 additionalProperties: false
                 required: [node, channels]
                 properties:
-                  node: {type: integer, description: The node that sent the messages.}
+                  node: {type: integer, format: int64, description: The node that sent the messages.}
                   channels:
                     type: array
                     items:
@@ -3618,7 +3662,7 @@ paths:
       x-role: reader
       parameters:
         - {name: after, in: query, schema: {type: string}, description: The `next` value from the same node's previous page.}
-        - {name: since, in: query, schema: {type: string, format: date-time}, description: Omit the events before this time.}
+        - {name: since, in: query, schema: {$ref: "#/components/schemas/QueryTime"}, description: Omit the events before this time.}
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -3991,7 +4035,6 @@ components:
       # The responses do not list text/csv, because generated clients would then give every result the type "object or string".
       description: Return the whole list as a file of the type `text/csv` for a spreadsheet, up to 32 MiB.
     actor_kind: {name: kind, in: path, required: true, schema: {type: string}, example: counter, description: The kind of the actor.}
-    actor_key_in_query: {name: key, in: query, schema: {type: string}, description: "The key of the actor, if the path has `-` for it."}
     actor_key:
       name: key
       in: path
@@ -4045,7 +4088,7 @@ components:
       name: node
       in: path
       required: true
-      schema: {type: integer, minimum: 1, maximum: 65535}
+      schema: {type: integer, format: int64, minimum: 1, maximum: 65535}
       description: A node ID.
       example: 3
     service:
@@ -4098,7 +4141,7 @@ components:
     limit:
       name: limit
       in: query
-      schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
+      schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}
       description: The maximum number of items in the page. A page can be shorter or empty and still have a `next` value.
     level:
       name: level
@@ -4138,7 +4181,7 @@ components:
     Mainstay-Deadline-Ms:
       name: Mainstay-Deadline-Ms
       in: header
-      schema: {type: integer, minimum: 1, maximum: 60000, default: 10000}
+      schema: {type: integer, format: int64, minimum: 1, maximum: 60000, default: 10000}
       description: >-
         The timeout of the request in milliseconds. If a leader election or a failover finishes within this time, it only delays the
         response.
@@ -4148,7 +4191,8 @@ components:
     ETag: {schema: {type: string}, description: The record's version in quotes.}
     Mainstay-Operation: {schema: {type: string}, description: "The idempotency key of the write, as sent by the client or generated by the
         node."}
-    Mainstay-Revision: {schema: {type: integer}, description: "The revision of the record's last change (for a read), of the commit (for a
+    Mainstay-Revision: {schema: {type: integer, format: int64},
+        description: "The revision of the record's last change (for a read), of the commit (for a
         write), or of the snapshot (for a list)."}
     Mainstay-Node: {schema: {type: string}, description: "The ID of the node that responded to a write to a collection."}
     Mainstay-Leader: {schema: {type: string}, description: "The ID of the leader, as far as that node knows. Writes are fastest there."}
@@ -4158,7 +4202,8 @@ components:
         uses level=session."}
     Mainstay-History: {schema: {type: string}, description: "Identifies the history that the feed's revisions belong to. It changes when the
         cluster is restored or recreated."}
-    Retry-After: {schema: {type: integer}, description: The number of seconds to wait before a retry. It is sent with temporary errors.}
+    Retry-After: {schema: {type: integer, format: int64},
+        description: The number of seconds to wait before a retry. It is sent with temporary errors.}
 
   responses:
     Written:
@@ -4184,7 +4229,7 @@ components:
         Mainstay-Replayed: {$ref: "#/components/headers/Mainstay-Replayed"}
       content:
         application/json:
-          schema: {oneOf: [{$ref: "#/components/schemas/Written"}, {$ref: "#/components/schemas/PlannedChange"}]}
+          schema: {$ref: "#/components/schemas/WrittenOrPlan"}
     Posted:
       description: The entries were posted. The status is 201 if at least one entry is new.
       headers:
@@ -4206,12 +4251,12 @@ components:
         Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
       content:
         application/json:
-          schema: {oneOf: [{$ref: "#/components/schemas/RegionResult"}, {$ref: "#/components/schemas/RegionPlan"}]}
+          schema: {$ref: "#/components/schemas/RegionResultOrPlan"}
     DoneOrNodePlan:
       description: The request succeeded. With `dry_run=true`, the response is the plan, even if the action would be rejected.
       content:
         application/json:
-          schema: {oneOf: [{$ref: "#/components/schemas/AdminResult"}, {$ref: "#/components/schemas/NodeActionPlan"}]}
+          schema: {$ref: "#/components/schemas/AdminResultOrPlan"}
     Checks:
       description: The result of each health check.
       content: {application/json: {schema: {$ref: "#/components/schemas/Checks"}}}
@@ -4277,10 +4322,11 @@ components:
                 snapshot: {revision: 1200, records: {orders: /v1/collections/orders/records}}
 
   schemas:
-    Revision: {type: integer, minimum: 0, description: The cluster-wide sequence number of a commit.}
-    Version: {type: integer, minimum: 0, description: "The number of writes to a record, including deletions."}
+    Revision: {type: integer, format: int64, minimum: 0, description: The cluster-wide sequence number of a commit.}
+    Version: {type: integer, format: int64, minimum: 0, description: "The number of writes to a record, including deletions."}
     Time: {type: string, format: date-time, description: "A timestamp in UTC that is the same on all
         nodes.", examples: ["2026-11-22T22:47:05.123Z"]}
+    QueryTime: {type: string, description: A time in RFC 3339 format with a UTC offset., examples: ["2036-05-04T14:05:00.250Z"]}
     Next: {type: [string, "null"], description: "The value to send as `after` for the next page, or null on the last page."}
     Quantity: {type: string, pattern: "^-?[0-9]+(\\.[0-9]+)?$", description: An exact decimal number., examples: ["5.000"]}
     Dimensions: {type: object, additionalProperties: {type: string}, examples: [{location: R1}]}
@@ -4291,7 +4337,7 @@ components:
       properties:
         type: {type: string, pattern: "^/errors/[a-z_]+$", description: "The stable identifier of the error type, as /errors/<name>."}
         title: {type: string}
-        status: {type: integer}
+        status: {type: integer, format: int64}
         detail: {type: string, description: An explanation of the failure for people.}
         instance: {type: string, description: The path of the request.}
         operation: {type: string, description: The idempotency key of the write.}
@@ -4318,9 +4364,10 @@ components:
       type: object
       additionalProperties: false
       properties:
-        kind: {type: string, enum: [document, ledger], description: The default is `document`.}
+        kind: {type: [string, "null"], not: {type: "null"}, enum: [document, ledger], description: The default is `document`.}
         description: {type: string}
-        schema: {description: "A JSON Schema for the records, in a subset of draft 2020-12 (see docs/data-model.md). For a ledger, it
+        schema: {oneOf: [{not: {type: "null"}}, {type: "null"}],
+            description: "A JSON Schema for the records, in a subset of draft 2020-12 (see docs/data-model.md). For a ledger, it
             applies to the `data` field of each entry."}
         indexes:
           type: array
@@ -4336,22 +4383,26 @@ components:
           type: object
           additionalProperties: false
           properties:
-            value_bytes: {type: integer, minimum: 1, maximum: 1048576}
-            records: {type: integer, minimum: 0, maximum: 1000000000000000, description: 0 means no limit.}
+            value_bytes: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1, maximum: 1048576}
+            records: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 0, maximum: 1000000000000000,
+                description: 0 means no limit.}
         retention:
           type: object
           additionalProperties: false
           properties:
-            history_hours: {type: integer, minimum: 48, maximum: 175680, description: "How long old versions are kept at least. The default,
+            history_hours: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 48, maximum: 175680,
+                description: "How long old versions are kept at least. The default,
                 48, stands for the cluster's retention window, even if that is shorter."}
-        conflict: {type: string, enum: [last_writer_wins, home_region, keep_both], description: The default is `last_writer_wins`.}
+        conflict: {type: [string, "null"], not: {type: "null"}, enum: [last_writer_wins, home_region, keep_both],
+            description: The default is `last_writer_wins`.}
         ledger:
           type: object
           additionalProperties: false
           required: [dimensions]
           properties:
             dimensions: {type: array, minItems: 1, maxItems: 8, uniqueItems: true, items: {type: string, pattern: "^[a-z0-9_-]{1,32}$"}}
-            scale: {type: integer, minimum: 0, maximum: 18, description: The number of decimal places. The default is 0.}
+            scale: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 0, maximum: 18,
+                description: The number of decimal places. The default is 0.}
             never_below: {type: string, description: "The lower limit for balances. An entry that would bring a balance below it is
                 rejected."}
             except: {type: array, maxItems: 64, items: {$ref: "#/components/schemas/Dimensions"}, description: "The limit does not apply to
@@ -4362,7 +4413,7 @@ components:
       description: Work that is not pending yet. The field is absent if nothing waits.
       required: [count, complete]
       properties:
-        count: {type: integer, description: "Unread inbound files, or changed records that the export has not examined."}
+        count: {type: integer, format: int64, description: "Unread inbound files, or changed records that the export has not examined."}
         complete: {type: boolean, description: False if more may be waiting than was counted.}
     Notice:
       type: object
@@ -4376,11 +4427,11 @@ components:
       additionalProperties: false
       required: [parked, pending]
       properties:
-        total: {type: integer, minimum: 0, description: "acknowledged + refused + parked + pending"}
-        acknowledged: {type: integer, minimum: 0}
-        refused: {type: integer, minimum: 0, description: The number of items that an operator discarded.}
-        parked: {type: integer, minimum: 0, description: The number of dead letters that are waiting for an operator.}
-        pending: {type: integer, minimum: 0, description: The number of items in progress.}
+        total: {type: integer, format: int64, minimum: 0, description: "acknowledged + refused + parked + pending"}
+        acknowledged: {type: integer, format: int64, minimum: 0}
+        refused: {type: integer, format: int64, minimum: 0, description: The number of items that an operator discarded.}
+        parked: {type: integer, format: int64, minimum: 0, description: The number of dead letters that are waiting for an operator.}
+        pending: {type: integer, format: int64, minimum: 0, description: The number of items in progress.}
         backlog: {$ref: "#/components/schemas/Backlog"}
         oldest_pending: {$ref: "#/components/schemas/Time"}
         last_success: {$ref: "#/components/schemas/Time"}
@@ -4394,9 +4445,12 @@ components:
         state: {$ref: "#/components/schemas/AdapterState"}
         detail: {type: string, description: The reason for the state.}
         cause: {type: string, description: "A code for the reason: none, calls_fail, workers_fail, node_silent, stale, renamed or the state."}
-        report_age_ms: {type: integer, description: "The age of the oldest heartbeat, or of the last report of the adapter's node."}
-        node: {type: [integer, "null"], description: "The node that runs or last ran the adapter, or null if the adapter has never run."}
-        epoch: {type: integer, minimum: 0, description: "A fencing token that increases each time the adapter is assigned to a node. Writes
+        report_age_ms: {type: integer, format: int64,
+            description: "The age of the oldest heartbeat, or of the last report of the adapter's node."}
+        node: {type: [integer, "null"], format: int64,
+            description: "The node that runs or last ran the adapter, or null if the adapter has never run."}
+        epoch: {type: integer, format: int64, minimum: 0,
+            description: "A fencing token that increases each time the adapter is assigned to a node. Writes
             from an earlier epoch are rejected."}
         paused: {type: boolean}
         paused_by: {$ref: "#/components/schemas/PausedBy"}
@@ -4410,7 +4464,7 @@ components:
             since: {$ref: "#/components/schemas/Time"}
             waits_for: {type: string, description: The conditions that must be met before the verification ends.}
             needs_operator: {type: boolean, description: "Messages may be missing, because the source cannot read them again."}
-        prefer: {type: integer, description: "The preferred node, if one was set."}
+        prefer: {type: integer, format: int64, description: "The preferred node, if one was set."}
         since: {$ref: "#/components/schemas/Time"}
         candidates:
           type: array
@@ -4419,7 +4473,7 @@ components:
             additionalProperties: false
             required: [node, hash, draining]
             properties:
-              node: {type: integer}
+              node: {type: integer, format: int64}
               hash: {type: string, description: The hash of the whole definition on that node.}
               content_hash: {type: string, description: "The hash of what the node would run, without secrets and site addresses."}
               draining: {type: boolean}
@@ -4443,13 +4497,14 @@ components:
             required: [path, every_ms, age_ms, overdue]
             properties:
               path: {type: string, description: "The name of the path, such as source, export or lane-0."}
-              every_ms: {type: integer, minimum: 0, description: The heartbeat interval in milliseconds.}
-              age_ms: {type: integer, minimum: 0, description: "The age of the last heartbeat that arrived. If none has arrived, this is the
+              every_ms: {type: integer, format: int64, minimum: 0, description: The heartbeat interval in milliseconds.}
+              age_ms: {type: integer, format: int64, minimum: 0,
+                  description: "The age of the last heartbeat that arrived. If none has arrived, this is the
                   age of the path."}
               overdue: {type: boolean, description: True if three heartbeats were missed.}
               sent: {$ref: "#/components/schemas/Time"}
               arrived: {$ref: "#/components/schemas/Time"}
-              delay_ms: {type: integer, minimum: 0, description: The end-to-end delay of the last heartbeat.}
+              delay_ms: {type: integer, format: int64, minimum: 0, description: The end-to-end delay of the last heartbeat.}
               reached: {type: string, enum: [counterpart, lane], description: "How far the heartbeat got. It reaches the external system
                   only if the adapter kind has a read-only probe."}
               breaker: {type: string, enum: [closed, open], description: "The state of the circuit breaker. While it is open, the delivery
@@ -4460,8 +4515,8 @@ components:
                 description: The unread inbound files (path source) or the uncollected outbound files (path lane-0), if there are any.
                 required: [count, overdue, names, since]
                 properties:
-                  count: {type: integer, minimum: 1, description: The number of files.}
-                  overdue: {type: integer, minimum: 0, description: The number of files that should have been taken by now.}
+                  count: {type: integer, format: int64, minimum: 1, description: The number of files.}
+                  overdue: {type: integer, format: int64, minimum: 0, description: The number of files that should have been taken by now.}
                   names: {type: array, items: {type: string}, description: "Up to ten files, the overdue and oldest ones first."}
                   since: {$ref: "#/components/schemas/Time"}
         in: {$ref: "#/components/schemas/AdapterDirection"}
@@ -4471,7 +4526,7 @@ components:
           description: Present if the adapter has notices.
           required: [count, complete, first]
           properties:
-            count: {type: integer}
+            count: {type: integer, format: int64}
             complete: {type: boolean, description: False if there were too many notices to count them all.}
             first: {type: array, maxItems: 10, items: {$ref: "#/components/schemas/Notice"}}
         complete: {type: boolean, description: False if there were too many items to count them all.}
@@ -4488,20 +4543,21 @@ components:
             on every node that has its definition."}
         state: {type: string, description: "One of running, standby, starting, failed, not started, not answering, stuck, paused, quarantined,
             waiting (no node runs it), unknown (its node does not respond, or this node's data may be out of date) or not defined."}
-        report_age_ms: {type: integer, description: The age of the last report of the service's node.}
+        report_age_ms: {type: integer, format: int64, description: The age of the last report of the service's node.}
         detail: {type: string, description: "The reason why the service last stopped, is stuck or is quarantined."}
-        node: {type: [integer, "null"], description: "The node that runs the service, if the placement is `one`."}
-        epoch: {type: integer, description: "A fencing token that increases each time the service is assigned to a node. Writes from an
+        node: {type: [integer, "null"], format: int64, description: "The node that runs the service, if the placement is `one`."}
+        epoch: {type: integer, format: int64,
+            description: "A fencing token that increases each time the service is assigned to a node. Writes from an
             earlier epoch are rejected."}
         paused: {type: boolean}
         paused_by: {$ref: "#/components/schemas/PausedBy"}
         quarantine: {type: string, description: The crash for which the service is quarantined.}
-        dead_letters: {type: integer, description: The number of dead letters. It is absent if there are none.}
-        lag_seconds: {type: integer, description: The age of the oldest unprocessed change. It is absent below 5 seconds.}
+        dead_letters: {type: integer, format: int64, description: The number of dead letters. It is absent if there are none.}
+        lag_seconds: {type: integer, format: int64, description: The age of the oldest unprocessed change. It is absent below 5 seconds.}
         stuck: {type: string, description: The reason why the service makes no progress.}
-        rejected_writes: {type: integer, description: The writes that were rejected since the service started on its node.}
+        rejected_writes: {type: integer, format: int64, description: The writes that were rejected since the service started on its node.}
         last_rejection: {type: string, description: The reason why a write of the last hour was rejected and not repeated.}
-        prefer: {type: integer}
+        prefer: {type: integer, format: int64}
         since: {$ref: "#/components/schemas/Time"}
         candidates:
           type: array
@@ -4511,7 +4567,7 @@ components:
             additionalProperties: false
             required: [node, hash, draining]
             properties:
-              node: {type: integer}
+              node: {type: integer, format: int64}
               hash: {type: string, description: The hash of the definition on that node.}
               content_hash: {type: string, description: "The hash of what the node would run, without secrets and site addresses."}
               installed_hash: {type: string, description: The same hash for the installed files of a kind of actors.}
@@ -4520,9 +4576,11 @@ components:
               draining: {type: boolean}
               state: {type: string, description: The state of the service on that node. It is absent if the service does not run there.}
               declines: {type: string, description: The reason why another node should run it.}
-              lag_seconds: {type: integer, description: The age of the oldest unprocessed change. It is absent below 5 seconds.}
+              lag_seconds: {type: integer, format: int64,
+                  description: The age of the oldest unprocessed change. It is absent below 5 seconds.}
               stuck: {type: string, description: The reason why the service makes no progress.}
-              rejected_writes: {type: integer, description: The writes that were rejected since the service started on its node.}
+              rejected_writes: {type: integer, format: int64,
+                  description: The writes that were rejected since the service started on its node.}
               last_rejection: {type: string, description: The reason why a write of the last hour was rejected and not repeated.}
               detail: {type: string}
         mistakes:
@@ -4533,7 +4591,7 @@ components:
             additionalProperties: false
             required: [node, mistake]
             properties:
-              node: {type: integer}
+              node: {type: integer, format: int64}
               mistake: {type: string}
     ActorDeletion:
       type: object
@@ -4544,10 +4602,10 @@ components:
         plan: {type: string}
         command: {type: string}
         effects: {type: array, items: {type: object}}
-        states: {type: integer}
-        timers: {type: integer}
-        messages: {type: integer}
-        dead_letters: {type: integer}
+        states: {type: integer, format: int64}
+        timers: {type: integer, format: int64}
+        messages: {type: integer, format: int64}
+        dead_letters: {type: integer, format: int64}
     Actor:
       type: object
       additionalProperties: false
@@ -4556,9 +4614,9 @@ components:
         kind: {type: string}
         key: {type: string}
         shard: {type: string, description: The name of the service that runs this actor.}
-        node: {type: integer, description: "The node of that service, or 0."}
-        state: {description: "The actor's state, or null."}
-        version: {type: integer, description: "The version of the state's record, or 0."}
+        node: {type: integer, format: int64, description: "The node of that service, or 0."}
+        state: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: "The actor's state, or null."}
+        version: {type: integer, format: int64, description: "The version of the state's record, or 0."}
         timers: {type: array, items: {$ref: "#/components/schemas/ActorMessage"}}
         messages: {type: array, items: {$ref: "#/components/schemas/ActorMessage"}}
         dead_letters: {type: array, items: {$ref: "#/components/schemas/ServiceLetter"}}
@@ -4582,7 +4640,7 @@ components:
         id: {type: string}
         state: {type: string, enum: [waiting, done, refused, failed, parked], description: A parked message is a dead letter.}
         caller: {$ref: "#/components/schemas/Author"}
-        reply: {description: The reply of a call that is done.}
+        reply: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: The reply of a call that is done.}
         error: {type: object, required: [type, detail], properties: {type: {type: string}, detail: {type: string}}}
     ServiceLetter:
       type: object
@@ -4592,17 +4650,17 @@ components:
         id: {type: string}
         service: {type: string}
         state: {type: string, enum: [parked, retrying]}
-        node: {type: integer, description: "The node on which the service failed, if the placement is `each`."}
+        node: {type: integer, format: int64, description: "The node on which the service failed, if the placement is `each`."}
         collection: {type: string}
         key: {type: string}
-        version: {type: integer}
+        version: {type: integer, format: int64}
         removed: {type: boolean, description: True if the change deleted the record.}
         body: {type: string, description: "The value that the change wrote, as JSON text."}
-        revision: {type: integer}
-        position: {type: integer, description: The index of the change in its transaction.}
+        revision: {type: integer, format: int64}
+        position: {type: integer, format: int64, description: The index of the change in its transaction.}
         changed_at: {$ref: "#/components/schemas/Time"}
         failed_at: {$ref: "#/components/schemas/Time"}
-        attempts: {type: integer}
+        attempts: {type: integer, format: int64}
         error: {type: string}
         method: {type: string, description: "For a durable actor, the message's method. The version, revision and position are then 0."}
         caller: {$ref: "#/components/schemas/Author"}
@@ -4636,19 +4694,21 @@ components:
             additionalProperties: false
             required: [node, release, installed, ready_since]
             properties:
-              node: {type: integer}
+              node: {type: integer, format: int64}
               release: {type: string, description: The release that the node runs.}
               installed: {type: array, items: {type: string}}
               ready_since: {type: [string, "null"], description: "The time when the node became ready with this release, or null if it is
                   not ready."}
-              stored: {type: integer, description: The newest cluster version that the node's stored data uses.}
-              lost_starts: {type: integer, description: "The number of times that the new release has stopped unexpectedly during the
+              stored: {type: integer, format: int64, description: The newest cluster version that the node's stored data uses.}
+              lost_starts: {type: integer, format: int64,
+                  description: "The number of times that the new release has stopped unexpectedly during the
                   upgrade."}
               failed: {type: string, description: The last release that was rolled back on this node.}
               why: {type: string}
-              answered: {type: integer, description: "The number of the last upgrade for which the node checked that the target release can
+              answered: {type: integer, format: int64,
+                  description: "The number of the last upgrade for which the node checked that the target release can
                   start."}
-              rehearsed: {type: integer, description: The number of the last upgrade for which the node ran a rehearsal.}
+              rehearsed: {type: integer, format: int64, description: The number of the last upgrade for which the node ran a rehearsal.}
               rehearsal_note: {type: string, description: "Present if its rehearsal is waiting for writes, or has replayed only a few."}
               preparing: {type: boolean, description: True while the node creates the snapshot that a rollback would need.}
               problem: {type: string, description: The reason why the node cannot switch to the target release.}
@@ -4661,28 +4721,28 @@ components:
                   additionalProperties: false
                   required: [number, release, read_us, write_us, leads]
                   properties:
-                    number: {type: integer, description: "The number of the time window, which is the same on all nodes."}
+                    number: {type: integer, format: int64, description: "The number of the time window, which is the same on all nodes."}
                     release: {type: string}
-                    read_us: {type: integer, description: The median latency in microseconds.}
-                    write_us: {type: integer}
+                    read_us: {type: integer, format: int64, description: The median latency in microseconds.}
+                    write_us: {type: integer, format: int64}
                     leads: {type: boolean, description: "True if the node was the leader, which responds faster than a follower."}
-                    memory_kib: {type: integer, description: "The memory use in KiB, excluding memory-mapped files."}
+                    memory_kib: {type: integer, format: int64, description: "The memory use in KiB, excluding memory-mapped files."}
     LastUpgrade:
       type: [object, "null"]
       description: The current or last upgrade, or null if there has been none.
       additionalProperties: false
       required: [number, from, to, state, order, moved, watch_ms, paused, since]
       properties:
-        number: {type: integer, description: A number that identifies this upgrade.}
+        number: {type: integer, format: int64, description: A number that identifies this upgrade.}
         from: {type: string}
         to: {type: string}
         state:
           type: string
           enum: [checking, rehearsing, lowering, moving, soaking, finalizing, returning, ended]
           description: The phase of the upgrade. In the states lowering and finalizing, the cluster version is changing.
-        order: {type: array, items: {type: integer}, description: The node IDs in the order of their upgrade.}
-        moved: {type: integer, description: The number of nodes that run the target release or are switching to it.}
-        watch_ms: {type: integer}
+        order: {type: array, items: {type: integer, format: int64}, description: The node IDs in the order of their upgrade.}
+        moved: {type: integer, format: int64, description: The number of nodes that run the target release or are switching to it.}
+        watch_ms: {type: integer, format: int64}
         paused: {type: boolean}
         rehearse: {type: boolean, description: "True if the target release must first apply a copy of the log on the next node
             (rehearsal)."}
@@ -4704,14 +4764,14 @@ components:
         service: {type: string}
         state: {type: string, description: The state of the backup service.}
         detail: {type: string, description: The reason why the service last stopped.}
-        node: {type: [integer, "null"], description: The node that runs the service.}
+        node: {type: [integer, "null"], format: int64, description: The node that runs the service.}
         cluster: {type: string, description: The cluster's directory in the backup repository.}
         repository: {type: string}
         restorable_until: {$ref: "#/components/schemas/Time"}
         behind: {type: boolean, description: True if some writes are not backed up yet.}
         definitions_differ: {type: boolean, description: True if the nodes have different definitions of the service.}
-        entry: {type: integer, description: The last log entry that is backed up.}
-        revision: {type: integer, description: The last commit that is backed up.}
+        entry: {type: integer, format: int64, description: The last log entry that is backed up.}
+        revision: {type: integer, format: int64, description: The last commit that is backed up.}
         at: {$ref: "#/components/schemas/Time"}
         full: {$ref: "#/components/schemas/BackupSet"}
         increment: {$ref: "#/components/schemas/BackupSet"}
@@ -4737,7 +4797,7 @@ components:
         unsaved_since: {$ref: "#/components/schemas/Time"}
         hole: {$ref: "#/components/schemas/BackupGap"}
         last_gap: {$ref: "#/components/schemas/BackupGap"}
-        archived_entry: {type: integer, description: The last log entry that is in a file of the repository.}
+        archived_entry: {type: integer, format: int64, description: The last log entry that is in a file of the repository.}
         ancestors:
           type: array
           description: The clusters from whose backups this cluster was restored, the oldest first.
@@ -4751,8 +4811,8 @@ components:
             required: [cluster, entry, revision]
             properties:
               cluster: {type: string}
-              entry: {type: integer}
-              revision: {type: integer}
+              entry: {type: integer, format: int64}
+              revision: {type: integer, format: int64}
         offered:
           type: array
           description: The last log entry and revision that each ancestor had archived at the restore.
@@ -4762,8 +4822,8 @@ components:
             required: [cluster, entry, revision]
             properties:
               cluster: {type: string}
-              entry: {type: integer}
-              revision: {type: integer}
+              entry: {type: integer, format: int64}
+              revision: {type: integer, format: int64}
         rivals:
           type: array
           description: Related clusters in the repository that are neither replaced nor retired.
@@ -4775,7 +4835,7 @@ components:
           required: [id, claim, writers]
           properties:
             id: {type: string, description: The ID of the repository.}
-            claim: {type: integer, description: The number of the last claim that the service wrote to the repository.}
+            claim: {type: integer, format: int64, description: The number of the last claim that the service wrote to the repository.}
             foreign_segment: {type: string, description: The name of a log file that a copy of this cluster wrote.}
             writers: {type: array, items: {type: string}, description: Random IDs of the last instances of the service.}
             location: {type: string, description: The repository that these values belong to.}
@@ -4787,7 +4847,7 @@ components:
           required: [in_use, node, configured]
           properties:
             in_use: {type: array, items: {type: string}, description: The public keys that new backups are encrypted with.}
-            node: {type: integer, description: The node that last ran the service.}
+            node: {type: integer, format: int64, description: The node that last ran the service.}
             configured: {type: array, items: {type: string}, description: The public keys in that node's definition of the service.}
         request:
           type: object
@@ -4807,8 +4867,8 @@ components:
       additionalProperties: false
       required: [first, last, at]
       properties:
-        first: {type: integer}
-        last: {type: integer}
+        first: {type: integer, format: int64}
+        last: {type: integer, format: int64}
         at: {$ref: "#/components/schemas/Time"}
     BackupSet:
       type: object
@@ -4816,12 +4876,12 @@ components:
       required: [set, entry, at]
       properties:
         set: {type: string}
-        entry: {type: integer, description: The last log entry that the backup includes.}
+        entry: {type: integer, format: int64, description: The last log entry that the backup includes.}
         at: {$ref: "#/components/schemas/Time"}
         seconds: {type: number, description: The duration of the backup in seconds.}
-        bytes: {type: integer, description: The size of the backup in the repository.}
-        records: {type: integer}
-        revision: {type: integer, description: The last commit that the backup includes.}
+        bytes: {type: integer, format: int64, description: The size of the backup in the repository.}
+        records: {type: integer, format: int64}
+        revision: {type: integer, format: int64, description: The last commit that the backup includes.}
         scanned: {type: boolean, description: True if a differential backup had to read all records to find the changes.}
     BackupPage:
       type: object
@@ -4838,7 +4898,7 @@ components:
         service: {type: string}
         state: {type: string, description: The state of the backup service.}
         detail: {type: string, description: The reason why the service last stopped.}
-        node: {type: [integer, "null"], description: The node that runs the service.}
+        node: {type: [integer, "null"], format: int64, description: The node that runs the service.}
         cluster: {type: string, description: The cluster's directory in the backup repository.}
         repository: {type: string}
         at: {$ref: "#/components/schemas/Time"}
@@ -4864,9 +4924,9 @@ components:
       required: [set, entry, last_write, records, state_hash, seconds]
       properties:
         set: {type: string, description: The backup from which the restore started.}
-        entry: {type: integer}
+        entry: {type: integer, format: int64}
         last_write: {$ref: "#/components/schemas/Time"}
-        records: {type: integer}
+        records: {type: integer, format: int64}
         state_hash: {type: string}
         seconds: {type: number, description: The duration of the backup in seconds.}
     SlaReport:
@@ -4910,14 +4970,15 @@ components:
       additionalProperties: false
       required: [node, scope, range, step_seconds, start, recorded_since, nodes, missing_nodes, adapters, series]
       properties:
-        node: {type: integer, description: The node that responded.}
+        node: {type: integer, format: int64, description: The node that responded.}
         scope: {type: string, enum: [cluster, node]}
         range: {type: string, enum: [hour, day]}
-        step_seconds: {type: integer}
+        step_seconds: {type: integer, format: int64}
         start: {$ref: "#/components/schemas/Time", description: The beginning of the first step.}
         recorded_since: {$ref: "#/components/schemas/Time", description: The start of the node that responded.}
-        nodes: {type: array, items: {type: integer}, description: The nodes whose samples are included.}
-        missing_nodes: {type: array, items: {type: integer}, description: The members without a sample in the last 20 seconds.}
+        nodes: {type: array, items: {type: integer, format: int64}, description: The nodes whose samples are included.}
+        missing_nodes: {type: array, items: {type: integer, format: int64},
+            description: The members without a sample in the last 20 seconds.}
         adapters:
           type: array
           description: The mean rates of the last minute. Adapters without traffic are omitted.
@@ -4953,7 +5014,7 @@ components:
       additionalProperties: false
       required: [node, recorded_since, events, next]
       properties:
-        node: {type: integer, description: The node that observed the events.}
+        node: {type: integer, format: int64, description: The node that observed the events.}
         recorded_since: {$ref: "#/components/schemas/Time", description: Events before this time may be missing.}
         next: {$ref: "#/components/schemas/Next"}
         events:
@@ -4963,7 +5024,7 @@ components:
             additionalProperties: false
             required: [id, time, code, severity, parameters, message]
             properties:
-              id: {type: integer, description: A number that is unique on this node until it restarts.}
+              id: {type: integer, format: int64, description: A number that is unique on this node until it restarts.}
               time: {$ref: "#/components/schemas/Time"}
               code: {type: string, description: "A stable name, such as leader_changed. Later releases can add codes."}
               severity: {type: string, enum: [info, warning, error]}
@@ -4983,7 +5044,7 @@ components:
         single_sign_on: {type: boolean, description: Whether the token comes from single sign-on.}
         expires: {type: [string, "null"], description: "When the token expires, or null if it never does."}
         auth_enabled: {type: boolean, description: "If false, every caller is an admin."}
-        node: {type: integer, description: The node that responded.}
+        node: {type: integer, format: int64, description: The node that responded.}
         release: {type: string, description: The release of that node.}
         permissions:
           type: object
@@ -5047,7 +5108,7 @@ components:
       type: object
       additionalProperties: false
       required: [adapter, command, operation, revision]
-      properties:
+      properties: &AskedCommand
         adapter: {type: string}
         command: {type: string}
         operation: {type: string}
@@ -5068,12 +5129,13 @@ components:
         class: {type: string}
         reason: {type: string}
         body: {type: string, description: "The original or edited body. If `body_hash` is present, this is only the start of the body."}
-        body_bytes: {type: integer, description: The size of the complete body. It is present in lists and when the body is truncated.}
+        body_bytes: {type: integer, format: int64,
+            description: The size of the complete body. It is present in lists and when the body is truncated.}
         body_hash: {type: string, description: "The hash of a body that was too large to store. You cannot edit or preview this dead letter.
             A replay reads an inbound message from its source again."}
         content_type: {type: string}
         mapping: {type: string}
-        attempts: {type: integer}
+        attempts: {type: integer, format: int64}
         first: {type: string}
         last: {type: string}
         state: {type: string, enum: [parked, replay, released, resolved, discarded], description: "`replay` means that a retry was
@@ -5083,7 +5145,7 @@ components:
         edited: {type: boolean}
         barrier: {type: string, description: "For the class `sequence`, identifies the stored sequence that a replay may override. If it
             starts with `confirm:`, a replay would overwrite a later change, and replays by filter or group skip the dead letter."}
-        revision: {type: integer, description: The revision number of the body.}
+        revision: {type: integer, format: int64, description: The revision number of the body.}
     LetterPage:
       type: object
       additionalProperties: false
@@ -5099,15 +5161,16 @@ components:
         name: {type: string}
         cut: {type: string, description: The cutoff time. The run compared changes up to this time.}
         verified_through: {type: string, description: Both systems agreed on all data up to this time.}
-        compared: {type: integer, description: equal + pending + open + explained}
-        equal: {type: integer}
-        pending: {type: integer, description: The number of items that differ because they are in transit or in the dead-letter queue.}
-        open: {type: integer}
-        explained: {type: integer}
+        compared: {type: integer, format: int64, description: equal + pending + open + explained}
+        equal: {type: integer, format: int64}
+        pending: {type: integer, format: int64,
+            description: The number of items that differ because they are in transit or in the dead-letter queue.}
+        open: {type: integer, format: int64}
+        explained: {type: integer, format: int64}
         accuracy: {type: string, pattern: "^(1|0\\.[0-9]+)$", description: equal / compared}
         last_run: {type: string}
         passed: {type: boolean}
-        every_ms: {type: integer}
+        every_ms: {type: integer, format: int64}
         detail: {type: string, description: The reason why the last run failed.}
     ReconciliationPage:
       type: object
@@ -5131,7 +5194,8 @@ components:
             type: object
             additionalProperties: false
             required: [pointer, here, there]
-            properties: {pointer: {type: string}, here: {}, there: {}}
+            properties: {pointer: {type: string}, here: {oneOf: [{not: {type: "null"}}, {type: "null"}]},
+                there: {oneOf: [{not: {type: "null"}}, {type: "null"}]}}
         first: {type: string}
         last: {type: string}
         state: {type: string, enum: [open, explained, resolved]}
@@ -5167,7 +5231,8 @@ components:
               key: {type: string}
               effect: {type: string}
               letter: {type: string}
-              receipt: {description: The external system's response to an acknowledged outbound operation.}
+              receipt: {oneOf: [{not: {type: "null"}}, {type: "null"}],
+                  description: The external system's response to an acknowledged outbound operation.}
               detail: {type: string}
 
     RegionStatus:
@@ -5177,27 +5242,28 @@ components:
       properties:
         paired: {type: boolean, description: "If false, the only other field is `problems`."}
         region: {type: string}
-        number: {type: integer}
+        number: {type: integer, format: int64}
         cluster: {type: string}
-        revision: {type: integer}
+        revision: {type: integer, format: int64}
         primary: {type: string, description: "The region that holds the default home."}
         is_primary: {type: boolean}
         healthy: {type: boolean, description: "True if the cause is `none`."}
         cause: {type: string, description: "The code of the worst problem, `none`, or `stale` if this node's data may be out of date."}
-        report_age_ms: {type: [integer, "null"], description: The age of the region service's last heartbeat.}
+        report_age_ms: {type: [integer, "null"], format: int64, description: The age of the region service's last heartbeat.}
         peer:
           type: object
           additionalProperties: false
           required: [region, number, cluster, joined, cluster_version_max, clock_offset_ms, last_page, silent_ms]
           properties:
             region: {type: string}
-            number: {type: integer}
+            number: {type: integer, format: int64}
             cluster: {type: [string, "null"]}
             joined: {type: boolean, description: "A page has arrived from the other region."}
-            cluster_version_max: {type: integer, description: "The newest cluster version that it supports, or 0 before the first page."}
-            clock_offset_ms: {type: [integer, "null"], description: "Its time minus this region's time."}
+            cluster_version_max: {type: integer, format: int64,
+                description: "The newest cluster version that it supports, or 0 before the first page."}
+            clock_offset_ms: {type: [integer, "null"], format: int64, description: "Its time minus this region's time."}
             last_page: {type: [string, "null"]}
-            silent_ms: {type: [integer, "null"]}
+            silent_ms: {type: [integer, "null"], format: int64}
         link:
           type: object
           additionalProperties: false
@@ -5205,10 +5271,11 @@ components:
           properties:
             state: {enum: [up, waiting, down, stopped, paused, unknown], description: A link that is down recovers automatically.}
             reason: {oneOf: [{$ref: "#/components/schemas/CodedText"}, {type: "null"}]}
-            lag_ms: {type: [integer, "null"], description: "This region has every write that the other made up to this long ago."}
-            merged: {type: integer, description: "The other region's revision that has been merged here."}
-            acknowledged: {type: integer, description: "This region's revision that the other region has merged."}
-            unacknowledged_ms: {type: integer, description: "The age of the oldest commit after that revision."}
+            lag_ms: {type: [integer, "null"], format: int64,
+                description: "This region has every write that the other made up to this long ago."}
+            merged: {type: integer, format: int64, description: "The other region's revision that has been merged here."}
+            acknowledged: {type: integer, format: int64, description: "This region's revision that the other region has merged."}
+            unacknowledged_ms: {type: integer, format: int64, description: "The age of the oldest commit after that revision."}
             paused_until: {type: [string, "null"]}
         lease:
           type: object
@@ -5216,17 +5283,17 @@ components:
           required: [valid, remaining_ms, duration_ms, silence_ms, renewed_by]
           properties:
             valid: {type: boolean}
-            remaining_ms: {type: integer}
-            duration_ms: {type: integer}
-            silence_ms: {type: integer}
+            remaining_ms: {type: integer, format: int64}
+            duration_ms: {type: integer, format: int64}
+            silence_ms: {type: integer, format: int64}
             renewed_by: {enum: [self, arbiter, peer], description: The other region's acknowledgements always renew it too.}
         hold:
           type: object
           additionalProperties: false
           required: [duration_ms, remaining_ms]
           properties:
-            duration_ms: {type: integer}
-            remaining_ms: {type: integer}
+            duration_ms: {type: integer, format: int64}
+            remaining_ms: {type: integer, format: int64}
         arbiter:
           type: [object, "null"]
           additionalProperties: false
@@ -5257,8 +5324,8 @@ components:
           additionalProperties: false
           required: [open, undecided, more]
           properties:
-            open: {type: integer}
-            undecided: {type: integer}
+            open: {type: integer, format: int64}
+            undecided: {type: integer, format: int64}
             more: {type: boolean, description: "Counting has stopped at 10,000."}
         problems:
           type: array
@@ -5276,15 +5343,15 @@ components:
       type: object
       additionalProperties: false
       required: [result, revision, effects]
-      properties:
+      properties: &RegionResult
         result: {type: string}
-        revision: {type: integer}
+        revision: {type: integer, format: int64}
         effects: {type: array, items: {$ref: "#/components/schemas/CodedText"}}
     RegionPlan:
       type: object
       additionalProperties: false
       required: [action, plan, command, allowed, refusal, effects]
-      properties:
+      properties: &RegionPlan
         action: {type: string}
         plan: {type: string}
         command: {type: string}
@@ -5329,15 +5396,15 @@ components:
             region: {type: string}
             time: {type: string}
             deleted: {type: boolean}
-            value: {description: The losing value. Lists omit it.}
+            value: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: The losing value. Lists omit it.}
         current:
           type: [object, "null"]
           description: The record as it is now. Lists omit it.
           additionalProperties: false
           required: [version, value]
           properties:
-            version: {type: integer}
-            value: {}
+            version: {type: integer, format: int64}
+            value: {oneOf: [{not: {type: "null"}}, {type: "null"}]}
     RegionConflicts:
       type: object
       additionalProperties: false
@@ -5358,35 +5425,35 @@ components:
       type: object
       additionalProperties: false
       required: [plan, command, effects]
-      properties:
+      properties: &PlannedChange
         plan: {type: string, description: "What the action would do."}
         command: {type: string, description: "The equivalent command of the tool."}
         effects: {type: array, items: {$ref: "#/components/schemas/CodedText"}}
         items: {type: array, items: {$ref: "#/components/schemas/CodedText"}, description: "For a repair, what it would do with each of
             the first 1,000 discrepancies."}
-        count: {type: integer, description: "For a group, the number of dead letters that would change."}
-        revision: {type: integer, description: "For a group, the revision to send with the action."}
+        count: {type: integer, format: int64, description: "For a group, the number of dead letters that would change."}
+        revision: {type: integer, format: int64, description: "For a group, the revision to send with the action."}
         letters: {type: array, items: {type: string}, description: "For a group, the names of the first 20 dead letters."}
         action: {enum: [replace, create, none], description: "For a restore, what it does to the record."}
-        current: {anyOf: [{$ref: "#/components/schemas/StoredVersion"}, {type: "null"}]}
+        current: {oneOf: [{$ref: "#/components/schemas/StoredVersion"}, {type: "null"}]}
         target: {$ref: "#/components/schemas/StoredVersion"}
     StoredVersion:
       type: object
       additionalProperties: false
       required: [version, revision, time, body]
       properties:
-        version: {type: integer}
-        revision: {type: integer}
+        version: {type: integer, format: int64}
+        revision: {type: integer, format: int64}
         time: {$ref: "#/components/schemas/Time"}
         body: {type: string, description: "The value as JSON text."}
     Deletion:
       type: object
       additionalProperties: false
       required: [key, version, revision, time, deleted]
-      properties:
+      properties: &Deletion
         key: {type: string}
-        version: {type: integer}
-        revision: {type: integer}
+        version: {type: integer, format: int64}
+        revision: {type: integer, format: int64}
         author: {$ref: "#/components/schemas/Author"}
         time: {$ref: "#/components/schemas/Time"}
         deleted: {type: boolean}
@@ -5406,8 +5473,8 @@ components:
         type: {type: string}
         reason: {type: string, description: "The reason of the oldest dead letter."}
         pattern: {type: string, description: "The reason without numbers and IDs."}
-        count: {type: integer}
-        parked: {type: integer, description: "How many of them wait for a person. The others are being retried."}
+        count: {type: integer, format: int64}
+        parked: {type: integer, format: int64, description: "How many of them wait for a person. The others are being retried."}
         first: {type: string}
         last: {type: string}
         letter: {type: string, description: "The name of the oldest dead letter."}
@@ -5416,18 +5483,16 @@ components:
       additionalProperties: false
       required: [total, groups, next]
       properties:
-        total: {type: integer, description: "The number of open dead letters in all groups."}
+        total: {type: integer, format: int64, description: "The number of open dead letters in all groups."}
         groups: {type: array, items: {$ref: "#/components/schemas/LetterGroup"}}
         next: {$ref: "#/components/schemas/Next"}
     LetterGroupProgress:
       type: object
       additionalProperties: false
       required: [changed, remaining]
-      properties:
-        changed: {type: integer}
-        remaining: {type: integer}
-    LetterGroupResult:
-      oneOf: [{$ref: "#/components/schemas/LetterGroupProgress"}, {$ref: "#/components/schemas/PlannedChange"}]
+      properties: &LetterGroupProgress
+        changed: {type: integer, format: int64}
+        remaining: {type: integer, format: int64}
     PreviewedWrite:
       type: object
       additionalProperties: false
@@ -5465,7 +5530,7 @@ components:
       additionalProperties: false
       required: [node, hash, outdated, definition, mappings]
       properties:
-        node: {type: integer}
+        node: {type: integer, format: int64}
         hash: {type: string, description: Compare it with the hashes of the adapter's candidates.}
         outdated: {type: boolean, description: "The node's files have an error, so this is the last valid definition."}
         definition: {type: object, description: The TOML file as JSON.}
@@ -5477,8 +5542,8 @@ components:
       properties:
         ignored: {type: boolean, description: The adapter would not read a file with this name.}
         complete: {type: boolean, description: "False if the test stopped after 10,000 messages or 30 seconds."}
-        tested: {type: integer}
-        failed: {type: integer}
+        tested: {type: integer, format: int64}
+        failed: {type: integer, format: int64}
         messages: {type: array, items: {type: object}, description: "Up to 20 failed messages and then up to 20 others, in the form of
             `mainstay map test --definition --json`."}
     FlowDirection:
@@ -5488,10 +5553,10 @@ components:
       properties:
         types: {type: array, items: {type: string}}
         collections: {type: array, items: {type: string}}
-        per_minute: {type: [integer, "null"], description: "Messages received, or operations acknowledged."}
-        pending: {type: integer}
-        unknown: {type: integer, description: "Pending operations that may already have been carried out."}
-        parked: {type: integer, description: "Dead letters that wait for a person."}
+        per_minute: {type: [integer, "null"], format: int64, description: "Messages received, or operations acknowledged."}
+        pending: {type: integer, format: int64}
+        unknown: {type: integer, format: int64, description: "Pending operations that may already have been carried out."}
+        parked: {type: integer, format: int64, description: "Dead letters that wait for a person."}
         complete: {type: boolean, description: "False if more than 1,000 operations are pending. `pending` and `unknown` are then lower
             bounds, and `oldest_pending` is absent."}
         oldest_pending: {type: string}
@@ -5503,22 +5568,22 @@ components:
       properties:
         adapter: {type: string}
         kind: {type: string}
-        node: {type: [integer, "null"]}
+        node: {type: [integer, "null"], format: int64}
         state: {$ref: "#/components/schemas/AdapterState"}
         detail: {type: string}
-        delay_ms: {type: [integer, "null"], description: "The delay of the slowest heartbeat."}
-        discrepancies: {type: [integer, "null"], description: "Null if no reconciliation has run."}
+        delay_ms: {type: [integer, "null"], format: int64, description: "The delay of the slowest heartbeat."}
+        discrepancies: {type: [integer, "null"], format: int64, description: "Null if no reconciliation has run."}
         verified_through: {type: [string, "null"], description: "All its reconciliations have passed up to this time."}
         defined_here: {type: boolean, description: "False if this node has no definition, so that types and collections are not known."}
-        in: {anyOf: [{$ref: "#/components/schemas/FlowDirection"}, {type: "null"}]}
-        out: {anyOf: [{$ref: "#/components/schemas/FlowDirection"}, {type: "null"}]}
+        in: {oneOf: [{$ref: "#/components/schemas/FlowDirection"}, {type: "null"}]}
+        out: {oneOf: [{$ref: "#/components/schemas/FlowDirection"}, {type: "null"}]}
     FlowPicture:
       type: object
       additionalProperties: false
       required: [verified_through, window_ms, adapters]
       properties:
         verified_through: {type: [string, "null"], description: "All reconciliations have passed up to this time."}
-        window_ms: {type: integer, description: "The rates cover this period: a minute, or the last 5,000 commits."}
+        window_ms: {type: integer, format: int64, description: "The rates cover this period: a minute, or the last 5,000 commits."}
         adapters: {type: array, items: {$ref: "#/components/schemas/AdapterFlow"}}
     OutboundOperation:
       type: object
@@ -5532,7 +5597,7 @@ components:
         state: {enum: [waiting, sent, unknown]}
         created: {type: string}
         sent: {type: string}
-        attempt: {type: integer}
+        attempt: {type: integer, format: int64}
         detail: {type: string, description: "The last error."}
     OutboundOperationPage:
       type: object
@@ -5558,8 +5623,8 @@ components:
         name: {type: string, description: "The ID of the message, or the key of the operation, dead letter or record."}
         subject: {type: string}
         records: {type: array, items: {$ref: "#/components/schemas/TracedRecord"}}
-        took_ms: {type: integer, description: "The time until the acknowledgement."}
-        attempts: {type: integer}
+        took_ms: {type: integer, format: int64, description: "The time until the acknowledgement."}
+        attempts: {type: integer, format: int64}
     TraceStep:
       type: object
       additionalProperties: false
@@ -5571,7 +5636,7 @@ components:
         state: {enum: [done, pending, unknown, failed, discarded, resolved]}
         adapter: {type: string}
         type: {type: string, description: "The type of the message or operation. If there is none, the collection."}
-        count: {type: integer}
+        count: {type: integer, format: int64}
         text: {type: string}
         items: {type: array, items: {$ref: "#/components/schemas/TraceItem"}, description: "The first 50."}
         why: {type: string, description: "Why it waits: the state of the adapter, behind_letter, retrying or queued."}
@@ -5603,12 +5668,15 @@ components:
             more than a minute, or that the service has not confirmed its backup."}
         cause: {type: string, description: "One of none, late, not_confirmed, not_running, stale, repository_error, repository_wrong,
             repository_diverged, files_lost or definitions_differ."}
-        report_age_ms: {type: [integer, "null"], description: The age of the service's last report. An idle service reports hourly.}
+        report_age_ms: {type: [integer, "null"], format: int64,
+            description: The age of the service's last report. An idle service reports hourly.}
         service: {type: [string, "null"]}
         restorable_until: {type: [string, "null"]}
-        lost_ms: {type: [integer, "null"], description: "The age of the oldest write that is not saved. Null if it is unknown, or if there
+        lost_ms: {type: [integer, "null"], format: int64,
+            description: "The age of the oldest write that is not saved. Null if it is unknown, or if there
             is no backup."}
-        lost_commits: {type: [integer, "null"], description: "The number of commits that are not saved. Above 2,000, it is an upper
+        lost_commits: {type: [integer, "null"], format: int64,
+            description: "The number of commits that are not saved. Above 2,000, it is an upper
             bound."}
         text: {type: string}
     RestorableWindow:
@@ -5635,9 +5703,9 @@ components:
         set: {type: string}
         kind: {enum: [full, increment]}
         at: {type: string}
-        entry: {type: integer}
+        entry: {type: integer, format: int64}
         until: {type: string, description: "The archived log continues from this backup up to this time."}
-        bytes: {type: integer}
+        bytes: {type: integer, format: int64}
         damage: {type: string, description: "Why the backup cannot be used."}
     ServiceRecovery:
       type: object
@@ -5652,7 +5720,7 @@ components:
         windows: {type: array, items: {$ref: "#/components/schemas/RestorableWindow"}}
         holes: {type: array, items: {$ref: "#/components/schemas/RestorableHole"}}
         sets: {type: array, items: {$ref: "#/components/schemas/ListedBackup"}, description: "The newest 200, newest first."}
-        sets_total: {type: integer}
+        sets_total: {type: integer, format: int64}
     Recovery:
       type: object
       description: The first exposure is that of the service that would lose the least.
@@ -5667,18 +5735,18 @@ components:
       additionalProperties: false
       required: [read_us, write_us, memory_kib, windows]
       properties:
-        read_us: {type: [integer, "null"]}
-        write_us: {type: [integer, "null"]}
-        memory_kib: {type: [integer, "null"]}
-        windows: {type: integer, description: "The number of measurements."}
+        read_us: {type: [integer, "null"], format: int64}
+        write_us: {type: [integer, "null"], format: int64}
+        memory_kib: {type: [integer, "null"], format: int64}
+        windows: {type: integer, format: int64, description: "The number of measurements."}
     ReleaseComparison:
       type: object
       additionalProperties: false
       required: [verdict, old, new, reads, writes, memory]
       properties:
         verdict: {enum: [unknown, incomparable, as_good, slower, unclear, leaking]}
-        old: {anyOf: [{$ref: "#/components/schemas/ReleaseFigures"}, {type: "null"}]}
-        new: {anyOf: [{$ref: "#/components/schemas/ReleaseFigures"}, {type: "null"}]}
+        old: {oneOf: [{$ref: "#/components/schemas/ReleaseFigures"}, {type: "null"}]}
+        new: {oneOf: [{$ref: "#/components/schemas/ReleaseFigures"}, {type: "null"}]}
         reads: {type: [number, "null"], description: "How many times as long reads take, relative to the other nodes at the same time."}
         writes: {type: [number, "null"]}
         memory: {type: [number, "null"]}
@@ -5687,14 +5755,14 @@ components:
       additionalProperties: false
       required: [node, release, installed, ready_since, connected, step, figures]
       properties:
-        node: {type: integer}
+        node: {type: integer, format: int64}
         release: {type: string}
         installed: {type: array, items: {type: string}}
         ready_since: {type: [string, "null"]}
         connected: {type: boolean}
         step: {enum: [idle, waiting, rehearsing, restarting, watching, done, returning, returned, failed]}
         problem: {type: string}
-        figures: {anyOf: [{$ref: "#/components/schemas/ReleaseComparison"}, {type: "null"}]}
+        figures: {oneOf: [{$ref: "#/components/schemas/ReleaseComparison"}, {type: "null"}]}
     PossibleAction:
       type: object
       additionalProperties: false
@@ -5720,11 +5788,12 @@ components:
         outcome: {enum: [done, rolled_back, null]}
         state: {enum: [idle, running, waiting, done, rolled_back, unknown]}
         cause: {type: string, description: "The code of the question, `none`, or `stale` if this node's data may be out of date."}
-        report_age_ms: {type: [integer, "null"], description: The time since the upgrade's last step.}
-        cluster_version: {type: integer}
-        version_to_finalize: {type: [integer, "null"], description: "A newer cluster version that all nodes support, if no upgrade will
+        report_age_ms: {type: [integer, "null"], format: int64, description: The time since the upgrade's last step.}
+        cluster_version: {type: integer, format: int64}
+        version_to_finalize: {type: [integer, "null"], format: int64,
+            description: "A newer cluster version that all nodes support, if no upgrade will
             raise it."}
-        question: {anyOf: [{$ref: "#/components/schemas/CodedText"}, {type: "null"}], description: "What a person needs to decide."}
+        question: {oneOf: [{$ref: "#/components/schemas/CodedText"}, {type: "null"}], description: "What a person needs to decide."}
         actions: {$ref: "#/components/schemas/PossibleActions"}
         nodes: {type: array, items: {$ref: "#/components/schemas/NodeProgress"}}
     Collection:
@@ -5736,10 +5805,10 @@ components:
         version: {$ref: "#/components/schemas/Version"}
         revision: {$ref: "#/components/schemas/Revision"}
         declaration: {$ref: "#/components/schemas/Declaration"}
-        records: {type: integer, description: "The number of records, excluding deleted records."}
+        records: {type: integer, format: int64, description: "The number of records, excluding deleted records."}
         managed: {type: boolean, description: True if only Mainstay itself can write to the collection.}
-        tombstones: {type: integer}
-        bytes: {type: integer, description: "The total size of the record values, excluding deleted records."}
+        tombstones: {type: integer, format: int64}
+        bytes: {type: integer, format: int64, description: "The total size of the record values, excluding deleted records."}
         indexes:
           type: array
           items:
@@ -5759,7 +5828,7 @@ components:
       type: object
       required: [version, revision, created, operation]
       additionalProperties: false
-      properties:
+      properties: &Written
         version: {$ref: "#/components/schemas/Version"}
         revision: {$ref: "#/components/schemas/Revision"}
         created: {type: boolean}
@@ -5781,12 +5850,12 @@ components:
       type: object
       required: [key, version, revision, value]
       additionalProperties: false
-      properties:
+      properties: &Record
         key: {type: string}
         version: {$ref: "#/components/schemas/Version"}
         revision: {$ref: "#/components/schemas/Revision"}
         author: {$ref: "#/components/schemas/Author"}
-        value: {}
+        value: {oneOf: [{not: {type: "null"}}, {type: "null"}]}
     AnswerGap:
       type: object
       required: [code, text, names]
@@ -5801,12 +5870,12 @@ components:
       properties:
         complete: {type: boolean}
         gaps: {type: array, items: {$ref: "#/components/schemas/AnswerGap"}}
-        count: {type: integer}
+        count: {type: integer, format: int64}
         rows: {type: array, items: {$ref: "#/components/schemas/StockRow"}}
         names: {$ref: "#/components/schemas/AnswerNames"}
         until: {type: string, description: "The first moment that does not count."}
-        late: {type: integer, description: "The counted entries that were posted after that moment."}
-        undated: {type: integer, description: "The entries that were dated by their commit, whether they count or not."}
+        late: {type: integer, format: int64, description: "The counted entries that were posted after that moment."}
+        undated: {type: integer, format: int64, description: "The entries that were dated by their commit, whether they count or not."}
 
     StockRow:
       type: object
@@ -5826,11 +5895,11 @@ components:
       properties:
         complete: {type: boolean}
         gaps: {type: array, items: {$ref: "#/components/schemas/AnswerGap"}}
-        count: {type: integer}
+        count: {type: integer, format: int64}
         rows: {type: array, items: {$ref: "#/components/schemas/OrderRow"}}
         names: {$ref: "#/components/schemas/AnswerNames"}
-        counts: {type: object, additionalProperties: {type: integer}, description: The number of orders for each progress.}
-        overdue: {type: integer, description: The number of overdue orders.}
+        counts: {type: object, additionalProperties: {type: integer, format: int64}, description: The number of orders for each progress.}
+        overdue: {type: integer, format: int64, description: The number of overdue orders.}
         next: {$ref: "#/components/schemas/Next"}
 
     OrderRow:
@@ -5846,7 +5915,7 @@ components:
         status: {type: string}
         progress: {type: string, enum: [unshipped, partial, unknown, shipped, closed, cancelled, draft]}
         is_open: {type: boolean}
-        percent: {type: integer}
+        percent: {type: integer, format: int64}
         due: {type: string, description: "The earliest requested date of an open line, or else that of the order."}
         overdue: {type: boolean}
         copy_of: {type: string, description: "The key of the order from which the hub created this one."}
@@ -5875,7 +5944,7 @@ components:
       properties:
         complete: {type: boolean}
         gaps: {type: array, items: {$ref: "#/components/schemas/AnswerGap"}}
-        count: {type: integer}
+        count: {type: integer, format: int64}
         rows: {type: array, items: {$ref: "#/components/schemas/RecallRow"}}
         names: {$ref: "#/components/schemas/AnswerNames"}
         known: {type: boolean, description: "Whether a move, a production record or a shipment names the lot."}
@@ -5907,7 +5976,7 @@ components:
       required: [customer, shipments]
       properties:
         customer: {type: string}
-        shipments: {type: integer}
+        shipments: {type: integer, format: int64}
         totals: {type: array, items: {$ref: "#/components/schemas/RecallTotal"}}
 
     RecallTotal:
@@ -5961,7 +6030,7 @@ components:
       properties:
         complete: {type: boolean}
         gaps: {type: array, items: {$ref: "#/components/schemas/AnswerGap"}}
-        count: {type: integer}
+        count: {type: integer, format: int64}
         rows: {type: array, items: {$ref: "#/components/schemas/SearchRow"}}
         names: {$ref: "#/components/schemas/AnswerNames"}
 
@@ -5973,18 +6042,18 @@ components:
         key: {type: string}
         match: {type: string, enum: [key, index, prefix, field, rejected]}
         index: {type: string}
-        version: {type: integer}
-        revision: {type: integer}
+        version: {type: integer, format: int64}
+        revision: {type: integer, format: int64}
         time: {type: string}
-        value: {description: The stored value.}
+        value: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: The stored value.}
 
     RecordPage:
       type: object
       required: [records, next]
       additionalProperties: false
       properties:
-        records: {type: array, items: {anyOf: [{$ref: "#/components/schemas/Record"}, {$ref: "#/components/schemas/Deletion"}]}}
-        count: {type: integer, description: "With `count=true`, the number of records in the whole list."}
+        records: {type: array, items: {$ref: "#/components/schemas/ListedRecord"}}
+        count: {type: integer, format: int64, description: "With `count=true`, the number of records in the whole list."}
         next: {$ref: "#/components/schemas/Next"}
 
     HistoryPage:
@@ -6004,8 +6073,9 @@ components:
               author: {$ref: "#/components/schemas/Author"}
               time: {$ref: "#/components/schemas/Time"}
               type: {type: string, enum: [put, delete]}
-              value: {description: The value of this version. It is absent for a deletion.}
-        next: {type: [integer, "null"], description: "The value to send as `before` for the next page, or null on the last page."}
+              value: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: The value of this version. It is absent for a deletion.}
+        next: {type: [integer, "null"], format: int64,
+            description: "The value to send as `before` for the next page, or null on the last page."}
 
     EntryBody:
       description: >-
@@ -6019,7 +6089,7 @@ components:
         from: {$ref: "#/components/schemas/Dimensions"}
         to: {$ref: "#/components/schemas/Dimensions"}
         reverses: {type: string, description: The ID of the entry that this entry reverses exactly.}
-        data: {description: Any JSON value.}
+        data: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: Any JSON value.}
       additionalProperties: true
     NewEntry:
       description: An EntryBody with its ID.
@@ -6031,14 +6101,14 @@ components:
         from: {$ref: "#/components/schemas/Dimensions"}
         to: {$ref: "#/components/schemas/Dimensions"}
         reverses: {type: string}
-        data: {}
+        data: {oneOf: [{not: {type: "null"}}, {type: "null"}]}
       additionalProperties: true
     Posted:
       type: object
       required: [revision, operation, results]
       additionalProperties: false
       properties:
-        revision: {type: integer, description: "The revision of the commit, or 0 if all entries already existed."}
+        revision: {type: integer, format: int64, description: "The revision of the commit, or 0 if all entries already existed."}
         operation: {type: string}
         results:
           type: array
@@ -6083,7 +6153,8 @@ components:
             required: [quantity, revision]
             properties:
               quantity: {$ref: "#/components/schemas/Quantity"}
-              revision: {type: integer, description: "The revision of the last change. For a sum, this is the newest revision of its
+              revision: {type: integer, format: int64,
+                  description: "The revision of the last change. For a sum, this is the newest revision of its
                   parts."}
             additionalProperties: true
         next: {$ref: "#/components/schemas/Next"}
@@ -6093,12 +6164,13 @@ components:
       required: [collection, key]
       additionalProperties: false
       description: Specify at least one condition. All specified conditions must be met.
-      properties:
+      properties: &RecordCondition
         collection: {type: string}
         key: {type: string}
-        version: {type: integer, minimum: 1, description: Require the record to exist with this version.}
-        exists: {const: true}
-        absent: {const: true}
+        version: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1,
+            description: Require the record to exist with this version.}
+        exists: {type: [boolean, "null"], not: {type: "null"}, const: true}
+        absent: {type: [boolean, "null"], not: {type: "null"}, const: true}
         fields:
           type: array
           minItems: 1
@@ -6109,24 +6181,21 @@ components:
             additionalProperties: false
             properties:
               pointer: {type: string}
-              equals: {description: "The required value. Values are compared as JSON, so 1.0 equals 1."}
+              equals: {oneOf: [{not: {type: "null"}}, {type: "null"}],
+                  description: "The required value. Values are compared as JSON, so 1.0 equals 1."}
     BalanceCondition:
       type: object
       required: [ledger, at, at_least]
       additionalProperties: false
-      properties:
+      properties: &BalanceCondition
         ledger: {type: string}
         at: {$ref: "#/components/schemas/Dimensions"}
         at_least: {oneOf: [{$ref: "#/components/schemas/Quantity"}, {type: number}]}
-    Condition:
-      oneOf:
-        - $ref: "#/components/schemas/RecordCondition"
-        - $ref: "#/components/schemas/BalanceCondition"
     RecordValue:
       type: object
       required: [collection, key, value]
       additionalProperties: false
-      properties: {collection: {type: string}, key: {type: string}, value: {}}
+      properties: {collection: {type: string}, key: {type: string}, value: {oneOf: [{not: {type: "null"}}, {type: "null"}]}}
     RecordName:
       type: object
       required: [collection, key]
@@ -6160,7 +6229,7 @@ components:
       required: [revision, operation, results]
       additionalProperties: false
       properties:
-        revision: {type: integer, description: "The revision of the commit, or 0 if nothing changed."}
+        revision: {type: integer, format: int64, description: "The revision of the commit, or 0 if nothing changed."}
         operation: {type: string}
         results: {type: array, items: {$ref: "#/components/schemas/WriteResult"}}
     WriteResult:
@@ -6204,7 +6273,8 @@ components:
             required: [status, operation]
             additionalProperties: false
             properties:
-              status: {type: integer, description: The HTTP status that this write would have received as a separate request.}
+              status: {type: integer, format: int64,
+                  description: The HTTP status that this write would have received as a separate request.}
               operation: {type: string}
               version: {$ref: "#/components/schemas/Version"}
               revision: {$ref: "#/components/schemas/Revision"}
@@ -6219,23 +6289,24 @@ components:
       properties:
         revision: {$ref: "#/components/schemas/Revision"}
         author: {$ref: "#/components/schemas/Author"}
-        position: {type: integer, minimum: 0, description: "The position of this change among the changes of its commit that the feed
+        position: {type: integer, format: int64, minimum: 0,
+            description: "The position of this change among the changes of its commit that the feed
             includes."}
-        of: {type: integer, minimum: 1}
+        of: {type: integer, format: int64, minimum: 1}
         collection: {type: string}
         key: {type: string}
         type: {type: string, enum: [put, delete]}
         version: {$ref: "#/components/schemas/Version"}
         time: {$ref: "#/components/schemas/Time"}
         operation: {type: string}
-        value: {description: The value after this change. It is absent for a deletion.}
+        value: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: The value after this change. It is absent for a deletion.}
     ChangePage:
       type: object
       required: [changes, next]
       additionalProperties: false
       properties:
         changes: {type: array, items: {$ref: "#/components/schemas/Change"}}
-        next: {type: integer, description: The value to send as `after` in the next request.}
+        next: {type: integer, format: int64, description: The value to send as `after` in the next request.}
 
     Operation:
       type: object
@@ -6246,7 +6317,7 @@ components:
         state: {type: string, enum: [committed, refused, fenced]}
         only_in_region: {type: string, description: "In a pair, the region that has fenced or rejected the write. If the write was also sent
             to the other region, it may be applied there."}
-        revision: {type: integer, description: "For a committed write, the revision of the commit, or 0 if nothing changed."}
+        revision: {type: integer, format: int64, description: "For a committed write, the revision of the commit, or 0 if nothing changed."}
         results: {type: array, items: {$ref: "#/components/schemas/WriteResult"}, description: "For a committed operation, one result for
             each write. It is omitted if the token cannot access all changed collections."}
         error: {type: string, description: "For a rejected write, the name of the error."}
@@ -6259,7 +6330,7 @@ components:
       additionalProperties: false
       required: [id, incarnation, peer_address, api_address]
       properties:
-        id: {type: integer, minimum: 1, maximum: 65535}
+        id: {type: integer, format: int64, minimum: 1, maximum: 65535}
         incarnation: {type: string, description: "The incarnation of the new node's data directory. To get it, send GET /v1/cluster to the
             new node."}
         peer_address: {type: string}
@@ -6268,13 +6339,13 @@ components:
       type: object
       required: [result]
       additionalProperties: false
-      properties: {result: {type: string, description: A description of the result for people.}}
+      properties: &AdminResult {result: {type: string, description: A description of the result for people.}}
     Diagnosis:
       type: object
       additionalProperties: false
       required: [node, time, verdict, summary, counts, fault_tolerance, findings, unchecked]
       properties:
-        node: {type: integer, description: The node that responded.}
+        node: {type: integer, format: int64, description: The node that responded.}
         time: {type: string, description: The cluster time of the diagnosis.}
         verdict: {enum: [healthy, unknown, warning, critical], description: "The worst severity. It is `unknown` if nothing was found but
             `unchecked` is not empty."}
@@ -6284,19 +6355,21 @@ components:
           additionalProperties: false
           required: [critical, warning, note]
           properties:
-            critical: {type: integer}
-            warning: {type: integer}
-            note: {type: integer}
+            critical: {type: integer, format: int64}
+            warning: {type: integer, format: int64}
+            note: {type: integer, format: int64}
         fault_tolerance:
           type: object
           additionalProperties: false
           required: [voters, quorum, voters_ready, failures_tolerated]
           properties:
-            voters: {type: integer}
-            quorum: {type: integer}
-            voters_ready: {type: [integer, "null"], description: The voters that are known to be ready. Null without a report from the
+            voters: {type: integer, format: int64}
+            quorum: {type: integer, format: int64}
+            voters_ready: {type: [integer, "null"], format: int64,
+                description: The voters that are known to be ready. Null without a report from the
                 leader.}
-            failures_tolerated: {type: [integer, "null"], description: How many more voters can fail. Null without a report from the
+            failures_tolerated: {type: [integer, "null"], format: int64,
+                description: How many more voters can fail. Null without a report from the
                 leader.}
         findings:
           type: array
@@ -6326,17 +6399,17 @@ components:
             properties:
               what: {type: string, description: "A node, an API path or a backup service."}
               reason: {enum: [no_link, silent, old_release, no_metrics, forbidden, failed, backup_pending]}
-              node: {type: [integer, "null"]}
+              node: {type: [integer, "null"], format: int64}
               detail: {type: string}
     ZoneSurvey:
       type: object
       additionalProperties: false
       required: [node, leader, voters, quorum, zones, unlabelled, unknown, links]
       properties:
-        node: {type: integer, description: The node that responded.}
-        leader: {type: [integer, "null"]}
-        voters: {type: integer}
-        quorum: {type: integer}
+        node: {type: integer, format: int64, description: The node that responded.}
+        leader: {type: [integer, "null"], format: int64}
+        voters: {type: integer, format: int64}
+        quorum: {type: integer, format: int64}
         zones:
           type: array
           items:
@@ -6345,17 +6418,17 @@ components:
             required: [name, nodes, voters, voters_ready, has_leader, isolated, state, layout_survives_loss, survives_loss_now]
             properties:
               name: {type: string}
-              nodes: {type: array, items: {type: integer}}
-              voters: {type: integer}
-              voters_ready: {type: integer}
+              nodes: {type: array, items: {type: integer, format: int64}}
+              voters: {type: integer, format: int64}
+              voters_ready: {type: integer, format: int64}
               has_leader: {type: boolean}
               isolated: {type: boolean, description: Whether a drill isolates the zone. Nodes of other zones see such a zone as `down`.}
               state: {enum: [ready, degraded, down, isolated]}
               layout_survives_loss: {type: boolean, description: Whether the voters outside the zone are numerous enough for a quorum.}
               survives_loss_now: {type: boolean, description: "Whether enough voters outside the zone are known to be ready, to reach each
                   other and to have free disk space."}
-        unlabelled: {type: array, items: {type: integer}, description: The members without a zone.}
-        unknown: {type: array, items: {type: integer}, description: The members whose zone no running node has learned yet.}
+        unlabelled: {type: array, items: {type: integer, format: int64}, description: The members without a zone.}
+        unknown: {type: array, items: {type: integer, format: int64}, description: The members whose zone no running node has learned yet.}
         links:
           type: array
           description: One entry for each two zones.
@@ -6372,9 +6445,9 @@ components:
       additionalProperties: false
       required: [node, cluster, leader, time, nodes]
       properties:
-        node: {type: integer, description: The node that responded.}
+        node: {type: integer, format: int64, description: The node that responded.}
         cluster: {type: string, description: The cluster ID.}
-        leader: {type: [integer, "null"]}
+        leader: {type: [integer, "null"], format: int64}
         time: {type: string, description: The cluster time.}
         nodes: {type: array, items: {$ref: "#/components/schemas/SurveyedNode"}}
     SurveyedNode:
@@ -6383,7 +6456,7 @@ components:
       required: [id, self, membership, api_address, api_url, peer_address, release, state, unknown_reason, role, age_ms, lag_entries,
         can_stop, runs, report]
       properties:
-        id: {type: integer}
+        id: {type: integer, format: int64}
         self: {type: boolean, description: Whether this node responded to the request.}
         membership: {enum: [voter, learner, none]}
         api_address: {type: string}
@@ -6391,13 +6464,14 @@ components:
         peer_address: {type: string}
         release: {type: [string, "null"]}
         zone: {type: [string, "null"], description: "The node's `node.zone`, or null if it has none or it is unknown."}
-        priority: {type: [integer, "null"], description: "The node's `node.priority`, or null if it is unknown."}
+        priority: {type: [integer, "null"], format: int64, description: "The node's `node.priority`, or null if it is unknown."}
         state: {enum: [ready, not_ready, draining, quarantined, lost_writes, unknown]}
         unknown_reason: {enum: [no_link, silent, old_release, null], description: "A node is `silent` after three seconds without a report.
             Releases before 0.6.0 send no reports."}
         role: {type: [string, "null"], description: "The Raft role, or null if the state is unknown."}
-        age_ms: {type: [integer, "null"], description: "The age of `report`."}
-        lag_entries: {type: [integer, "null"], description: "The committed log entries that the node has not applied, or null if that is not
+        age_ms: {type: [integer, "null"], format: int64, description: "The age of `report`."}
+        lag_entries: {type: [integer, "null"], format: int64,
+            description: "The committed log entries that the node has not applied, or null if that is not
             known."}
         can_stop:
           type: object
@@ -6423,12 +6497,12 @@ components:
       required: [uptime_seconds, term, commit, applied, revision, cluster_version, checks, disk, flush_ms, queue_depth, certificates,
         links, actors]
       properties:
-        uptime_seconds: {type: [integer, "null"]}
-        term: {type: integer}
-        commit: {type: integer}
-        applied: {type: integer}
-        revision: {type: integer}
-        cluster_version: {type: integer}
+        uptime_seconds: {type: [integer, "null"], format: int64}
+        term: {type: integer, format: int64}
+        commit: {type: integer, format: int64}
+        applied: {type: integer, format: int64}
+        revision: {type: integer, format: int64}
+        cluster_version: {type: integer, format: int64}
         checks:
           type: array
           description: The checks of `/readyz`.
@@ -6445,13 +6519,13 @@ components:
           additionalProperties: false
           required: [free_bytes, total_bytes, low, log_bytes, record_bytes]
           properties:
-            free_bytes: {type: integer}
-            total_bytes: {type: integer}
+            free_bytes: {type: integer, format: int64}
+            total_bytes: {type: integer, format: int64}
             low: {type: boolean}
-            log_bytes: {type: integer}
-            record_bytes: {type: integer}
+            log_bytes: {type: integer, format: int64}
+            record_bytes: {type: integer, format: int64}
         flush_ms: {type: number, description: The slowest durable write in the last second.}
-        queue_depth: {type: integer, description: The requests that wait in the node.}
+        queue_depth: {type: integer, format: int64, description: The requests that wait in the node.}
         certificates:
           type: object
           description: When each certificate expires.
@@ -6469,9 +6543,9 @@ components:
             additionalProperties: false
             required: [node, connected, clock_offset_ms]
             properties:
-              node: {type: integer}
+              node: {type: integer, format: int64}
               connected: {type: boolean}
-              clock_offset_ms: {type: [integer, "null"], description: The other node's clock minus this node's clock.}
+              clock_offset_ms: {type: [integer, "null"], format: int64, description: The other node's clock minus this node's clock.}
               rtt_ms: {type: [number, "null"], description: The round-trip time to the other node.}
         actors:
           type: array
@@ -6483,18 +6557,18 @@ components:
             properties:
               name: {type: string}
               supervisor: {type: string, description: "`node`, `replication`, or the name of another entry."}
-              pid: {type: integer, description: The process ID of a running worker process.}
+              pid: {type: integer, format: int64, description: The process ID of a running worker process.}
               state: {type: string}
               healthy: {type: boolean}
-              restarts: {type: integer}
+              restarts: {type: integer, format: int64}
               last_end: {type: string, description: Why the actor last ended.}
     NodeActionPlan:
       type: object
       additionalProperties: false
       required: [action, node, plan, command, allowed, refusal, leader, voters_before, voters_after, effects]
-      properties:
+      properties: &NodeActionPlan
         action: {enum: [drain, end_drain, transfer, add_member, promote_member, remove_member]}
-        node: {type: [integer, "null"]}
+        node: {type: [integer, "null"], format: int64}
         plan: {type: string, description: What the action does.}
         command: {type: string, description: "The equivalent `mainstay` command."}
         allowed: {type: boolean}
@@ -6506,9 +6580,9 @@ components:
           properties:
             code: {type: string, description: The name of the error.}
             detail: {type: string}
-        leader: {type: [integer, "null"]}
-        voters_before: {type: integer}
-        voters_after: {type: integer, description: A new member counts as the voter that it will become.}
+        leader: {type: [integer, "null"], format: int64}
+        voters_before: {type: integer, format: int64}
+        voters_after: {type: integer, format: int64, description: A new member counts as the voter that it will become.}
         effects:
           type: array
           description: The consequences of the action.
@@ -6527,27 +6601,29 @@ components:
       required: [id, incarnation, role, peer_address, api_address, connected, match, applied, release, protocol, clock_offset_ms, cluster_version_max]
       additionalProperties: false
       properties:
-        id: {type: integer}
+        id: {type: integer, format: int64}
         incarnation: {type: string, description: "The ID of the member's data directory, as a 64-bit decimal number."}
         role: {type: string, enum: [voter, learner]}
         peer_address: {type: string}
         api_address: {type: string}
         connected: {type: boolean}
-        match: {type: integer, description: "The highest log index that the member is known to have. Only the leader reports it, and other
+        match: {type: integer, format: int64,
+            description: "The highest log index that the member is known to have. Only the leader reports it, and other
             nodes report 0."}
-        applied: {type: integer}
+        applied: {type: integer, format: int64}
         release: {type: string, description: The member's release. It is empty until this node has connected to the member.}
-        protocol: {type: integer, description: "The protocol version of the connection to the member, or 0 if there is no connection."}
-        clock_offset_ms: {type: integer, description: "The member's clock minus this node's clock, in milliseconds."}
-        cluster_version_max: {type: integer, description: The newest cluster version that the member's release supports.}
+        protocol: {type: integer, format: int64,
+            description: "The protocol version of the connection to the member, or 0 if there is no connection."}
+        clock_offset_ms: {type: integer, format: int64, description: "The member's clock minus this node's clock, in milliseconds."}
+        cluster_version_max: {type: integer, format: int64, description: The newest cluster version that the member's release supports.}
         takes_part: {type: boolean, description: "Whether the member is a voter that responds, has caught up and is not draining. Only the
             leader reports it, and other nodes report false."}
         space_needed: {type: boolean, description: "Whether too few voters would have free disk space to accept writes without this member.
             Only the leader reports it, and other nodes report false."}
         labels_known: {type: boolean, description: Whether a running node has learned the member's `zone` and `priority`.}
         zone: {type: string, description: The member's `node.zone`. It is empty if the member has none.}
-        priority: {type: integer, description: The member's `node.priority`.}
-        rtt_us: {type: integer, description: "The round-trip time to the member in microseconds, or 0 if it is unknown."}
+        priority: {type: integer, format: int64, description: The member's `node.priority`.}
+        rtt_us: {type: integer, format: int64, description: "The round-trip time to the member in microseconds, or 0 if it is unknown."}
     Sparing:
       type: object
       required: [ok, reason, detail, node, voters, voters_taking_part]
@@ -6556,9 +6632,10 @@ components:
         ok: {type: boolean}
         reason: {type: string, enum: [quorum_remains, not_a_voter, quorum_at_risk, too_few_voters, no_leader, old_leader]}
         detail: {type: string}
-        node: {type: integer}
-        voters: {type: integer, description: "The number of voters, or 0 if the leader has not reported it."}
-        voters_taking_part: {type: integer, description: "The voters that respond to the leader, have caught up and are not draining."}
+        node: {type: integer, format: int64}
+        voters: {type: integer, format: int64, description: "The number of voters, or 0 if the leader has not reported it."}
+        voters_taking_part: {type: integer, format: int64,
+            description: "The voters that respond to the leader, have caught up and are not draining."}
     Cluster:
       type: object
       required: [cluster, formed, node, incarnation, role, leader, term, commit, applied, revision, cluster_version, cluster_version_stored, checked_index, hashes_agree, quarantined, draining, release, disk_free_bytes, disk_total_bytes, disk_low, fsync_ms, log_bytes, record_bytes, apply_lag, queue_depth, peer_certificate_expires, api_certificate_expires, members, actors, log_holds]
@@ -6566,18 +6643,21 @@ components:
       properties:
         cluster: {type: string}
         formed: {type: boolean}
-        node: {type: integer}
+        node: {type: integer, format: int64}
         incarnation: {type: string}
         role: {type: string}
-        leader: {type: [integer, "null"]}
-        term: {type: integer}
-        commit: {type: integer}
-        applied: {type: integer}
-        revision: {type: integer}
-        cluster_version: {type: integer, description: "The cluster version, which determines the data formats that nodes write."}
-        cluster_version_stored: {type: integer, description: "The newest cluster version that this node's records or log may use. A release
+        leader: {type: [integer, "null"], format: int64}
+        term: {type: integer, format: int64}
+        commit: {type: integer, format: int64}
+        applied: {type: integer, format: int64}
+        revision: {type: integer, format: int64}
+        cluster_version: {type: integer, format: int64,
+            description: "The cluster version, which determines the data formats that nodes write."}
+        cluster_version_stored: {type: integer, format: int64,
+            description: "The newest cluster version that this node's records or log may use. A release
             must support this version to start on the node."}
-        checked_index: {type: integer, description: The latest log index at which the state hashes of a majority were compared.}
+        checked_index: {type: integer, format: int64,
+            description: The latest log index at which the state hashes of a majority were compared.}
         hashes_agree: {type: boolean}
         quarantined: {type: boolean}
         lost_writes: {type: string, description: "Normally empty. If this node has stopped serving because it holds acknowledged writes that
@@ -6585,24 +6665,27 @@ components:
         log_conflict: {type: boolean, description: "True while this node's log contradicts a leader's log, and no quorum has settled the conflict."}
         draining: {type: boolean}
         release: {type: string, description: The release of this node.}
-        disk_free_bytes: {type: integer}
-        disk_total_bytes: {type: integer, description: The size of the file system that contains the data directory.}
+        disk_free_bytes: {type: integer, format: int64}
+        disk_total_bytes: {type: integer, format: int64, description: The size of the file system that contains the data directory.}
         disk_low: {type: boolean}
         fsync_ms: {type: number, description: The duration of the slowest durable log write in the last second.}
-        log_bytes: {type: integer}
-        record_bytes: {type: integer}
-        apply_lag: {type: integer, description: The number of committed entries that this node has not applied yet.}
-        behind_leader: {type: integer, description: The number of entries that the leader has committed and this node has not applied yet.}
+        log_bytes: {type: integer, format: int64}
+        record_bytes: {type: integer, format: int64}
+        apply_lag: {type: integer, format: int64, description: The number of committed entries that this node has not applied yet.}
+        behind_leader: {type: integer, format: int64,
+            description: The number of entries that the leader has committed and this node has not applied yet.}
         boot: {type: string, description: An ID that changes each time the node starts.}
-        voters: {type: integer, description: "The number of voters, or 0 if there is no leader or the leader runs a release before 0.6.0."}
-        voters_taking_part: {type: integer, description: "The voters that respond to the leader, have caught up and are not draining."}
+        voters: {type: integer, format: int64,
+            description: "The number of voters, or 0 if there is no leader or the leader runs a release before 0.6.0."}
+        voters_taking_part: {type: integer, format: int64,
+            description: "The voters that respond to the leader, have caught up and are not draining."}
         takes_part: {type: boolean, description: Whether this node is one of the voters that take part.}
         space_needed: {type: boolean, description: Whether too few voters would have free disk space to accept writes without this node.}
         zone: {type: string, description: This node's `node.zone`. It is empty if the node has none.}
-        priority: {type: integer, description: This node's `node.priority`.}
-        election_min_ms: {type: integer, description: This node's `raft.election_min`.}
-        isolated_ms: {type: integer, description: "The remaining time for which a zone drill isolates this node, or 0."}
-        queue_depth: {type: integer, description: The number of requests that are waiting on this node.}
+        priority: {type: integer, format: int64, description: This node's `node.priority`.}
+        election_min_ms: {type: integer, format: int64, description: This node's `raft.election_min`.}
+        isolated_ms: {type: integer, format: int64, description: "The remaining time for which a zone drill isolates this node, or 0."}
+        queue_depth: {type: integer, format: int64, description: The number of requests that are waiting on this node.}
         peer_certificate_expires: {type: [string, "null"]}
         api_certificate_expires: {type: [string, "null"]}
         members: {type: array, items: {$ref: "#/components/schemas/Member"}}
@@ -6617,7 +6700,7 @@ components:
               name: {type: string}
               state: {type: string, description: "One of running, stopped, stopping or ended. A service can also be starting, failed, not
                   started, not answering or quarantined."}
-              restarts: {type: integer, description: The number of restarts since the node started.}
+              restarts: {type: integer, format: int64, description: The number of restarts since the node started.}
               last_end: {type: string, description: The reason why the actor last stopped. It is empty if the actor has never stopped.}
         log_holds:
           type: array
@@ -6628,7 +6711,7 @@ components:
             additionalProperties: false
             properties:
               name: {type: string}
-              from: {type: integer}
+              from: {type: integer, format: int64}
     Checks:
       type: object
       required: [status, checks]
@@ -6651,13 +6734,13 @@ components:
       additionalProperties: false
       properties:
         name: {type: string, minLength: 1, maxLength: 64, description: "The name of the token's owner, which appears in the audit trail."}
-        role: {$ref: "#/components/schemas/Role"}
+        role: {oneOf: [{$ref: "#/components/schemas/Role"}, {type: "null"}], not: {type: "null"}}
         collections: {type: array, minItems: 1, maxItems: 64, items: {type: string, pattern: "^[a-z0-9_-]*\\*?$"}, description: "Limit the
             token to these collections or name prefixes, such as wms-*. The default is all collections, or none with `read` or `calls`."}
         read: {type: array, minItems: 1, maxItems: 64, items: {type: string, pattern: "^[a-z0-9_-]*\\*?$"}, description: "Further
             collections or name prefixes that the token may only read."}
         calls: {type: array, maxItems: 64, items: {type: string}, description: "Methods that the token may call, as KIND/METHOD or KIND/*."}
-        audit: {type: boolean, description: Let the token read the audit log without the operator role.}
+        audit: {type: [boolean, "null"], not: {type: "null"}, description: Let the token read the audit log without the operator role.}
         expires: {oneOf: [{type: string, format: date-time}, {type: "null"}], description: "The expiry time with any UTC offset, such as
             2036-01-01T00:00:00Z. If it is null or absent, the token never expires."}
     Token:
@@ -6712,6 +6795,67 @@ components:
       properties:
         type: {type: string}
         title: {type: string}
-        status: {type: integer}
-        exit_code: {type: integer, description: The exit code of the `mainstay` command for this error.}
+        status: {type: integer, format: int64}
+        exit_code: {type: integer, format: int64, description: The exit code of the `mainstay` command for this error.}
         retry_soon: {type: boolean}
+
+    # Each of these objects has one of two forms. Generators see the fields of both, and validators check the exact form.
+    Condition:
+      type: object
+      description: A condition on a record or on a balance.
+      additionalProperties: false
+      properties: {<<: [*RecordCondition, *BalanceCondition]}
+      if: {required: [ledger]}
+      then: {$ref: "#/components/schemas/BalanceCondition"}
+      else: {$ref: "#/components/schemas/RecordCondition"}
+    ListedRecord:
+      type: object
+      description: A record, or with `deleted=true` a deletion.
+      required: [key, version, revision]
+      additionalProperties: false
+      properties: {<<: [*Record, *Deletion]}
+      if: {required: [deleted]}
+      then: {$ref: "#/components/schemas/Deletion"}
+      else: {$ref: "#/components/schemas/Record"}
+    WrittenOrPlan:
+      type: object
+      description: The result, or with `dry_run` the plan.
+      additionalProperties: false
+      properties: {<<: [*Written, *PlannedChange]}
+      if: {required: [plan]}
+      then: {$ref: "#/components/schemas/PlannedChange"}
+      else: {$ref: "#/components/schemas/Written"}
+    AskedCommandOrPlan:
+      type: object
+      description: The result, or with `dry_run` the plan.
+      required: [command]
+      additionalProperties: false
+      properties: {<<: [*AskedCommand, *PlannedChange]}
+      if: {required: [plan]}
+      then: {$ref: "#/components/schemas/PlannedChange"}
+      else: {$ref: "#/components/schemas/AskedCommand"}
+    LetterGroupResult:
+      type: object
+      description: The result, or with `dry_run` the plan.
+      additionalProperties: false
+      properties: {<<: [*LetterGroupProgress, *PlannedChange]}
+      if: {required: [plan]}
+      then: {$ref: "#/components/schemas/PlannedChange"}
+      else: {$ref: "#/components/schemas/LetterGroupProgress"}
+    RegionResultOrPlan:
+      type: object
+      description: The result, or with `dry_run` the plan.
+      required: [effects]
+      additionalProperties: false
+      properties: {<<: [*RegionResult, *RegionPlan]}
+      if: {required: [plan]}
+      then: {$ref: "#/components/schemas/RegionPlan"}
+      else: {$ref: "#/components/schemas/RegionResult"}
+    AdminResultOrPlan:
+      type: object
+      description: The result, or with `dry_run` the plan.
+      additionalProperties: false
+      properties: {<<: [*AdminResult, *NodeActionPlan]}
+      if: {required: [plan]}
+      then: {$ref: "#/components/schemas/NodeActionPlan"}
+      else: {$ref: "#/components/schemas/AdminResult"}

@@ -11,7 +11,7 @@ class NoDuplicates(yaml.SafeLoader):
 
 
 def mapping(loader, node):
-    keys = [loader.construct_object(key) for key, _ in node.value]
+    keys = [loader.construct_object(key) for key, _ in node.value if key.value != "<<"]
     twice = {key for key in keys if keys.count(key) > 1}
     if twice:
         raise SystemExit(f"{node.start_mark}: given twice: {sorted(map(str, twice))}")

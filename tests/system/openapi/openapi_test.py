@@ -10,26 +10,10 @@ import sys
 import jsonschema
 import yaml
 
+from tests.system.openapi import generator_rules
+from tests.system.openapi.document import DOCUMENT, METHODS, resolved, walk
+
 HERE = pathlib.Path(__file__).parent
-DOCUMENT = pathlib.Path("schemas/openapi.yaml")
-METHODS = ("get", "put", "post", "patch", "delete")
-
-
-def resolved(document, value):
-    """What a "$ref" leads to; raises KeyError when that is nothing."""
-    while isinstance(value, dict) and "$ref" in value:
-        place = document
-        for part in value["$ref"].removeprefix("#/").split("/"):
-            place = place[part.replace("~1", "/").replace("~0", "~")]
-        value = place
-    return value
-
-
-def walk(value, path=""):
-    yield path, value
-    items = value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ()
-    for name, item in items:
-        yield from walk(item, f"{path}/{str(name).replace('~', '~0').replace('/', '~1')}")
 
 
 def contents(document):
@@ -114,19 +98,6 @@ class Judge:
                 if body and not all(list(examples_of(content)) for content in body["content"].values()):
                     self.wrong.append(f"{method} {path}: a body without an example")
 
-    def for_generators(self):
-        """Rejects the constructs that are valid OpenAPI, but that generators turn into unusable types."""
-        for path, schema in walk(self.document):
-            if not isinstance(schema, dict) or not isinstance(schema.get("properties"), dict) or "/examples/" in path:
-                continue
-            others = schema.get("additionalProperties")
-            for name, field in schema["properties"].items():
-                field = resolved(self.document, field)
-                if isinstance(others, dict) and others.get("type") not in (None, field.get("type")):
-                    self.wrong.append(f"{path}: in TypeScript, the type of additionalProperties also applies to '{name}'")
-                if "default" in field:
-                    self.wrong.append(f"{path}: a default makes '{name}' required in generated types. Put it in the description")
-
 
 def main():
     judge = Judge(yaml.safe_load(DOCUMENT.read_text(encoding="utf-8")))
@@ -135,7 +106,7 @@ def main():
     judge.every_schema()
     judge.every_example()
     judge.every_operation()
-    judge.for_generators()
+    judge.wrong += generator_rules.mistakes(judge.document)
     for line in judge.wrong:
         print(line, file=sys.stderr)
     print(f"{judge.schemas} schemas, {judge.examples} examples, {judge.references} references: {len(judge.wrong)} mistakes")

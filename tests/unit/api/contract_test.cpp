@@ -471,7 +471,10 @@ TEST_F(ContractTest, QueryParametersAreAsTold) {
         list.erase(0, list.find_first_not_of(", ", comma));
       }
     }
-    EXPECT_EQ(known, operation.names_in("query")) << operation.text() << ": " << detail;
+    std::set<std::string> told = operation.names_in("query");
+    // The path parameter's description covers ?key=, because generators need unique names.
+    if (operation.path.starts_with("/v1/actors/{kind}/{key}")) told.insert("key");
+    EXPECT_EQ(known, told) << operation.text() << ": " << detail;
   }
 }
 
