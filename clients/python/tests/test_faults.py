@@ -246,6 +246,12 @@ class Faults:
         self.assertNotIn("mainstay-session", node.asked[2].headers)
         self.assertEqual("Bearer mst_secret", node.asked[0].headers["authorization"])
 
+    def test_a_rejected_retry_leaves_the_outcome_unknown(self):
+        for rejection in (problem(401, "unauthorized"), problem(403, "forbidden"), problem(409, "wrong_region"), answer(404, "proxy")):
+            node = self.node(problem(504, "outcome_unknown"), rejection)
+            with self.client(node, policy=PATIENT) as client, self.assertRaisesRegex(OutcomeUnknown, "a retry was rejected"):
+                client.call("counter", "A", "add")
+
     def test_a_write_in_the_wrong_region_is_not_repeated(self):
         node = self.node(problem(409, "wrong_region", holder="north"))
         with self.client(node) as client, self.assertRaises(WrongRegion) as raised:

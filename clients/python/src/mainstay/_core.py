@@ -289,6 +289,13 @@ def _is_local_read(request: Request) -> bool:
     return "level=local" in request.target.partition("?")[2].split("&")
 
 
+def _ignores_earlier_attempts(request: Request, refusal: MainstayError) -> bool:
+    """Whether a proxy or a node rejected the request without looking up its idempotency key."""
+    if isinstance(refusal, errors.WrongRegion):
+        return request.target.startswith("/v1/actors/")
+    return not refusal.problem or isinstance(refusal, (errors.Unauthorized, errors.Forbidden))
+
+
 class Attempts:
     """One call until its deadline. The caller does what next() says and reports how it went."""
 
@@ -393,6 +400,11 @@ class Attempts:
                 self._last = refusal
                 self._pause(now, BALANCER_PAUSE)
                 return False
+        if self.may_happen and 400 <= response.status < 500 and response.status != 429:
+            refusal = error_of(response, self._request.operation)
+            if _ignores_earlier_attempts(self._request, refusal):
+                self._last, self._troubles[response.node] = refusal, refusal.detail
+                raise self._end("a retry was rejected")
         if response.status == 429 or response.status >= 500:
             error = error_of(response, self._request.operation)
         # A full disk is told without a look at whether an earlier attempt was carried out.
@@ -438,13 +450,13 @@ class Attempts:
         # Never beyond the deadline: the last word is an attempt, not a pause.
         self._pause_until = now + min(seconds, max((self._deadline - now) / 2, 0.005))
 
-    def _end(self) -> MainstayError:
+    def _end(self, cause: str = "the deadline expired") -> MainstayError:
         operation = self._request.operation
         told = "; ".join(f"{node}: {trouble}" for node, trouble in self._troubles.items())
         what = f"{self._request.method} {self._request.target}"
         if self.may_happen:
             return errors.OutcomeUnknown(
-                f"{what}: the deadline expired before the outcome was known. The write may still "
+                f"{what}: {cause} before the outcome was known. The write may still "
                 f"be applied. Look up or fence the operation {operation}. {told}",
                 operation=operation, problem=self._last.problem if self._last else None)
         if self._last is not None:

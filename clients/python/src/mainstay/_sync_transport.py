@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import http.client
 import os
+import select
 import socket
 import ssl
 import time
@@ -82,8 +83,11 @@ class SyncTransport:
     def _connection(self, node: str, timeout: float) -> tuple[http.client.HTTPConnection, bool]:
         with self._lock:
             pool = self._idle.get(node)
-            if pool:
-                return pool.pop(), True
+            while pool:
+                connection = pool.pop()
+                if _is_idle(connection):
+                    return connection, True
+                connection.close()
         return self._connect(node, timeout), False
 
     def _connect(self, node: str, timeout: float) -> http.client.HTTPConnection:
@@ -129,6 +133,15 @@ class SyncStream:
     def close(self) -> None:
         self._answer.close()
         self._connection.close()
+
+
+def _is_idle(connection: http.client.HTTPConnection) -> bool:
+    """False if the node has hung up. A write on that connection would needlessly count as sent."""
+    if not hasattr(select, "poll"):  # Windows has only select(), which elsewhere fails for high descriptors.
+        return not select.select([connection.sock], [], [], 0)[0]
+    poll = select.poll()
+    poll.register(connection.sock, select.POLLIN)
+    return not poll.poll(0)
 
 
 def _ask(connection: http.client.HTTPConnection, kept: bool, request: Request,
