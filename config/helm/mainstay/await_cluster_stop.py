@@ -14,20 +14,21 @@ def exists(name: str) -> bool:
 
 
 def is_stopping(pod: str) -> bool:
-    _, service, domain = pod.split(".", 2)
+    _, service, namespace, domain = pod.split(".", 3)
     prefix, suffix = service.rsplit("-nodes", 1)
-    nodes, ready, every = (f"{prefix}-{word}{suffix}.{domain}" for word in ("nodes", "ready", "all"))
+    nodes, ready, every = (f"{prefix}-{word}{suffix}.{namespace}.{domain}" for word in ("nodes", "ready", "all"))
     try:
-        return not exists(ready) and (exists(every) or not exists(nodes))
+        return not exists(ready) and (exists(every) or (not exists(nodes) and exists(f"kubernetes.default.{domain}")))
     except OSError:
         return False
 
 
 def main() -> None:
-    pod, in_a_row = socket.getfqdn(), 0
-    while in_a_row < 3:
+    pod, seconds_left = socket.getfqdn(), 3
+    while seconds_left:
         time.sleep(1)
-        in_a_row = in_a_row + 1 if is_stopping(pod) else 0
+        # A pod that was ready may only have missed a few probes, and DNS often caches that for 30 seconds.
+        seconds_left = seconds_left - 1 if is_stopping(pod) else 40
 
 
 if __name__ == "__main__":

@@ -21,12 +21,13 @@ HOOK = NODES["spec"]["template"]["spec"]["containers"][0]["lifecycle"]["preStop"
 def stops(*seconds, service="mainstay-{}"):
     """Each second lists the services that DNS knows. A question mark makes the query for that service fail."""
     remaining, known = iter(seconds), []
+    words = {"kubernetes.default": "api"} | {f"{service.format(word)}.plant": word for word in ("ready", "all", "nodes")}
 
     def sleep(_):
         known[:] = next(remaining).split()
 
     def resolve(name, _):
-        (word,) = [word for word in ("ready", "all", "nodes") if name == f"{service.format(word)}.plant.svc.k8s.example."]
+        word = words[name.removesuffix(".svc.k8s.example.")]
         if word in known:
             return ["an address"]
         raise socket.gaierror(socket.EAI_AGAIN if f"{word}?" in known else socket.EAI_NONAME, "")
@@ -45,15 +46,16 @@ class HookTest(unittest.TestCase):
 
     def test_scaling_to_zero_and_uninstalling_end_the_wait(self):
         for service in ("mainstay-{}", "edge-nodes-{}", "test-mainstay-{}-b"):
-            for known in ("all nodes", ""):
-                self.assertTrue(stops("ready all nodes", *[known] * 3, service=service))
+            for known in ("api all nodes", "api"):
+                self.assertTrue(stops(*[known] * 3, service=service))
+                self.assertTrue(stops("api ready all nodes", *[known] * 40, service=service))
 
     def test_a_ready_pod_missing_services_and_dns_failures_do_not(self):
-        for known in ("ready all nodes", "nodes", "ready? all nodes", "all? nodes", "nodes?", "ready? all? nodes?"):
-            self.assertFalse(stops(*[known] * 10), known)
+        for known in ("api ready all nodes", "api nodes", "api ready? all nodes", "api all? nodes", "api nodes?", "api?", ""):
+            self.assertFalse(stops(*[known] * 100), known)
 
-    def test_a_short_gap_does_not(self):
-        self.assertFalse(stops(*["all nodes", "all nodes", "ready all nodes"] * 3))
+    def test_a_short_gap_that_dns_caches_does_not(self):
+        self.assertFalse(stops(*["api ready all nodes", *["api all nodes"] * 35] * 3))
 
     def test_only_a_successful_script_overrules_can_stop(self):
         for python, can_stop, code in (("exit 1", "/bin/sleep 1; exit 5", 5), ("exit 0", "exec /bin/sleep 100", 0),

@@ -27,9 +27,9 @@ from tests.system.s3 import stand_in
 OPTIONS = argparse.Namespace(build="build")
 PREVIOUS = "0.7.0"
 SERVICE = "https://mainstay.plant.svc:7400"
-DNS_SECONDS = 5
-# A hook that does not wait for the quorum ends after 8 seconds, plus the time for which DNS caches a name.
-HOOK_SECONDS = 15 + DNS_SECONDS
+DNS_SECONDS = 30  # Most clusters cache names for this long.
+# A hook that wrongly stops waiting would end within these times: at its start, and after it has seen a ready pod.
+EARLY_SECONDS, LATE_SECONDS = 15, 50 + DNS_SECONDS
 
 
 class Bucket(stand_in.Handler):
@@ -99,13 +99,13 @@ class PodsTest(unittest.TestCase):
                 self.check_last_pod_waits(before)
                 self.cluster.stop_dns()
                 try:
-                    self.check_last_pod_waits(before)
+                    self.check_last_pod_waits(before, LATE_SECONDS)
                 finally:
                     self.cluster.start_dns()
                 # The previous chart lacks the services that the running hook looks up.
                 helm.use(self.previous, self.release)
                 shell(shown("Install with Helm", "helm upgrade").splitlines()[0])
-                self.check_last_pod_waits(before)
+                self.check_last_pod_waits(before, LATE_SECONDS)
             shell(wait)
             self.wait_until_ready()
             self.assertFalse(set(before.values()) & set(daemons().values()))
@@ -140,6 +140,9 @@ class PodsTest(unittest.TestCase):
             self.assertEqual("", shell("kubectl get all,pdb -n plant -o name"))
             installer.apply()
             self.wait_until_ready()
+        with self.step("uninstall a healthy cluster"):
+            installer.uninstall()
+            self.assertEqual({}, daemons())
 
     def install(self, installer, checkout, tag):
         with self.step(f"install {tag}"):
@@ -183,17 +186,17 @@ class PodsTest(unittest.TestCase):
             self.wait_for_backup()
 
     def delete_namespace(self):
-        shell("kubectl delete namespace plant --wait=false")
+        shell("kubectl delete statefulset,job -n plant --all")
         for pid in daemons().values():  # After a failure, the hooks may hang.
             shell(f"kill -KILL {pid}", check=False)
-        shell("kubectl wait namespace/plant --for delete --timeout 5m")
+        shell("kubectl delete pod -n plant --all --now; kubectl delete namespace plant")
 
     def check_release(self, release):
         self.assertEqual([release] * 3, [pathlib.Path(f"/proc/{pid}/exe").readlink().parent.name for pid in daemons().values()])
 
-    def check_last_pod_waits(self, running):
+    def check_last_pod_waits(self, running, seconds=EARLY_SECONDS):
         shell("kubectl wait -n plant pod/mainstay-3 --for jsonpath={.metadata.deletionTimestamp}")
-        time.sleep(HOOK_SECONDS)
+        time.sleep(seconds)
         self.assertEqual({pod: running[pod] for pod in ("mainstay-2", "mainstay-3")}, daemons())
         self.load.wait_for_writes()
 
