@@ -11,6 +11,7 @@ create table mainstay.records (
   quantity numeric,          -- Only ledger entries have one.
   primary key (collection, key)
 );
+create index ledger_entries on mainstay.records (collection) where quantity is not null;
 
 -- The planner would keep samples of values, even after their records are erased.
 alter table mainstay.records alter value set statistics 0;

@@ -53,18 +53,19 @@ exports.count = function (state, { order, counters }, now, piecesPerSecondMax) {
   const good = steps.find((step) => step.name === "good");
 
   // A PLC that starts can show zeros until it has loaded its counters. Only the next value tells that from a reset.
-  const mayReturn = isAfterGap ? good.before > 0 : -good.pieces > most && previous.good > 0;
+  const mayReturn = isAfterGap ? good.before > 0 : good.pieces < -1 && previous.good > 0;
   state.sawZeros = mayReturn && steps.every((step) => step.value === 0) && !(order && isNewOrder);
   if (!state.sawZeros || !isAfterGap) state.time = now;
   if (state.sawZeros) return !sawZeros;
 
   const hasMoved = steps.some((step) => step.value !== step.before);
   state.values = Object.fromEntries(steps.map((step) => [step.name, step.value]));
-  if (!isNewOrder && !hasMoved) return sawZeros;
   const hasReturned = sawZeros && good.value >= good.before && (!isNewOrder || (isAfterGap && !hasMoved));
+  const isDoubtfulReturn = hasReturned && (good.pieces > good.before / 20 || (!isAfterGap && good.value <= most));
+  if (!isNewOrder && !hasMoved && !isDoubtfulReturn) return sawZeros;
   if (!hasReturned) applyResets(steps, good, { isNewOrder, isAfterGap, sawZeros });
   const isUncertain =
-    (hasReturned && good.pieces > good.before / 20) ||
+    isDoubtfulReturn ||
     steps.some((step) => step.pieces > most || (isAfterGap && hasMoved && (step.value < step.before || most >= step.range)));
 
   // A single piece that appears together with a new order has ended the old one. More pieces could belong to either.

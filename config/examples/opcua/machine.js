@@ -77,8 +77,10 @@ exports.Machine = class {
       if (!this.client) this.connect();
       if (!this.client.connected) return;
       const state = performance.now() - this.readAt < OFFLINE_MS ? "online" : "offline";
-      if (state !== this.state?.state || Math.abs(Date.now() - Date.parse(this.state.time)) > CONFIRM_MS)
+      if (state !== this.state?.state || Math.abs(Date.now() - Date.parse(this.state.time)) > CONFIRM_MS) {
+        this.save(); // The time of an idle machine's last reading limits the gap after a restart.
         this.state = this.stateMessage(state, ++this.states);
+      }
       for (const run of this.saved.runs) if (run.order) this.publish("count", { ...run, machine: this.name });
       this.publish("state", this.state);
     } catch (error) {

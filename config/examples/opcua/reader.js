@@ -7,6 +7,8 @@ const READ_MS = 5000;
 const RETRY_MS = 2000;
 const RANGES = { Byte: 2 ** 8, SByte: 2 ** 8, UInt16: 2 ** 16, Int16: 2 ** 16, UInt32: 2 ** 32, Int32: 2 ** 32 };
 
+ua.setWarningLogger(() => {}); // The library would log every attempt to reach a dead machine. read() logs each cause once.
+
 let certificates; // All readers share the gateway's certificate and its list of trusted servers.
 let hasCertificate;
 

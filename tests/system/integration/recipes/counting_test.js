@@ -20,6 +20,8 @@ const CASES = [
   ["a correction of a small count", "A 0 0, A 50 2, A 51 1", "A 51 1"],
   ["a gap", "A 0 0, A 50 0, gap, A 900 3", "A 900 3"],
   ["zeros while the PLC starts", "A 0 0, A 50 1, gap, - 0 0, A 0 0, A 52 1", "A 52 1"],
+  ["zeros that may have been a reset", "A 0 0, A 80 1, gap, - 0 0, A 90 2", "A 90 2?"],
+  ["a return that may be a new batch", "A 0 0, A 70 1, A 0 0, A 70 1", "A 70 1?"],
   ["zeros without a gap", "A 0 0, A 150 1, A 300 1, A 0 0, A 301 1", "A 301 1"],
   ["the PLC loses its counters", "A 0 0, A 50 1, gap, A 0 0, A 40 1", "A 90 2?"],
   ["an unseen overflow", "A 65000 0, gap, A 464 0", "A 1000 0?"],

@@ -14,7 +14,7 @@ from tests.system.lab.process import free_ports
 class OpcUaTest(RecipeTest):
     def setUp(self):
         super().setUp()
-        self.broker = Broker()
+        self.broker = Broker(password="secret", tls=True)
         self.addCleanup(self.broker.stop)
         self.broker.start()
         self.gateway, port = self.home / "gateway", str(free_ports(1)[0])
@@ -23,9 +23,12 @@ class OpcUaTest(RecipeTest):
         self.environment["npm_config_prefer_offline"] = "true"
         self.follow(installation)
         definition = self.gateway / "adapter/machines.toml"
-        definition.write_text(definition.read_text().replace("1883", str(self.broker.port)))
+        definition.with_name("password").write_text("secret")
+        login = f'{self.broker.port}\nca_file = "{self.broker.ca_file}"\nusername = "hub"\npassword_file = "password"'
+        definition.write_text(definition.read_text().replace("1883", login))
+        self.environment["NODE_EXTRA_CA_CERTS"] = self.broker.ca_file
         plant = json.loads((self.gateway / "plant.json").read_text().replace("4840", port))
-        plant.update(report_seconds=1, broker={"url": f"mqtt://127.0.0.1:{self.broker.port}"})
+        plant.update(report_seconds=1, broker={"url": f"mqtts://127.0.0.1:{self.broker.port}", "username": "hub", "password": "secret"})
         plant["machines"]["absent"] = {**plant["machines"]["press"], "endpoint": f"opc.tcp://127.0.0.1:{free_ports(1)[0]}"}
         (self.gateway / "plant.json").write_text(json.dumps(plant))
         self.follow(steps)
@@ -38,9 +41,9 @@ class OpcUaTest(RecipeTest):
         """Shows the values until the gateway has read them."""
         def read():
             saved = json.loads((self.gateway / "state/press.json").read_text(encoding="utf-8"))
-            return saved["runs"][-1]["order"], saved["values"]
+            return saved["runs"][-1]["order"], saved["values"], saved["sawZeros"]
         self.show(order, good, scrap)
-        self.becomes((order, {"good": good, "scrap": scrap}), read)
+        self.becomes((order, {"good": good, "scrap": scrap}, False), read)
 
     def reports(self):
         return [record["value"] for record in self.client.list_all("production_reports").values()]
@@ -69,6 +72,7 @@ class OpcUaTest(RecipeTest):
         self.show("", 0, 0)  # It starts without its values.
         self.start("press")
         self.expect("online")
+        self.make("M-1", 80, 1)
         self.show("M-1", 90, 2)
         self.expect("online", {"M-1": (90, 2)})
 
