@@ -103,21 +103,24 @@ Failure closed_by_child() {
   return fail(Errc::unavailable, "the process has closed its connection");
 }
 
-// The release archives include Python, because the system's may be missing or too old. It takes the
-// place of the system's, so a directory that the administrator has put first in PATH still wins.
+// The release archives include Python for hosts that have none. The archive with glibc prefers it
+// to the system's, which may be too old, but not to one that the administrator has put first.
 std::vector<std::string> directories_for_children() {
   const char* path = std::getenv("PATH");
   std::istringstream parts{path != nullptr ? path : "/usr/bin:/bin"};
   std::vector<std::string> directories;
   for (std::string part; std::getline(parts, part, ':');) directories.push_back(part);
   std::error_code error;
-  const Path releases =
-      std::filesystem::read_symlink("/proc/self/exe", error).parent_path().parent_path();
-  const Path included = releases.parent_path() / "python/bin";
+  const Path release = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
+  const Path included = release.parent_path().parent_path() / "python/bin";
+  if (release.parent_path().filename() != "releases" || !std::filesystem::exists(included, error))
+    return directories;
   constexpr std::array<std::string_view, 6> of_system{
       "/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"};
-  if (releases.filename() == "releases" && std::filesystem::exists(included / "python3", error))
-    directories.insert(std::ranges::find_first_of(directories, of_system), included.string());
+  const bool has_glibc = std::filesystem::exists(release / "glibc", error);
+  directories.insert(
+      has_glibc ? std::ranges::find_first_of(directories, of_system) : directories.end(),
+      included.string());
   return directories;
 }
 

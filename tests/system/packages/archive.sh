@@ -22,6 +22,12 @@ PATH="/opt/any place/mainstay/bin:$PATH"
 echo "-- the demo, an actor and a GBK file"
 sh /archive_uses.sh "/opt/any place/mainstay"
 
+echo "-- actors use the host's Python if there is one"
+printf '#!/bin/sh\necho "the Python of the host" >&2; exit 1\n' >/usr/bin/python3 && chmod +x /usr/bin/python3
+mkdir -p /services/actors && echo 'settings.program = ["python3"]' >/services/actors/any.toml
+[[ $(MAINSTAY_NODE_ID=1 MAINSTAY_AUTH_ENABLED=false MAINSTAY_SERVICES_DIRECTORY=/services mainstayd --check-config 2>&1 || true) == \
+  *'the Python of the host'* ]]
+
 echo "-- a node with TLS keeps a record across a restart"
 mainstay certs init-ca --directory /certs
 mainstay certs api api --directory /certs --host 127.0.0.1
