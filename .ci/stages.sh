@@ -10,6 +10,7 @@ all_stages=(
   "full         the tests of flows, backups and records at their full size"
   "tidy         clang-tidy of every file"
   "integration  adapters and backups against a real database, broker, ERP, S3 and SFTP server"
+  "clients      the Java, .NET and Python clients under faults, the jar, the NuGet package and a generated C# client"
   "asan         ASan and UBSan, also under torture and overload, coverage by unit tests, and the fuzzers"
   "tsan         the thread sanitizer"
   "coverage     coverage by the tests with real processes"
@@ -132,6 +133,12 @@ stage_integration() {
   step "the previous release" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
   step "external systems" ensure_counterparts
   MAINSTAY_COUNTERPARTS=required step "integration tests" run_tests build/check -L 'integration|counterpart' -j 1
+}
+
+stage_clients() {
+  step "Java 8, Maven and the .NET SDK" ensure_client_tools
+  step "the jar and the NuGet package" python3 -B -m tests.system.conformance.build
+  step "client tests" run_tests build/check -L clients -j 1
 }
 
 stage_asan() {

@@ -58,6 +58,17 @@ ensure_nodejs() {
     from_conda nodejs nodejs=22 "put Node.js 22 or newer on the PATH"
 }
 
+# Debian has neither Java 8 nor .NET.
+ensure_client_tools() {
+  export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false DOTNET_NOLOGO=1
+  ensure_packages clients || return 1
+  [ -x "${JAVA8_HOME:-$top/build/conda/java8}/bin/javac" ] || from_conda java8 openjdk=8 "set JAVA8_HOME to a JDK 8" || return 1
+  [[ $(dotnet --version 2>/dev/null) != 8.* ]] || return 0
+  export DOTNET_ROOT=$top/build/conda/dotnet/lib/dotnet
+  export PATH=$DOTNET_ROOT:$PATH
+  [ -x "$DOTNET_ROOT/dotnet" ] || from_conda dotnet dotnet=8 "put the .NET SDK 8 on the PATH"
+}
+
 # Runs a command while packages may start nothing: Debian asks this file. One that forbids everything already is left alone.
 without_services() (
   policy=/usr/sbin/policy-rc.d

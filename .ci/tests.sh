@@ -3,8 +3,8 @@
 
 # The tests of these groups take hours, or need something that only their stage installs or builds.
 # shellcheck disable=SC2034
-special_groups=(integration upgrades lifetime full)
-special_labels='integration|released|lifetime|full'
+special_groups=(integration upgrades lifetime full clients)
+special_labels='integration|released|lifetime|full|clients'
 
 # select_group GROUP: sets `selection` to the group's ctest options. Every test is in exactly one group. The groups in-process and smoke
 # form the stage `tests`, and each other group has the name of its stage.

@@ -19,6 +19,19 @@ from tests.system.lab.regions import PATIENCE_SECONDS, Regions
 OPTIONS = argparse.Namespace(build="build/check")
 
 
+def start_region_balancer(place, north, south):
+    """Returns the process and its port."""
+    (port,) = free_ports(1)
+    for name, parts in (("regions-ca.pem", [north.ca, south.ca]),
+                        ("mainstay.pem", [north.ca.with_name("node-1.pem"), north.ca.with_name("node-1.key")])):
+        (place / name).write_bytes(b"".join(part.read_bytes() for part in parts))
+    text = pathlib.Path("config/examples/haproxy-regions.cfg").read_text(encoding="utf-8")
+    text = text.replace("/etc/haproxy", str(place)).replace("bind :7480", f"bind 127.0.0.1:{port}")
+    text = re.sub(r"(?m)^( +server (\S+)) \S+", lambda line: f"{line[1]} {(north if 'north' in line[2] else south).endpoint(1)}", text)
+    (place / "haproxy.cfg").write_text(text, encoding="utf-8")
+    return Process(["haproxy", "-db", "-f", place / "haproxy.cfg"], place / "haproxy.log"), port
+
+
 class RegionBalancerTest(unittest.TestCase):
     def setUp(self):
         self.place = pathlib.Path(scratch.make("region-balancer")).resolve()
@@ -28,18 +41,7 @@ class RegionBalancerTest(unittest.TestCase):
         self.pair.start_north()
         self.pair.north.declare("counters", conflict="home_region")
         self.pair.join()
-        self.start_balancer(self.pair.north, self.pair.south)
-
-    def start_balancer(self, north, south):
-        (self.port,) = free_ports(1)
-        for name, parts in (("regions-ca.pem", [north.ca, south.ca]),
-                            ("mainstay.pem", [north.ca.with_name("node-1.pem"), north.ca.with_name("node-1.key")])):
-            (self.place / name).write_bytes(b"".join(part.read_bytes() for part in parts))
-        text = pathlib.Path("config/examples/haproxy-regions.cfg").read_text(encoding="utf-8")
-        text = text.replace("/etc/haproxy", str(self.place)).replace("bind :7480", f"bind 127.0.0.1:{self.port}")
-        text = re.sub(r"(?m)^( +server (\S+)) \S+", lambda line: f"{line[1]} {(north if 'north' in line[2] else south).endpoint(1)}", text)
-        (self.place / "haproxy.cfg").write_text(text, encoding="utf-8")
-        self.balancer = Process(["haproxy", "-db", "-f", self.place / "haproxy.cfg"], self.place / "haproxy.log")
+        self.balancer, self.port = start_region_balancer(self.place, self.pair.north, self.pair.south)
         self.addCleanup(self.balancer.end)
 
     def writers(self):

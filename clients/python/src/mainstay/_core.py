@@ -289,11 +289,9 @@ def _is_local_read(request: Request) -> bool:
     return "level=local" in request.target.partition("?")[2].split("&")
 
 
-def _ignores_earlier_attempts(request: Request, refusal: MainstayError) -> bool:
-    """Whether a proxy or a node rejected the request without looking up its idempotency key."""
-    if isinstance(refusal, errors.WrongRegion):
-        return request.target.startswith("/v1/actors/")
-    return not refusal.problem or isinstance(refusal, (errors.Unauthorized, errors.Forbidden))
+def _ignores_earlier_attempts(refusal: MainstayError) -> bool:
+    """Whether a proxy or a node may have rejected the request without looking up its idempotency key."""
+    return not refusal.problem or isinstance(refusal, (errors.Unauthorized, errors.Forbidden, errors.WrongRegion))
 
 
 class Attempts:
@@ -402,7 +400,7 @@ class Attempts:
                 return False
         if self.may_happen and 400 <= response.status < 500 and response.status != 429:
             refusal = error_of(response, self._request.operation)
-            if _ignores_earlier_attempts(self._request, refusal):
+            if _ignores_earlier_attempts(refusal):
                 self._last, self._troubles[response.node] = refusal, refusal.detail
                 raise self._end("a retry was rejected")
         if response.status == 429 or response.status >= 500:

@@ -1,0 +1,124 @@
+using System;
+using System.Collections;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Reflection;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Mainstay
+{
+    /// <summary>Encodes .NET values as JSON, independently of the current culture.</summary>
+    internal sealed class JsonWriter
+    {
+        private readonly StringBuilder _text = new StringBuilder();
+        private int _depth;
+
+        public static string Write(object value)
+        {
+            var writer = new JsonWriter();
+            writer.WriteValue(value);
+            return writer._text.ToString();
+        }
+
+        private void WriteValue(object value)
+        {
+            if (value == null || value is DBNull)
+                _text.Append("null");
+            else if (value is Json)
+                _text.Append(value);
+            else if (value is bool flag)
+                _text.Append(flag ? "true" : "false");
+            else if (value is double || value is float)
+                _text.Append(Finite(Format(value, "R")));
+            else if (IsExactNumber(value))
+                _text.Append(Format(value, null));
+            else if (IsTime(value))
+                WriteString(Format(value, "o"));
+            else if (value is string || value is char || value is Uri || value is Enum || value is Guid || value is TimeSpan)
+                WriteString(value.ToString());
+            else if (value is byte[])
+                WriteString(Convert.ToBase64String((byte[])value));
+            else
+                WriteComposite(value);
+        }
+
+        private void WriteComposite(object value)
+        {
+            // Reflection would store the internals of these types instead of their content.
+            if (value is IFormattable || Regex.IsMatch(value.GetType().Namespace ?? "", @"^(System\.Text|Newtonsoft)\.Json"))
+                throw new ArgumentException($"{value.GetType()} cannot be encoded. Serialize it yourself, and pass Json.Parse(text).");
+            if (value is IAsyncResult)
+                throw new ArgumentException("The value is a task. Await it first.");
+            if (value is IDictionary dictionary)
+                WriteAll("{}", dictionary.Keys.Cast<object>(), key => WriteField(key, dictionary[key]));
+            else if (value is IEnumerable<KeyValuePair<string, object>> pairs)
+                WriteAll("{}", pairs, pair => WriteField(pair.Key, pair.Value));
+            else if (value is IEnumerable items)
+                WriteAll("[]", items.Cast<object>(), WriteValue);
+            else
+                WriteComposite(MembersOf(value));
+        }
+
+        private void WriteAll<T>(string brackets, IEnumerable<T> items, Action<T> write)
+        {
+            if (++_depth > Json.DepthMax)
+                throw new ArgumentException("The value is nested too deeply, or refers to itself.");
+            int start = _text.Append(brackets[0]).Length;
+            foreach (T item in items)
+            {
+                if (_text.Length > start)
+                    _text.Append(',');
+                write(item);
+            }
+            _text.Append(brackets[1]);
+            _depth--;
+        }
+
+        private void WriteField(object name, object value)
+        {
+            WriteString(IsTime(name) ? Format(name, "o") : Convert.ToString(name, CultureInfo.InvariantCulture));
+            _text.Append(':');
+            WriteValue(value);
+        }
+
+        private void WriteString(string value)
+        {
+            _text.Append('"');
+            foreach (char c in value)
+            {
+                if (c < ' ')
+                    _text.Append("\\u").Append(Format((int)c, "x4"));
+                else
+                    _text.Append(c == '"' || c == '\\' ? "\\" : "").Append(c);
+            }
+            _text.Append('"');
+        }
+
+        // The order is fixed, so that a write that is repeated after a restart has the same bytes.
+        private static Dictionary<string, object> MembersOf(object value)
+        {
+            var members = new Dictionary<string, object>();
+            foreach (var member in value.GetType().GetMembers(BindingFlags.Public | BindingFlags.Instance).OrderBy(m => m.MetadataToken))
+            {
+                if (member is PropertyInfo property && property.GetGetMethod()?.GetParameters().Length == 0)
+                    members.Add(member.Name, property.GetValue(value));
+                else if (member is FieldInfo field)
+                    members.Add(member.Name, field.GetValue(value));
+            }
+            return members;
+        }
+
+        private static bool IsExactNumber(object value) => value is decimal || (value.GetType().IsPrimitive && !(value is char));
+
+        private static bool IsTime(object value) =>
+            value is DateTime || value is DateTimeOffset ||
+            value.GetType().FullName == "System.DateOnly" || value.GetType().FullName == "System.TimeOnly";
+
+        private static string Format(object value, string format) => ((IFormattable)value).ToString(format, CultureInfo.InvariantCulture);
+
+        private static string Finite(string number) =>
+            char.IsDigit(number.Last()) ? number : throw new ArgumentException($"{number} cannot be encoded as JSON.");
+    }
+}

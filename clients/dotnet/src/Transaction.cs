@@ -1,0 +1,54 @@
+using System.Collections.Generic;
+using System.Globalization;
+
+namespace Mainstay
+{
+    /// <summary>Collects conditions and operations for one commit. It copies each value. Build it in one thread.</summary>
+    public sealed class Transaction
+    {
+        private readonly List<Json> _conditions = new List<Json>();
+        private readonly List<Json> _operations = new List<Json>();
+
+        public Transaction Require(string collection, string key, Condition condition) =>
+            Add(_conditions, condition.Content.With("collection", collection).With("key", key));
+
+        public Transaction RequireBalance(string ledger, object at, decimal atLeast) =>
+            Add(_conditions, new { ledger, at, at_least = atLeast.ToString(CultureInfo.InvariantCulture) });
+
+        public Transaction Put(string collection, string key, object value) =>
+            Add(_operations, new { put = new { collection, key, value } });
+
+        public Transaction Patch(string collection, string key, object patch) =>
+            Add(_operations, new { patch = new { collection, key, value = patch } });
+
+        public Transaction Delete(string collection, string key) => Add(_operations, new { delete = new { collection, key } });
+
+        public Transaction Post(string ledger, LedgerEntry entry) =>
+            Add(_operations, new { post = new { collection = ledger, id = entry.Id, entry = entry.Content } });
+
+        internal Request ToRequest(string idempotencyKey) =>
+            new Request("POST", "transactions").Write(new { conditions = _conditions, operations = _operations }, idempotencyKey);
+
+        private Transaction Add(List<Json> list, object item)
+        {
+            list.Add(Json.From(item));
+            return this;
+        }
+    }
+
+    /// <summary>A requirement on a record. If it is not met, the write is refused with "precondition_failed". Immutable.</summary>
+    public sealed class Condition
+    {
+        private Condition(object content) { Content = Json.From(content); }
+
+        public static Condition Exists { get; } = new Condition(new { exists = true });
+        public static Condition Absent { get; } = new Condition(new { absent = true });
+        internal Json Content { get; }
+
+        public static Condition Version(long version) => new Condition(new { version });
+
+        /// <summary>Requires a value at a JSON pointer, such as "/status".</summary>
+        public static Condition Field(string path, object value) =>
+            new Condition(new { fields = new[] { new { pointer = path, equals = value } } });
+    }
+}
