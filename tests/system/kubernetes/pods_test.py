@@ -40,11 +40,8 @@ class Bucket(stand_in.Handler):
 
 def daemons():
     """The process ID of each running node, whatever Kubernetes says about its pod."""
-    found = {}
-    for pid in (shell("pgrep -x mainstayd", check=False) or "").split():
-        with contextlib.suppress(OSError):
-            found[pathlib.Path(f"/proc/{pid}/root/etc/hostname").read_text(encoding="ascii").strip()] = int(pid)
-    return found
+    pids = shell("pgrep -x mainstayd || [ $? = 1 ]").split()
+    return {shell(f"nsenter --target {pid} --uts uname -n || echo ending").strip(): int(pid) for pid in pids}
 
 
 def evict(pod):
