@@ -63,6 +63,7 @@ class Debian11(unittest.TestCase):
             shutil.copy(file, SHARE)
         subprocess.run(["cp", "-r", "--parents", "clients/actor", "clients/python", "CMakeLists.txt", "runtime/base/errc.def", SHARE],
                        cwd=TOP, check=True)
+        os.mkdir(f"{SHARE}/repository")
         self.machines.boot(FIRST)
 
     def on(self, host, commands):
@@ -132,7 +133,7 @@ class Debian11(unittest.TestCase):
         daemon = shlex.quote(f"{BUILD}/released/{PREVIOUS}/build/check/bin/mainstayd")
         self.must(f"tar -xzf {SHARE}/{STANDARD.name} && mv {releases}/{RELEASE} {releases}/{PREVIOUS} && "
                   f"install --strip {daemon} {releases}/{PREVIOUS} && {shlex.quote(str(TOP))}/release/bundle-glibc mainstay && "
-                  f"tar -c -I 'gzip -1' -f {SHARE}/previous.tar.gz mainstay && mkdir {SHARE}/repository")
+                  f"tar -c -I 'gzip -1' -f {SHARE}/previous.tar.gz mainstay")
         self.on_all(from_manual("useradd", "previous.tar.gz"))
         self.on_all(f"echo '{OLD_SYSTEM_CALLS}' >/units/mainstayd.service.d/old.conf")
         self.must(from_manual("mainstay deploy").replace("/mnt/backups", f"{SHARE}/repository"))
