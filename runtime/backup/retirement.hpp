@@ -1,5 +1,6 @@
 // A retired cluster replaces no other, so its source becomes current again. That is right after a
-// test, but not after a restore that went back to before that source existed. Pure.
+// test, but not after a restore that went back to before that source existed. The repository looks
+// the same in both cases, and a retirement lets backups expire, so the operator must decide. Pure.
 #pragma once
 
 #include <vector>
@@ -8,13 +9,7 @@
 
 namespace mainstay::backup {
 
-struct RetirementPlan {
-  // Retired with the cluster. It has replaced them and has all their writes, and a later restore
-  // has branched off before them.
-  Clusters abandoned;
-  std::vector<ClusterId> current_again;
-};
-
-RetirementPlan plan_retirement(const Clusters& all, const ClusterSeen& own);
+// The clusters with a backup that become current when `retired` is retired.
+std::vector<ClusterId> current_again(const Clusters& all, ClusterId retired);
 
 }  // namespace mainstay::backup

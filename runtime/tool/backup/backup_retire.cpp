@@ -30,24 +30,18 @@ Result<int> retire_cluster(const Run& run, const BackupPlace& place) {
                     "backup of the new cluster");
   std::string what =
       "cluster " + place.cluster + ", which was last backed up at " + time_text(own->last_activity);
-  backup::RetirementPlan plan = backup::plan_retirement(all, *own);
-  json::Array abandoned;
-  for (const ClusterSeen& one : plan.abandoned) {
-    what += ", and cluster " + to_string(one.cluster) + ", which it had replaced";
-    abandoned.push_back(text(to_string(one.cluster)));
-  }
-  for (const ClusterId source : plan.current_again)
+  json::Array sources;
+  for (const ClusterId source : backup::current_again(all, id)) {
     what += ". This makes cluster " + to_string(source) +
             " current again. If that is not production, retire it too";
+    sources.push_back(text(to_string(source)));
+  }
   if (run.plan) return tell_plan(run, "retire " + what);
-  plan.abandoned.push_back(*own);  // It comes last, so that an interrupted run can be repeated.
-  for (const ClusterSeen& one : plan.abandoned)
-    TRY(backup::write_retirement(*repository, one.cluster,
-                                 {one.end, one.mark ? one.mark->revision : 0}));
+  TRY(backup::write_retirement(*repository, id, {own->end, own->mark ? own->mark->revision : 0}));
   return print(run,
                json::Value::object({{"cluster", text(place.cluster)},
                                     {"entry", number(own->end)},
-                                    {"also_retired", json::Value::array(std::move(abandoned))}}),
+                                    {"current_again", json::Value::array(std::move(sources))}}),
                "retired " + what);
 }
 

@@ -270,52 +270,38 @@ TEST_F(LineageTest, ATestRestoreDoesNotReplaceAnIdleCluster) {
 }
 
 struct RetirementTest : LineageTest {
-  Site& replace(Site& running, const Site& source, bool loses_writes = false) {
-    const consensus::Index earlier = plan_from(source).entry;
+  Site& replace(Site& running, const Site& source) {
     add_orders(running);
     halt(running);
-    Plan plan = plan_from(source);
-    if (loses_writes) plan.entry = earlier;
-    Site& next = add_site(plan);
+    Site& next = add_site(plan_from(source));
     boot(next);
     return next;
   }
-  backup::RetirementPlan retirement_of(const Site& site) {
-    return backup::plan_retirement(backup::survey_clusters(place).value(),
-                                   backup::survey_cluster(place, site.host.id()).value());
-  }
-  void expect_return_of(const Site& source, const Site& retired) {
-    const backup::RetirementPlan plan = retirement_of(retired);
-    EXPECT_TRUE(plan.abandoned.empty());
-    EXPECT_TRUE(plan.current_again == std::vector{source.host.id()});
+  // Returns the clusters that the command names.
+  std::vector<ClusterId> retire_site(const Site& site) {
+    auto named = backup::current_again(backup::survey_clusters(place).value(), site.host.id());
+    retire(site.host.id());
+    return named;
   }
 
   Site& first = sites.front();
   Site& second = replace(first, first);
+  Site& third = replace(second, second);
+  Site& branch = replace(third, first);
 };
 
-TEST_F(RetirementTest, ABranchThatALaterRestoreHasLeftIsRetiredAsAWhole) {
-  Site& third = replace(second, second);
-  Site& fourth = replace(third, third);
-  expect_return_of(third, fourth);
-  const Site& plant = replace(fourth, first);
-  const backup::RetirementPlan plan = retirement_of(fourth);
-  EXPECT_EQ(plan.abandoned.size(), 2U);
-  EXPECT_TRUE(plan.current_again.empty());
-  for (const backup::ClusterSeen& one : plan.abandoned) retire(one.cluster);
-  retire(fourth.host.id());
-  EXPECT_TRUE(default_cluster() == plant.host.id());
+TEST_F(RetirementTest, EachClusterOfAnAbandonedBranchIsNamedInTurn) {
+  EXPECT_TRUE(retire_site(third) == std::vector{second.host.id()});
+  EXPECT_TRUE(retire_site(second).empty());
+  EXPECT_TRUE(default_cluster() == branch.host.id());
 }
 
-TEST_F(RetirementTest, ASourceWithWritesOfItsOwnIsOnlyNamed) {
-  Site& third = replace(second, second, true);
-  replace(third, first);
-  expect_return_of(second, third);
-}
-
-TEST_F(RetirementTest, AnEarlierTestIsNoReasonToRetireTheSource) {
-  boot(add_site(plan_from(first)));
-  expect_return_of(second, replace(second, second));
+TEST_F(RetirementTest, ALostProductionClusterOutlastsTwoTrialRestores) {
+  retire_site(third);
+  EXPECT_FALSE(default_cluster());
+  EXPECT_FALSE(expires(second, 36));
+  EXPECT_TRUE(retire_site(branch).empty());
+  EXPECT_TRUE(default_cluster() == second.host.id());
 }
 
 class LineageModelTest : public LineageTest, public ::testing::WithParamInterface<std::uint64_t> {

@@ -34,7 +34,7 @@ def refusal(world, *words):
 
 
 def retire(site, cluster):
-    site.tool("backup", "retire", site.backups.repository, "--cluster", cluster)
+    return site.tool("backup", "retire", site.backups.repository, "--cluster", cluster)
 
 
 @event("one-node restored !repository-away !old-version", clears="restored")

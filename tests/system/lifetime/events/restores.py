@@ -1,4 +1,5 @@
 """Restores of the whole cluster, to the latest state or to a moment that the operator has noted."""
+import re
 import shutil
 
 from tests.system.lab.regions import MARKERS
@@ -17,6 +18,12 @@ def abandon(world, site):
     abandoned.mkdir()
     for node in site.cluster.ids:
         site.data(node).rename(abandoned / str(node))
+
+
+def retire_branch(site, cluster):
+    """The operator retires only the further clusters that the command names."""
+    for source in re.findall(r"cluster (\w+) current again", retire(site, cluster)):
+        retire_branch(site, source)
 
 
 def restore(world, *moment):
@@ -74,11 +81,11 @@ def go_back(world, _):
     if world.pair:
         world.command("region", "add", world.standby.name, "--this", source.name, *world.pair.times)
     world.command("backup", "run", "--wait")
-    retire(source, former[source])
+    retire_branch(source, former[source])
     if world.pair:
         abandon(world, world.standby)
         world.standby.restore(source.backups, "--as-region", world.standby.name)
         world.boot(world.standby)
         world.command("backup", "run", "--wait", site=world.standby)
-        retire(world.standby, former[world.standby])
+        retire_branch(world.standby, former[world.standby])
     resume_work(world)
