@@ -1,4 +1,6 @@
 // The part of Source that carries out backfills and full resyncs.
+#include <algorithm>
+
 #include "runtime/base/log.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
@@ -13,6 +15,8 @@ using json::Type;
 using json::Value;
 
 namespace {
+
+constexpr Millis unreadable_pause_max{10'000};
 
 void leave_type(CommandRow& sweep, const std::string& type, const std::string& why) {
   if (sweep.progress.is(Type::null)) sweep.progress = Value::object();
@@ -134,6 +138,11 @@ Result<Step> Source::backfill() {
     TRY_ASSIGN(const Step fetched, fetch());
     const bool has_failed = rested_ != MonotonicTime{};
     if (fetched == Step::ended || has_failed) return fetched;
+    // A fetch can skip an unreadable table, or end before it reaches that table.
+    if (!has_caught_up_) {
+      pause_ = std::min(definition_.source->poll, unreadable_pause_max);
+      return fetched;
+    }
     page = read_past(command, range);
   }
   if (!page) {

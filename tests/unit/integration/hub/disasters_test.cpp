@@ -1,6 +1,7 @@
 // What the hub holds back, waits for and names after a take-over or a restore.
 #include <gmock/gmock.h>
 
+#include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
@@ -213,6 +214,38 @@ TEST_F(LostPeriodTest, ARecoveryOutlastsAnOutageWhateverItsErrorIs) {
   EXPECT_TRUE(is_recovering(cluster.state, "erp"));
   counterpart.down = false;
   counterpart.without_past.clear();
+  run();
+  EXPECT_EQ(state_of("A"), "confirmed");
+  EXPECT_FALSE(incomplete_recovery(cluster.state, "erp"));
+}
+
+// Its polls reach the unreadable table only after some pages of other tables.
+struct PartlyReadableAdapter final : Adapter, SkipsUnreadable {
+  AdapterTraits traits() const override { return {.has_source = true}; }
+  Result<Page> fetch(const std::string& position, std::size_t) override {
+    return Page{{}, position, ++fetches < 4};
+  }
+  Result<Page> backfill(const Range&, const std::string&, std::size_t) override {
+    return fail(Errc::unauthorized, "permission denied");
+  }
+  Result<std::vector<json::Value>> decode(const RawMessage&) override {
+    return std::vector<json::Value>{};
+  }
+  std::string unreadable() const override { return fetches < 4 ? "" : "permission denied"; }
+
+  int fetches = 0;
+};
+
+TEST_F(LostPeriodTest, ARecoveryWaitsForOneUnreadableTable) {
+  run();
+  give(order_message("A", "1"));
+  restore();
+  write(prepare_adapter(cluster.state, definition, cluster.wall()));
+  PartlyReadableAdapter tables;
+  Source source{definition, tenure, tables, cluster, random};
+  for (int i = 0; i < 30; ++i) ASSERT_TRUE(source.step());
+  EXPECT_TRUE(is_recovering(cluster.state, "erp"));
+  EXPECT_GT(source.pause(), Millis{0});
   run();
   EXPECT_EQ(state_of("A"), "confirmed");
   EXPECT_FALSE(incomplete_recovery(cluster.state, "erp"));
