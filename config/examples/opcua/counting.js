@@ -14,6 +14,14 @@ function stepsOf(counters, values, most) {
   });
 }
 
+// Zeros that were taken for a reset were none if the good count is back sooner than the machine could have made it.
+function previousValues({ values = {}, cleared }, counters, most) {
+  if (!cleared || cleared.good <= most) return values;
+  const [{ pieces }] = stepsOf({ good: counters.good }, cleared, 0);
+  if (pieces < 0 || pieces > most) return values;
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, value || cleared[name]]));
+}
+
 // Changes the steps of cleared counters so that they count from 0. Any other fall is a correction.
 function applyResets(steps, good, { isNewOrder, isAfterGap, sawZeros }) {
   const falls = good.value < good.before;
@@ -38,17 +46,19 @@ function runFor(state, order) {
 }
 
 function book(run, steps, isUncertain, now) {
+  isUncertain ||= steps.some(({ name, pieces }) => run[name] + pieces < 0);
   for (const { name, pieces } of steps) run[name] = Math.max(0, run[name] + pieces);
   Object.assign(run, { version: run.version + 1, time: new Date(now).toISOString(), uncertain: run.uncertain || isUncertain });
 }
 
 // Adds a reading to `state`, which begins as {runs: []}. Returns whether the state must be saved.
 exports.count = function (state, { order, counters }, now, piecesPerSecondMax) {
-  const { values = {}, time = now, sawZeros = false } = state;
+  const { time = now, sawZeros = false } = state;
   const previous = state.runs.at(-1);
   const isNewOrder = previous?.order !== order;
   const isAfterGap = Math.abs(now - time) > GAP_MS;
   const most = Math.ceil((piecesPerSecondMax * (Math.abs(now - time) + GAP_MS)) / 1000);
+  const values = previousValues(state, counters, most);
   const steps = stepsOf(counters, values, most);
   const good = steps.find((step) => step.name === "good");
 
@@ -59,10 +69,14 @@ exports.count = function (state, { order, counters }, now, piecesPerSecondMax) {
   if (state.sawZeros) return !sawZeros;
 
   const hasMoved = steps.some((step) => step.value !== step.before);
+  if (good.value !== 0) delete state.cleared;
+  else if (good.pieces < 0) state.cleared = values;
+  const mustSave = sawZeros || values !== state.values;
   state.values = Object.fromEntries(steps.map((step) => [step.name, step.value]));
   const hasReturned = sawZeros && good.value >= good.before && (!isNewOrder || (isAfterGap && !hasMoved));
-  const isDoubtfulReturn = hasReturned && (good.pieces > good.before / 20 || (!isAfterGap && good.value <= most));
-  if (!isNewOrder && !hasMoved && !isDoubtfulReturn) return sawZeros;
+  const isDoubtfulReturn =
+    hasReturned && (good.pieces > good.before / 20 || (!isAfterGap && good.value <= most) || steps.some((step) => step.pieces < 0));
+  if (!isNewOrder && !hasMoved && !isDoubtfulReturn) return mustSave;
   if (!hasReturned) applyResets(steps, good, { isNewOrder, isAfterGap, sawZeros });
   const isUncertain =
     isDoubtfulReturn ||
