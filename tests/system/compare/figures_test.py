@@ -2,6 +2,7 @@
 
     python3 -m tests.system.compare.figures_test
 """
+import contextlib
 import io
 import itertools
 import json
@@ -12,7 +13,7 @@ import sys
 import tempfile
 import unittest
 import xml.etree.ElementTree
-from types import SimpleNamespace
+from types import ModuleType, SimpleNamespace
 from unittest import mock
 
 from tests.system.lab.cases import run_cases
@@ -239,6 +240,38 @@ class LoadTest(unittest.TestCase):
             with self.assertRaisesRegex(RuntimeError, "10 records do not fit"):
                 load.fill(self.side, 10)
             running.return_value.abandon.assert_called_once()
+
+
+class BuildsTest(unittest.TestCase):
+    def run_builds(self, fails=lambda row, build, count: False):
+        """Returns the exit code, and the number of this build's rounds in each row of the results."""
+        program, self.measured, self.errors, output = ModuleType("builds"), [], io.StringIO(), io.StringIO()
+        program.__file__ = "bench/builds"
+        exec(pathlib.Path(program.__file__).read_text(encoding="utf-8"), vars(program))
+
+        def measure(row, build):
+            self.measured.append(row)
+            if fails(row, build, self.measured.count(row)):
+                raise ExceptionGroup("as from a flood", [ConnectionResetError()])
+            return {"figure": 1}
+        for _, rows in program.GROUPS:
+            rows.update({row: lambda build, _, row=row: measure(row, build) for row in rows})
+        program.small_store = program.large_store = self.store = mock.Mock(side_effect=lambda place, build, options: build)
+        program.running, program.history = contextlib.nullcontext, mock.Mock()
+        with (mock.patch.object(sys, "argv", ["builds", "--all", "--json", "--against", "old"]),
+              mock.patch.object(program.command, "use_build"), contextlib.redirect_stdout(output), contextlib.redirect_stderr(self.errors)):
+            code = program.main()
+        return code, {row["row"]: len(row["rounds"]["this"]) for row in map(json.loads, output.getvalue().splitlines())}
+
+    def test_a_failed_measurement_costs_no_other(self):
+        found = self.run_builds(lambda row, build, count: (row, count) == ("overload", 1) or (row, build) == ("bytes", "old"))
+        self.assertEqual((1, {"capacity": 5, "lag": 5, "pause": 5, "idle": 5, "failover": 5, "overload": 4}), found)
+        self.assertIn("missing from the results: round 1, this, overload", self.errors.getvalue())
+
+    def test_idle_nodes_are_measured_before_any_flood(self):
+        self.assertEqual(0, self.run_builds()[0])
+        self.assertNotIn("idle", self.measured[self.measured.index("overload"):])
+        self.assertEqual(4, self.store.call_count)
 
 
 class RowsTest(unittest.TestCase):
