@@ -1,4 +1,5 @@
 """The disk space of the nodes, measured and predicted."""
+import os
 import pathlib
 
 
@@ -12,6 +13,14 @@ def allocated(directory: pathlib.Path) -> dict[str, int]:
         except FileNotFoundError:
             continue
     return found
+
+
+def evict(directory: pathlib.Path) -> None:
+    """Removes the files below the directory from the page cache. No process may have them mapped."""
+    for path in filter(pathlib.Path.is_file, directory.rglob("*")):
+        with path.open("rb") as file:
+            os.fsync(file)
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
 def predicted(records: int, value_bytes: int, rate: float, window_seconds: float) -> int:
