@@ -268,6 +268,7 @@ real_pods() {
 # released_daemon RELEASE COMMIT: builds its mainstayd once, into build/released/RELEASE/build/check.
 released_daemon() {
   local source
+  ensure_packages earlier || return 1
   source=$(readlink -m "$top/build/released/$1") # Clones may share this directory through a link.
   mkdir -p "$source/build" && git -C "$top" archive "$2" | tar -x -C "$source" --skip-old-files || return 1
   (top=$source && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
