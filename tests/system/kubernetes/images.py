@@ -12,12 +12,13 @@ RELEASES = "usr/lib/mainstay/releases"
 
 def load(place, archive, release, previous, previous_programs):
     """The tag `release` is the unchanged image. BOTH adds the previous daemon where its package would install it. The tag `previous` has
-    only that daemon, and the previous tool."""
+    only that daemon, and the previous tool. Their libraries go to /usr/lib, which the loader searches last."""
     shell(f"""mkdir -p {place}/{{image,added/{RELEASES}/{previous},removed/{{{RELEASES},usr/bin}}}}
               cd {place}
               tar -xf '{archive}' -C image
               strip -o added/{RELEASES}/{previous}/mainstayd '{previous_programs}/mainstayd'
               strip -o removed/usr/bin/mainstay '{previous_programs}/mainstay'
+              ldd '{previous_programs}'/mainstay{{,d}} | grep -oP '=> \\K/\\S+' | sort -u | xargs cp -L -t added/usr/lib
               touch removed/{RELEASES}/.wh.{release}
               for layer in added removed; do tar -cf image/$layer.tar -C $layer --mode a+rX usr; done""")
     image = place / "image"

@@ -132,6 +132,7 @@ class Debian11(unittest.TestCase):
         releases = "mainstay/lib/mainstay/releases"
         daemon = shlex.quote(f"{BUILD}/released/{PREVIOUS}/build/check/bin/mainstayd")
         self.must(f"tar -xzf {SHARE}/{STANDARD.name} && mv {releases}/{RELEASE} {releases}/{PREVIOUS} && "
+                  rf"ldd {daemon} | grep -oP '=> \K/\S+' | xargs cp -nL -t {releases}/{PREVIOUS}/lib && "
                   f"install --strip {daemon} {releases}/{PREVIOUS} && {shlex.quote(str(TOP))}/release/bundle-glibc mainstay && "
                   f"tar -c -I 'gzip -1' -f {SHARE}/previous.tar.gz mainstay")
         self.on_all(from_manual("useradd", "previous.tar.gz"))
