@@ -8,10 +8,12 @@ import http.server
 import json
 import os
 import pathlib
+import socket
 import tempfile
 import threading
 import time
 import unittest
+from unittest import mock
 
 from mainstay import Client
 
@@ -26,7 +28,8 @@ from tests.system.s3 import stand_in
 
 OPTIONS = argparse.Namespace(build="build")
 PREVIOUS = "0.7.0"
-SERVICE = "https://mainstay.plant.svc:7400"
+HOST, PORT = "mainstay.plant.svc", 7400
+SERVICE = f"https://{HOST}:{PORT}"
 DNS_SECONDS = 30  # Most clusters cache names for this long.
 # A hook that wrongly stops waiting would end within these times: at its start, and after it has seen a ready pod.
 EARLY_SECONDS, LATE_SECONDS = 15, 50 + DNS_SECONDS
@@ -75,6 +78,7 @@ class PodsTest(unittest.TestCase):
 
     def setUp(self):
         self.enterContext(contextlib.chdir(tempfile.mkdtemp()))
+        self.enterContext(mock.patch.dict(os.environ))
         Bucket.buckets["plant-backups"] = {}
         self.addCleanup(self.delete_namespace)
 
@@ -94,11 +98,8 @@ class PodsTest(unittest.TestCase):
                 before = daemons()
                 shell(restart)
                 self.check_last_pod_waits(before)
-                self.cluster.stop_dns()
-                try:
+                with self.without_dns():
                     self.check_last_pod_waits(before, LATE_SECONDS)
-                finally:
-                    self.cluster.start_dns()
                 # The previous chart lacks the services that the running hook looks up.
                 helm.use(self.previous, self.release)
                 shell(shown("Install with Helm", "helm upgrade").splitlines()[0])
@@ -210,6 +211,16 @@ class PodsTest(unittest.TestCase):
         wait_until(is_saved, 180, lambda: shell("mainstay backup status"), pause=1)
 
     @contextlib.contextmanager
+    def without_dns(self):
+        """The writers keep the address of the service, because they reconnect after a slow response."""
+        with mock.patch.object(socket, "getaddrinfo", return_value=socket.getaddrinfo(HOST, PORT, type=socket.SOCK_STREAM)):
+            self.cluster.stop_dns()
+            try:
+                yield
+            finally:
+                self.cluster.start_dns()
+
+    @contextlib.contextmanager
     def step(self, name):
         began = time.monotonic()
         try:
@@ -217,6 +228,7 @@ class PodsTest(unittest.TestCase):
         except Exception:
             print(shell("""set +e; kubectl get pods,pvc -n plant; kubectl events -n plant | tail -n 20
                            kubectl logs -n plant -l '!none' --prefix --tail 25; true"""), flush=True)
+            print(self.cluster.processes["kubelet"].log_tail(), flush=True)
             raise
         print(f"\n  {name}: {time.monotonic() - began:.0f} s, {len(self.load.applied)} writes so far", end=" ", flush=True)
 
