@@ -51,7 +51,8 @@ def insist(script, seconds=300):
 
 class Cluster:
     def __init__(self, place, dns_seconds):
-        if b"--inside" not in pathlib.Path("/proc/1/cmdline").read_bytes():
+        is_read_only = all(os.statvfs(path).f_flag & os.ST_RDONLY for path in ("/", "/tmp", "/var", "/proc/sys/kernel", "/sys/fs/cgroup"))
+        if not is_read_only or b"--inside" not in pathlib.Path("/proc/1/cmdline").read_bytes():
             raise SystemExit("A kubelet would change this host. Run the test with: ./check --stage kubernetes")
         self.place, self.dns_seconds, self.processes = place, dns_seconds, {}
         self.kubeconfig = f"--kubeconfig={place}/kubeconfig"
