@@ -20,7 +20,7 @@ mkdir "/opt/any place" && tar -xzf /archive.tar.gz -C "/opt/any place"
 PATH="/opt/any place/mainstay/bin:$PATH"
 
 echo "-- the demo, an actor and a GBK file"
-sh /archive_uses.sh "/opt/any place/mainstay"
+env -i /bin/sh /archive_uses.sh "/opt/any place/mainstay"
 
 echo "-- actors use the host's Python if there is one"
 printf '#!/bin/sh\necho "the Python of the host" >&2; exit 1\n' >/usr/bin/python3 && chmod +x /usr/bin/python3
