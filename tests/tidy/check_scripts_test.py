@@ -6,6 +6,7 @@ import argparse
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import unittest
@@ -112,6 +113,15 @@ class ScriptTest(unittest.TestCase):
         for pattern, stages in ("a_", "tests system timed"), ("limit", "timed"), ("server", "integration"), ("typo", ""):
             self.assertEqual(self.shell(f"pattern={pattern}; stages_with_pattern").splitlines()[-1], stages)
         self.assertIn("./check --stage integration 'a_'", self.shell("pattern=a_; stages_with_pattern"))
+
+    def test_the_packages_that_earlier_releases_need_are_listed(self):
+        def names(text, groups):
+            return set(re.findall(rf"^(?:{groups}) +([^\s|]+)", text, re.MULTILINE))
+        listed = names((TOP / ".ci/packages").read_text(encoding="utf-8"), "build|earlier")
+        for commit in TOP.glob("tests/compat/released/*/commit"):
+            code, earlier = self.run_here("git", "-C", TOP, "show", commit.read_text(encoding="ascii").strip() + ":.ci/packages")
+            if code == 0:  # A shallow clone cannot build that release either.
+                self.assertEqual(set(), names(earlier, "build") - listed, commit.parent.name)
 
     def test_a_test_has_its_own_directory_and_keeps_its_exit_code(self):
         code, directory = self.run_here(TOP / ".ci/isolate", "sh", "-c", 'touch "$TMPDIR/left" && printf %s "$TMPDIR" && exit 77')
