@@ -168,7 +168,10 @@ void TableRows<I>::scan(Table table, std::string_view from, std::string_view pre
     if (!recent) return;
     if (recent->value.empty() && MUTANT(scan_shows_erased_rows)) continue;
     if (stored) check(table, *stored);
-    if (!recent->value.empty() && !visit(*recent)) return;
+    if (recent->value.empty())
+      ++erased_passed_;
+    else if (!visit(*recent))
+      return;
     if (stored && stored->key == recent->key) stored = need(cursor.next());
   }
 }
@@ -306,9 +309,17 @@ void TableRows<I>::scan_index(std::uint32_t collection, std::uint16_t index, std
 // --- the history of a record ---
 
 template <class I>
+Revision TableRows<I>::history_front(std::string_view collection, std::string_view key) const {
+  if (history_fronts_.empty()) return 0;
+  const auto known = history_fronts_.find(row_key(collection, key).view());
+  return known == history_fronts_.end() ? 0 : known->second;
+}
+
+template <class I>
 Revision TableRows<I>::first_by_key(std::string_view collection, std::string_view key,
                                     Revision from) const {
-  const TableKey first = history_key(collection, key, from);
+  const TableKey first =
+      history_key(collection, key, std::max(from, history_front(collection, key)));
   const std::string_view own = first.view().substr(0, first.view().size() - sizeof(Revision));
   const auto row = first_row(Table::history, first.view(), own);
   if (!row) return 0;
@@ -335,7 +346,7 @@ template <class I>
 std::optional<Record> TableRows<I>::version_before(Revision revision, std::string_view collection,
                                                    std::string_view key) const {
   if (auto in_order = superseded_by(revision, collection, key)) return in_order;
-  if (revision == 0) return std::nullopt;
+  if (revision <= history_front(collection, key)) return std::nullopt;
   const TableKey wanted = history_key(collection, key, revision - 1);
   const std::string_view own = wanted.view().substr(0, wanted.view().size() - sizeof(Revision));
   const auto row = last_row(Table::history, wanted.view(), own);
@@ -358,7 +369,11 @@ void TableRows<I>::scan_history(std::string_view collection, std::string_view ke
 template <class I>
 record::OldVersion TableRows<I>::oldest_version(std::string_view collection, std::string_view key,
                                                 Revision before) const {
+  const std::size_t passed = erased_passed_;
   record::OldVersion oldest{first_by_key(collection, key, 0)};
+  if (erased_passed_ != passed)
+    history_fronts_[std::string{row_key(collection, key).view()}] =
+        oldest.revision != 0 ? oldest.revision : UINT64_MAX;
   if (before != 0 && oldest.revision >= before) oldest = {};
   Revision later = oldest.revision != 0 ? oldest.revision : before;
   if (later == 0) later = newest_revision(collection, key);

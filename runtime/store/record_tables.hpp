@@ -121,6 +121,9 @@ class TableRows : public Interface {
   const RecordTables& tables_;
   const FatalHandler& fatal_;
   const MemoryRows* memory_ = nullptr;
+  // By row_key(): the record has no version that is kept by key before this revision. Expiry takes
+  // the oldest version again and again, and would otherwise pass all erased ones each time.
+  mutable std::map<std::string, record::Revision, std::less<>> history_fronts_;
 
  private:
   // The last row up to and including `key`, if it starts with `prefix`.
@@ -133,6 +136,7 @@ class TableRows : public Interface {
   std::optional<Row> first_from(Table table, lmdb::Cursor& cursor, std::string_view key) const;
   // A row that does not is whole: a scan may end there.
   bool begins_with(Table table, const Row& row, std::string_view prefix) const;
+  record::Revision history_front(std::string_view collection, std::string_view key) const;
   // Of the versions of a record that are kept by key, the first revision from this one on; 0: none.
   record::Revision first_by_key(std::string_view collection, std::string_view key,
                                 record::Revision from) const;
@@ -148,6 +152,8 @@ class TableRows : public Interface {
   template <class Take>
   void scan_part(Table table, std::string_view collection, std::string_view prefix,
                  std::string_view after, const Take& take) const;
+
+  mutable std::size_t erased_passed_ = 0;  // by scan()
 };
 
 using TableReader = TableRows<record::StateReader>;

@@ -115,6 +115,9 @@ void TableWriter::put_history(std::string_view collection, std::string_view key,
                               const Record& record, Revision superseded_by) {
   const TableKey place = place_of({record.revision, superseded_by}, collection, key);
   put_row(Table::history, place.view(), wire::encode(record, place.view()));
+  if (superseded_by != 0) return;
+  const auto front = history_fronts_.find(row_key(collection, key).view());
+  if (front != history_fronts_.end()) front->second = std::min(front->second, record.revision);
 }
 
 void TableWriter::keep_by_key(std::string_view key, const Record& record) {

@@ -264,6 +264,36 @@ TEST_F(TablesTest, HoldTheSameThroughMemoryTables) {
   }
 }
 
+TEST_F(TablesTest, ForgettingLongHistoriesPassesEachErasedVersionOnce) {
+  constexpr Revision versions = 300;
+  Txn txn = begin();
+  TableWriter stored{txn, tables_, fatal_, {}};
+  const auto table = std::make_shared<MemoryTable>(limits::mib);
+  const MemoryRows rows{{table}, {}, {}};
+  TableWriter writer{txn, tables_, fatal_, rows, *table};
+  const auto count_until = [](const StateReader& state, const char* key, Revision at_most) {
+    return first_rows(versions, [&](auto visit) { state.scan_history("c", key, at_most, visit); })
+        .size();
+  };
+  for (Revision revision = 1; revision <= versions; ++revision) {
+    stored.put_history("c", "a", record_of(revision), 0);
+    writer.put_history("c", "ab", record_of(revision), 0);
+  }
+  for (Revision revision = 1; revision <= versions; ++revision)
+    for (const char* key : {"a", "ab"}) {
+      ASSERT_EQ(writer.oldest_version("c", key, 0).revision, revision);
+      ASSERT_EQ(count_until(writer, key, revision - 1), 0U);
+      ASSERT_EQ(count_until(writer, key, revision), 1U);
+      ASSERT_TRUE(writer.take_history("c", key, {revision}));
+    }
+  EXPECT_EQ(writer.oldest_version("c", "a", 0).revision, 0U);
+  EXPECT_LE(table->erased_passed(), 2 * versions);
+
+  writer.put_history("c", "a", record_of(7), 0);
+  EXPECT_EQ(count_until(writer, "a", versions), 1U);
+  EXPECT_EQ(writer.oldest_version("c", "a", 0).revision, 7U);
+}
+
 TEST_F(TablesTest, NamesThatNoRowCanHaveAreJustNotThere) {
   const Txn read = begin(Txn::Kind::read);
   const TableReader reader{read, tables_, fatal_};
