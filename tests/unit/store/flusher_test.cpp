@@ -179,6 +179,39 @@ TEST_F(FlusherTest, AFailedFlushReachesTheApplierAndNoCheckpoint) {
   EXPECT_TRUE(records().scrub());
 }
 
+// The log is cut behind durable_applied(), so that index must be the one that a crash leaves.
+TEST_F(FlusherTest, ACheckpointDoesNotCountRowsThatAreStillInMemory) {
+  start(true);
+  lmdb::Txn stall = begin(lmdb::Txn::Kind::write);
+  ASSERT_TRUE(add(1) && records().sync_in_background() && add(1));
+  stall.abort();
+  ASSERT_TRUE(eventually([this] { return records().durable_applied() != 0; }));
+  EXPECT_EQ(records().durable_applied(), 1U);
+  records().impl().failed = true;  // As in a crash, no final checkpoint is taken.
+  reopen();
+  EXPECT_EQ(records().applied(), 1U);
+}
+
+// The map is full after a few pieces, so no later checkpoint can replace one of half a table.
+TEST_F(FlusherTest, ACheckpointThatIsDueDoesNotBeginInsideAFlush) {
+  options_.record_map_bytes = 768 * limits::kib;
+  options_.view_wait_ms = 20;
+  start(true);
+  ASSERT_TRUE(add(1) && records().sync() && add(1) && records().flush());
+  lmdb::Txn stall = begin(lmdb::Txn::Kind::write);
+  while (!in_memory().frozen.table) ASSERT_TRUE(add(1, large_bytes));
+  const auto nothing = [] { return Result<void>{}; };
+  ASSERT_TRUE(eventually([&] { return !records().impl().flusher.between_flushes(nothing); }));
+  ASSERT_TRUE(records().sync_in_background());
+  const std::size_t commit = mdb_txn_id(begin().get());
+  stall.abort();
+  ASSERT_FALSE(records().flush());
+  ASSERT_GT(mdb_txn_id(begin().get()), commit) << "a part of the table was committed";
+  reopen();
+  EXPECT_EQ(records().applied(), 1U);
+  EXPECT_TRUE(records().scrub());
+}
+
 // The stored key "1" turns into "2", which is the key of a row in memory, or into a later one.
 TEST_F(FlusherTest, ARowInMemoryDoesNotHideADamagedKey) {
   start(false);
