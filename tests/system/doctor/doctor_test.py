@@ -346,7 +346,8 @@ class DoctorTest(DoctorCase):
         self.assertEqual(201, client.put("orders", "a", "a value that rots").status)
         endpoint = ("--endpoint", alone.endpoint(1))
         wait_until(lambda: {"single-voter"} == set(self.conditions(*endpoint)), 20, "nothing but a single voter")
-        self.assertGreater(damage(alone.node_directory(1) / "data" / "records" / "data.mdb", b"a value that rots"), 0)
+        file = alone.node_directory(1) / "data" / "records" / "data.mdb"
+        wait_until(lambda: damage(file, b"a value that rots"), 10, "the value in the file")
         wait_until(lambda: "scrub-damage" in self.conditions(*endpoint), 30, "the damage")
 
 

@@ -70,6 +70,10 @@ class ClusterTest(unittest.TestCase):
     def acknowledged(self):
         return sum(len(writer.acknowledged) for writer in self.writers)
 
+    def metric(self, node, name):
+        text = Client([self.cluster.endpoint(node)]).request("GET", "/metrics").body.decode()
+        return float(text.split(f"\nmainstay_{name} ")[1].split()[0])
+
     def progress(self, writes=100, seconds=30):
         """Waits until every writer was told `writes` more times that its write is done."""
         goals = [(writer, len(writer.acknowledged) + writes) for writer in self.writers]
@@ -332,10 +336,6 @@ class FaultTest(ClusterTest):
 class SnapshotTest(ClusterTest):
     options = {"storage.snapshot_entries": 200}
 
-    def metric(self, node, name):
-        text = Client([self.cluster.endpoint(node)]).request("GET", "/metrics").body.decode()
-        return float(text.split(f"\nmainstay_{name} ")[1].split()[0])
-
     def test_a_node_far_behind_is_fed_a_snapshot(self):
         self.start_writers()
         victim = self.others(self.cluster.leader())[0]
@@ -407,7 +407,10 @@ class IntegrityTest(ClusterTest):
         self.assertEqual(201, client.put("orders", "rots-0", "a value that is met").status)
         victim = self.others(self.cluster.leader())[0]
         file = self.cluster.node_directory(victim) / "data" / "records" / "data.mdb"
-        wait_until(lambda: damage(file, b"a value that is met"), 10, "the value in the file")
+        wait_until(lambda: b"a value that is met" in file.read_bytes(), 10, "the value in the file")
+        written = self.cluster.view(victim)["applied"]  # Until its flush ends, the node reads the value from memory.
+        wait_until(lambda: self.metric(victim, "durable_applied_index") >= written, 30, "a checkpoint with the value")
+        self.assertGreater(damage(file, b"a value that is met"), 0)
 
         def ended():
             if read:
