@@ -260,18 +260,26 @@ void Invariants::check_counted_own_term(MemberKey who, const Core& core,
 // Applying may wait for a tick, which may also promote a learner. A commit is therefore judged by
 // the membership of its own moment.
 void Invariants::note_durable_commit(const Node& leader, const Core& core) {
-  Entry last;
-  last.index = core.status().commit;
-  if (last.index <= durably_committed_) return;
-  last.term = leader.believed.term(last.index).value_or(0);
-  if (majority_holds(core.membership(), last)) durably_committed_ = last.index;
+  const Index commit = core.status().commit;
+  Entry entry;
+  for (entry.index = committed_.size() + 1; entry.index <= commit; ++entry.index) {
+    const auto term = leader.believed.term(entry.index);
+    if (!term || unapplied_commits_.contains(entry.index)) continue;
+    entry.term = *term;
+    if (majority_holds(core.membership(), entry)) unapplied_commits_[entry.index] = entry.term;
+  }
 }
 
 // A leader decides by the latest membership of its log, about the entries before it, too; a
 // follower that hears of the commit first may know an older or a newer one, and that of its leader
 // may not be committed yet.
 void Invariants::check_durable_on_majority(MemberKey who, const Core& core, const Entry& entry) {
-  if (entry.index <= durably_committed_) return;
+  if (const auto noted = unapplied_commits_.extract(entry.index)) {
+    require(noted.mapped() == entry.term, "committed is for ever",
+            "{} commits {}@t{}, a leader committed {}@t{} there", name(who), entry.index,
+            entry.term, entry.index, noted.mapped());
+    return;
+  }
   const bool leads = core.role() == CoreRole::leader;
   const bool held = majority_holds(core.membership(), entry) ||
                     (!leads && (majority_holds(membership(), entry) ||

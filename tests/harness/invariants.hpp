@@ -121,7 +121,8 @@ class Invariants {
   void check_candidate(MemberKey who, const consensus::Message& message) const;
   void check_append_reply(MemberKey who, const consensus::Message& message);
 
-  consensus::Index durably_committed_ = 0;  // A majority held it when its leader committed it.
+  // Entries that a leader has committed on a majority, and that no node has applied yet.
+  std::map<consensus::Index, consensus::Term> unapplied_commits_;
   bool suspended_ = false;
   consensus::Membership initial_;
   std::map<MemberKey, Node> nodes_;
