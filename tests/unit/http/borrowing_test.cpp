@@ -7,7 +7,6 @@
 
 #include "runtime/http/client.hpp"
 #include "runtime/http/loop_share.hpp"
-#include "runtime/http/rounds.hpp"
 #include "runtime/tls/certificates.hpp"
 #include "tests/unit/http/server_fixture.hpp"
 #include "tests/unit/tls/temporary_directory.hpp"
@@ -54,7 +53,7 @@ class Letters final : public BodySource {
 };
 
 // A server that answers where it runs. Everything is brief but "/long" and "/stream"; "/later" is
-// held, "/slow" stalls the loop.
+// held, "/slow" takes 50 ms.
 class BorrowingTest : public ServerTest {
  protected:
   ~BorrowingTest() override {
@@ -73,7 +72,7 @@ class BorrowingTest : public ServerTest {
         Server::start(options_, clock_, [this](Request request, const Responder& responder) {
           if (request.path() == "/later" || request.path() == "/stream")
             return handle(std::move(request), responder);
-          if (request.path() == "/slow") clock_.advance(Rounds::stall);
+          if (request.path() == "/slow") clock_.advance(Millis{50});
           responder.answer(json_response(200, where() + std::string{request.body.view()}));
         });
     ASSERT_TRUE(started) << started.error().message;
@@ -204,7 +203,7 @@ TEST_F(BorrowingTest, WorkThatIsResumedCountsToo) {
   Socket socket{server_->endpoint()};
   ASSERT_EQ(settle(socket), "<loop>");
   const Responder responder = hold(socket);
-  responder.resume([this] { clock_.advance(Rounds::stall); });
+  responder.resume([this] { clock_.advance(Millis{50}); });
   EXPECT_EQ(where(responder, &Responder::resume), "<home>");
 }
 

@@ -104,6 +104,17 @@ TEST_F(RoundsTest, ManyShortDiskReadsCloseTheLoop) {
   EXPECT_EQ(faults_ * Micros{500}, LoopShare::ahead_max + Rounds::slice);
 }
 
+TEST_F(RoundsTest, ARequestOf30MillisecondsClosesTheLoopOnlyIfItReadTheDisk) {
+  for (const bool reads_disk : {false, true}) {
+    rounds_->add({nullptr, [this, reads_disk] {
+                    now_ += Millis{30};
+                    if (reads_disk) ++faults_;
+                  }});
+    run_loop();
+    EXPECT_EQ(share_.is_open(now_), !reads_disk);
+  }
+}
+
 TEST_F(RoundsTest, NothingRunsAfterTheEnd) {
   rounds_->add(job());
   rounds_->close();
