@@ -374,6 +374,15 @@ class Faults:
             self.assertIsInstance(done.error, OutcomeUnknown)
             self.assertEqual("import/0", done.error.operation)
 
+    def test_a_proxy_does_not_make_an_unknown_outcome_of_a_batch_known(self):
+        def handing_over(asked):
+            return batch((409, "wrong_region"))(asked).replace(b"\r\n", b"\r\nMainstay-Balancer: primary\r\n", 1)
+        for name, then in (("no route", answer(404, "proxy")), ("hand-over", handing_over)):
+            with self.subTest(name), self.client(self.node(RESET, then), policy=PATIENT) as client:
+                done, = client.batch(puts(1), operation="import", timeout=0.5)
+                self.assertIsInstance(done.error, OutcomeUnknown)
+                self.assertEqual("import/0", done.error.operation)
+
     def test_entries_and_balances_keep_every_digit(self):
         entry = Entry("m-1", "0.10", {"item": "A"}, {"location": "R1"}, {"location": "R2"})
         node = self.node(

@@ -307,12 +307,19 @@ def is_settled(outcome: model.BatchOutcome) -> bool:
 _UNLOOKED = (errors.TryAgain, errors.StorageFull, errors.Unauthorized, errors.Forbidden)
 
 
+def _ignores_earlier_attempts(error: errors.MainstayError | None) -> bool:
+    if isinstance(error, errors.WrongRegion):  # Behind a balancer, an earlier attempt may have reached the other region.
+        return error.retry_after is not None
+    is_from_proxy = isinstance(error, errors.Refused) and not error.problem
+    return is_from_proxy or isinstance(error, _UNLOOKED)
+
+
 def known(before: model.BatchOutcome | None, outcome: model.BatchOutcome) -> model.BatchOutcome:
     """What is known of an item that was sent again, since it was not settled `before`: what may
     have happened then is not undone by a refusal now."""
     if before is None or isinstance(before.error, errors.TryAgain):
         return outcome
-    return before if isinstance(outcome.error, _UNLOOKED) else outcome
+    return before if _ignores_earlier_attempts(outcome.error) else outcome
 
 
 # --- collections, operations ---
