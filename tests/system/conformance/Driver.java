@@ -16,6 +16,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -106,6 +107,7 @@ public final class Driver {
                 return Arrays.asList(page.getChanges().stream().map(Driver::document).toArray(), position(page.getNext()));
             case "encode": return use.collection(name).put(key, sample(key)).isCreated();
             case "decode": return use.collection(name).find(key).get().getValue(LocalDate.class).getDayOfYear();
+            case "instant": return use.collection(name).find(key).get().getValue(Instant.class).toEpochMilli();
             default: throw new UnsupportedOperationException(command.toString());
         }
     }
@@ -127,6 +129,8 @@ public final class Driver {
             case "nan": return Double.NaN;
             case "surrogate": return "\ud800";
             case "anonymous": return Json.object("map", new TreeMap<String, String>() { });
+            case "duration": return Json.object("cycle", Duration.ZERO);
+            case "optional": return Optional.of(1);
             case "times": return Arrays.asList(Instant.EPOCH, LocalDateTime.of(2030, 1, 2, 3, 4), LocalDate.of(2030, 1, 2));
             default: return Arrays.asList(new BigDecimal("-1234.50"), -0.1, Long.MIN_VALUE, Json.object("I", null));
         }

@@ -125,7 +125,11 @@ class ConformanceTest(SiteTest):
             for nodes in (self.cluster.endpoint(1), f"http://{self.cluster.endpoint(1)}"):
                 self.fails("invalid", self.connect, driver, nodes=nodes)
         self.start()
-        self.fails("invalid", self.java, "encode", "anonymous")
+        for sample in ("anonymous", "duration", "optional"):
+            self.fails("invalid", self.java, "encode", sample)
+        for text in ("1970-01-01T00:00:01.5Z", "1970-01-01T08:00:01.5000000+08:00"):
+            self.python("put", "instant", text)
+            self.assertEqual(1500, self.java("instant", "instant", name="python"))
         self.java("encode", "times", name="python")
         self.assertEqual(["1970-01-01T00:00:00Z", "2030-01-02T03:04:00", "2030-01-02"], self.python("find", "times")[2])
         self.python("put", "date", "2030-02-01")

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
+import com.google.gson.ReflectionAccessFilter.FilterResult;
 import com.google.gson.ToNumberPolicy;
 import com.google.gson.stream.JsonReader;
 import java.io.IOException;
@@ -90,12 +91,20 @@ public final class Json {
 
     private static Gson newGson() {
         GsonBuilder builder = new GsonBuilder().serializeNulls().disableHtmlEscaping().setDateFormat("yyyy-MM-dd'T'HH:mm:ss.SSSXXX")
-            .setObjectToNumberStrategy(ToNumberPolicy.BIG_DECIMAL);
-        addTime(builder, Instant.class, DateTimeFormatter.ISO_INSTANT, Instant::parse);
+            .setObjectToNumberStrategy(ToNumberPolicy.BIG_DECIMAL).addReflectionAccessFilter(Json::hideInternals);
+        // Before Java 12, Instant.parse rejects an offset, even the +00:00 that .NET and Python write.
+        addTime(builder, Instant.class, DateTimeFormatter.ISO_INSTANT,
+            text -> text.endsWith("Z") ? Instant.parse(text) : OffsetDateTime.parse(text).toInstant());
         addTime(builder, LocalDate.class, DateTimeFormatter.ISO_DATE, LocalDate::parse);
         addTime(builder, LocalDateTime.class, DateTimeFormatter.ISO_DATE_TIME, LocalDateTime::parse);
         addTime(builder, OffsetDateTime.class, DateTimeFormatter.ISO_DATE_TIME, OffsetDateTime::parse);
         return builder.create();
+    }
+
+    /** On Java 8, Gson would store the private fields of these classes. On Java 17, it can neither write nor read them. */
+    private static FilterResult hideInternals(Class<?> type) {
+        boolean isOpaque = type.getName().startsWith("java.time.") || type.getName().startsWith("java.util.Optional");
+        return isOpaque ? FilterResult.BLOCK_ALL : FilterResult.INDECISIVE;
     }
 
     private static <T extends Temporal> void addTime(GsonBuilder builder, Class<T> type, DateTimeFormatter iso, Function<String, T> read) {
