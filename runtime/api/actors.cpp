@@ -113,8 +113,13 @@ Result<void> check_actor_runs(const Call& call, const wire::ActorCall& frame, bo
   if (const auto role = placement::region_role(*view); role.is_standby)
     return fail(Errc::wrong_region, "actors run only in the primary region '" + role.primary + "'");
   const ActorShard shard = actor_shard(*view, frame.kind, frame.key);
-  if (shard.shards == 0 && shard.mistake.empty()) return unknown_actor_kind(frame.kind);
   const std::string subject = "the actor kind '" + frame.kind + "' ";
+  if (shard.shards == 0 && shard.mistake.empty()) {
+    if (!mail::find(*view, frame.kind, mail::call_name(frame.key, frame.operation)))
+      return unknown_actor_kind(frame.kind);
+    return fail(Errc::outcome_unknown,
+                subject + "was removed after it accepted this idempotency key. Look the call up");
+  }
   if (shard.shards == 0)
     return fail(Errc::not_ready, subject + "has an invalid definition: " + shard.mistake);
   if (shard.placed.paused)

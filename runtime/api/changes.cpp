@@ -156,13 +156,20 @@ struct PageWait {
   ReadLevel level;
 };
 
+void refuse_feed(const Call& call, const Feed& feed, const Error& error,
+                 const record::StateReader& view) {
+  Response refusal = feed.failure(error, view, call.instance());
+  refusal.headers.emplace_back(history_header, history_of(call));
+  call.answer(std::move(refusal));
+}
+
 void read_page(const std::shared_ptr<PageWait>& page) {
   const Call& call = *page->call;
   const auto view = call.backend().view();
   if (!view) return call.refuse(view.error());
   const record::Revision before = page->feed.after();
   const auto text = page->feed.read(**view);
-  if (!text) return call.answer(page->feed.failure(text.error(), **view, call.instance()));
+  if (!text) return refuse_feed(call, page->feed, text.error(), **view);
   if (text->empty())
     if (const auto current = check_silence(call, page->level); !current)
       return call.refuse(current.error());
@@ -211,11 +218,7 @@ void begin(const CallPtr& call, const FeedRequest& request) {
   const std::string history = history_of(*call);
   const auto after = start_of(**view, request, history);
   Feed feed{request, call->principal, after ? *after : 0};
-  if (!after) {
-    Response refusal = feed.failure(after.error(), **view, call->instance());
-    refusal.headers.emplace_back(history_header, history);
-    return call->answer(std::move(refusal));
-  }
+  if (!after) return refuse_feed(*call, feed, after.error(), **view);
   if (request.form != FeedForm::page)
     return begin_stream(call, request, *after, session_of((*view)->counters().revision));
   view->reset();  // read_page() takes one of its own

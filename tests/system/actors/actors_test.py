@@ -213,6 +213,14 @@ class ActorsTest(unittest.TestCase):
         (self.services / "actors/probe.toml").unlink()
         wait_until(lambda: "no node defines it" in self.cluster.run_tool("doctor", "--json", check=False).stdout, 60, "the finding")
 
+    def test_the_retry_of_a_committed_call_is_not_refused_after_its_kind_is_removed(self):
+        self.start(1)
+        self.call("A", "add", {"amount": 1}, operation="done")
+        (self.services / "actors/probe.toml").unlink()
+        wait_until(lambda: self.http("POST", "/v1/actors/probe/A/echo", "{}").status == 404, 60, "the kind is removed")
+        retry = self.http("POST", "/v1/actors/probe/A/add", '{"amount":1}', Idempotency_Key="done")
+        self.assertEqual(retry.json()["type"], "/errors/outcome_unknown")
+
     def test_a_past_failure_is_listed_as_past(self):
         self.start(1, program=[sys.executable, "late.py"])
         self.wait_logged("the worker cannot start")
