@@ -113,7 +113,7 @@ def step_clock(world, seconds):
 
 
 def wait_for_followers(world):
-    """A clock step ends a region's lease, which real time does not. Quick steps would keep its actors stopped for weeks."""
+    """An idle follower scans once a second, and a clock step ends a region's lease. Quick steps would leave it no turn for days."""
     def has_run(kind):
         saved = world.site.ask(record_path("hub-service-positions", kind) + "/history?limit=1")
         return saved and time_of(saved["versions"][0]["time"]) > world.clock.now() - 20 * HOUR
@@ -143,7 +143,7 @@ def weeks_pass(world, dice):
     for value in ("old", "new"):
         world.request("PUT", path, value)
     for seconds in steps:
-        if world.pair and not world.has("old-release"):
+        if not world.has("old-release"):
             wait_for_followers(world)
         step_clock(world, seconds)
     world.wait(lambda: world.mark(world.site) and len(world.site.ask(f"{path}/history")["versions"]) == 1, "old versions expire")
