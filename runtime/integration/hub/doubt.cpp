@@ -365,6 +365,7 @@ bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow&
 
 bool is_news(const record::StateReader& view, const EffectRow& effect) {
   if (effect.content.empty()) return false;
+  if (may_reuse_earlier_number(view, effect)) return true;
   if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
     return novelty == Novelty::fresh;
   // The lost region has sent its own version.

@@ -1,7 +1,11 @@
 #include "runtime/integration/hub/lost_time.hpp"
 
+#include <cstdlib>
+
+#include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/record/restored.hpp"
 
 namespace mainstay::integration {
 
@@ -43,6 +47,28 @@ Novelty novelty_of(const record::StateReader& view, const EffectRow& effect) {
     if (order < 0) break;
   }
   return Novelty::unknown;
+}
+
+bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& effect) {
+  const record::Revision first_restore = record::last_restore(effect.source_revision);
+  if (first_restore == 0 ||
+      effect.source_revision >= restored_at(view, placement::region_role(view)))
+    return false;
+  const auto version =
+      version_at(view, effect.source_collection, effect.source_key, effect.source_revision);
+  if (version && author_of(view, *version) == Author::recovered_message) return false;
+  const std::string series = effect.key.substr(0, effect.key.rfind('/') + 1);
+  for (auto number = std::strtoull(&effect.key[series.size()], nullptr, 10); number > 1; --number) {
+    const std::string key = effect_key(effect.adapter, series + std::to_string(number - 1));
+    const auto stored = view.find_record(hub::effects, key).value_or(record::Record{});
+    const auto before = effect_row(json::parse(stored.value.view()).value_or(json::Value{}));
+    if (!before) return false;
+    if (before->attempt > 0 && before->state == EffectState::acknowledged &&
+        before->content != other_content)
+      return stored.revision < first_restore;
+    if (before->source_revision < first_restore) return true;
+  }
+  return false;
 }
 
 }  // namespace mainstay::integration

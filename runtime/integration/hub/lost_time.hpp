@@ -23,4 +23,8 @@ Novelty novelty_of(const record::StateReader& view, const RecordVersion& version
 // Of the version that caused the effect.
 Novelty novelty_of(const record::StateReader& view, const EffectRow& effect);
 
+// Whether a revision of a change between two restores may have a number that was used in the time
+// that the first restore lost. That ends once its series has really sent a revision.
+bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& effect);
+
 }  // namespace mainstay::integration

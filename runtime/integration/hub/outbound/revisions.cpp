@@ -137,6 +137,18 @@ bool may_have_lost_revisions(const ExportPlan& plan, std::uint64_t newest) {
          author_of(plan.view, plan.version) == Author::client;
 }
 
+// Whether a lost operation with this key may have had other content.
+bool may_differ_from_lost(const ExportPlan& plan, std::string key) {
+  if (novelty_of(plan.view, plan.version) != Novelty::repeated) return true;
+  EffectRow planned;
+  planned.adapter = plan.adapter;
+  planned.key = std::move(key);
+  planned.source_collection = plan.version.collection;
+  planned.source_key = plan.version.key;
+  planned.source_revision = plan.version.record.revision;
+  return may_reuse_earlier_number(plan.view, planned);
+}
+
 // Returns the first number of a new series.
 std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::uint64_t newest) {
   std::uint64_t start = newest + 1;
@@ -175,7 +187,7 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   // The series row may have been committed without its first effect.
   std::uint64_t next = std::max(number + 1, start);
   if (has_lost_operations(plan.view, plan.adapter) &&
-      novelty_of(plan.view, plan.version) != Novelty::repeated) {
+      may_differ_from_lost(plan, revision_key(effect.key, next))) {
     if (is_blind && !is_written_since_loss(plan, hub::states, series_key))
       next = begin_series(plan, effect.key, number);
     // The lanes ask the external system until one revision has really been sent since the loss.

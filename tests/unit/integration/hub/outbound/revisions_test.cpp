@@ -50,7 +50,7 @@ struct RevisionsTest : PairTest, testing::WithParamInterface<std::uint16_t> {
   void restore(const record::MemoryState& backup) {
     north.state = backup;
     record::Counters counters = backup.counters();
-    counters.revision = record::restored_revisions;
+    counters.revision = record::last_restore(counters.revision) + record::restored_revisions;
     north.state.set_counters(counters);
   }
   BlindAdapter blind;
@@ -98,6 +98,37 @@ TEST_P(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
     restore(backup);
   }
   EXPECT_THAT(blind.states, ElementsAre("a", "b", "c"));
+}
+
+TEST_P(RevisionsTest, AChangeThatWaitsThroughASecondRestoreSkipsTheLostNumbers) {
+  change(north, "a");
+  const record::MemoryState backup = north.state;
+  change(north, "b");
+  restore(backup);
+  order(north, "A", "c");
+  restore(record::MemoryState{north.state});
+  deliver(north, 3);
+  EXPECT_THAT(blind.states, ElementsAre("a", "b", "c"));
+
+  order(north, "A", "d");
+  const record::MemoryState later = north.state;
+  deliver(north);
+  restore(later);
+  deliver(north, 3);
+  EXPECT_THAT(blind.states, ElementsAre("a", "b", "c", "d")) << "the series was ahead";
+}
+
+TEST_P(RevisionsTest, AChangeThatWaitsThroughASecondRestoreIsNotMistakenForALostOne) {
+  order(north, "A", "a");
+  work(north);
+  const record::MemoryState backup = north.state;
+  order(north, "A", "b");
+  work(north);
+  restore(backup);
+  order(north, "A", "c");
+  restore(record::MemoryState{north.state});
+  work(north, 3);
+  EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2", "ship/A/3"));
 }
 
 TEST_P(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
