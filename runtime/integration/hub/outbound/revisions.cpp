@@ -12,6 +12,7 @@
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {
@@ -149,6 +150,17 @@ bool may_differ_from_lost(const ExportPlan& plan, std::string key) {
   return may_reuse_earlier_number(plan.view, planned);
 }
 
+// A restored cluster cannot tell whether the lost time had another restore, after which the
+// numbers jumped.
+void note_lost_jump(const ExportPlan& plan, const std::string& key) {
+  if (restored_at(plan.view, placement::region_role(plan.view)) != 0 &&
+      doubt_of(plan.view, plan.adapter))
+    plan.note({"maybe_renumbered", key,
+               "a revision from the lost time was sent again. If the cluster had an earlier "
+               "restore or take-over, the external system may have it under two numbers, so "
+               "compare its data with the record. Otherwise, dismiss this notice"});
+}
+
 // Returns the first number of a new series.
 std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::uint64_t newest) {
   std::uint64_t start = newest + 1;
@@ -196,6 +208,8 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
         is_written_since_loss(plan, hub::effects, effect_key(plan.adapter, newest->key));
     if (!is_blind && !is_ahead && may_have_lost_revisions(plan, number))
       row.state = EffectState::unknown;
+  } else if (is_blind) {
+    note_lost_jump(plan, effect.key);
   }
   effect = numbered(plan, next, std::move(effect));
   return true;
