@@ -74,6 +74,12 @@ bool is_source(const record::StateReader& view, std::string_view adapter) {
          find_value(view, hub::paths, path_key(adapter, source_path)).has_value();
 }
 
+// Everything that had arrived before the source's last heartbeat is stored.
+std::string last_source_heartbeat(const record::StateReader& view, std::string_view adapter) {
+  return text_of(find_value(view, hub::paths, path_key(adapter, source_path)).value_or(Value{}),
+                 "sent");
+}
+
 // A source that is "unstarted" begins now, or began in the lost time.
 Action put_recovery(const record::StateReader& view, const CommandRow& doubt,
                     std::string lost_since) {
@@ -125,6 +131,12 @@ std::optional<DueDoubt> due_doubt(const record::StateReader& view, std::string_v
   if (const std::uint64_t millis = record::read_pairing(view).position_millis; millis != 0)
     due.lost_since = time_text(WallTime{Millis{millis}});
   due.row.detail = due.is_open() ? "the adapter to check its state after the take-over" : "";
+  // A backup can contain an old take-over, but no peer brings back what the restore has lost.
+  if (stored && stored->asked_by == "restore" && stored->state == "running" && stored->at.empty()) {
+    due.row.asked_by = stored->asked_by;
+    due.row.detail = stored->detail;
+    if (take_over->is_acknowledged) due.lost_since = last_source_heartbeat(view, adapter);
+  }
   due.row.arguments = Value::object({{"take_over", Value::string(id)},
                                      {"peer_is_back", Value::boolean(take_over->is_peer_back)}});
   return due;
@@ -242,12 +254,9 @@ std::vector<Action> prepare_adapter(const record::StateReader& view,
   const auto sweep = open_row(view, definition.name, sweep_id);
   const bool is_new = doubt && doubt->asked_by == "restore" && doubt->at.empty() &&
                       definition.source && !is_source(view, definition.name);
-  if (is_new || (sweep && sweep->state == "asked" && sweep->arguments.is(json::Type::null))) {
-    // Everything that had arrived before the source's last heartbeat is stored.
-    const auto path = find_value(view, hub::paths, path_key(definition.name, source_path));
+  if (is_new || (sweep && sweep->state == "asked" && sweep->arguments.is(json::Type::null)))
     actions.push_back(
-        put_recovery(view, is_new ? *doubt : *sweep, text_of(path.value_or(Value{}), "sent")));
-  }
+        put_recovery(view, is_new ? *doubt : *sweep, last_source_heartbeat(view, definition.name)));
   return actions;
 }
 

@@ -109,6 +109,24 @@ TEST_F(TakeOverTest, MessagesThatCannotBeReadAgainAreMissingOnlyUntilThePeerRetu
   EXPECT_THAT(notices_of(north.state, "erp"), testing::IsEmpty());
 }
 
+TEST_F(TakeOverTest, ALaterRestoreDoesNotCountOnThePeerForItsLostMessages) {
+  definition.exports.clear();
+  counterpart.without_past = {"order"};
+  pair();
+  lose_north();
+  read_in(south);
+  return_north();
+  read_in(south);
+  write(south, tend_doubt(south.state, definition, south.wall()));
+  ASSERT_THAT(notices_of(south.state, "erp"), testing::IsEmpty());
+
+  write(south, begin_doubt(south.state, {"erp"}));
+  read_in(south);
+  EXPECT_THAT(notices_of(south.state, "erp"),
+              testing::ElementsAre(testing::Field(&Notice::kind, "lost_period")));
+  EXPECT_TRUE(doubt_of(south.state, "erp"));
+}
+
 TEST_F(TakeOverTest, AnOrderThatEachRegionCountedInAnotherSessionIsNamedOnce) {
   definition.kind = "mqtt";
   definition.settings = json::parse(R"({"counters":[{"type":"order"}]})").value();
