@@ -55,7 +55,10 @@ def waiting_work(world):
     for path in world.shop.directory.glob("in/*.json"):
         yield "shop", path.name
     for number in shop_orders(world.site):
-        if not world.depot.order(number):
+        record = world.model.orders.get(number)
+        # The depot has already had an order whose deletion a disaster has undone.
+        has_lost_deletion = record and record.tolerated and record.allows(None) and ("orders", f"shop/{number}") in world.depot.documents
+        if not world.depot.order(number) and not has_lost_deletion:
             yield "depot", number
     for number in world.model.supplies:
         if not world.supplier.controls(number):
