@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Paths;
+import java.sql.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -108,6 +109,7 @@ public final class Driver {
             case "encode": return use.collection(name).put(key, sample(key)).isCreated();
             case "decode": return use.collection(name).find(key).get().getValue(LocalDate.class).getDayOfYear();
             case "instant": return use.collection(name).find(key).get().getValue(Instant.class).toEpochMilli();
+            case "time": return use.collection(name).find(key).get().getValue(Time.class).equals(sample(key));
             default: throw new UnsupportedOperationException(command.toString());
         }
     }
@@ -131,6 +133,7 @@ public final class Driver {
             case "anonymous": return Json.object("map", new TreeMap<String, String>() { });
             case "duration": return Json.object("cycle", Duration.ZERO);
             case "optional": return Optional.of(1);
+            case "afternoon": return new Time(Time.valueOf("15:04:05").getTime() + 250);
             case "times": return Arrays.asList(Instant.EPOCH, LocalDateTime.of(2030, 1, 2, 3, 4), LocalDate.of(2030, 1, 2));
             default: return Arrays.asList(new BigDecimal("-1234.50"), -0.1, Long.MIN_VALUE, Json.object("I", null));
         }

@@ -98,7 +98,7 @@ public final class Json {
         addTime(builder, LocalDate.class, DateTimeFormatter.ISO_DATE, LocalDate::parse);
         addTime(builder, LocalDateTime.class, DateTimeFormatter.ISO_DATE_TIME, LocalDateTime::parse);
         addTime(builder, OffsetDateTime.class, DateTimeFormatter.ISO_DATE_TIME, OffsetDateTime::parse);
-        return builder.create();
+        return builder.registerTypeAdapterFactory(new SqlTimeAdapter.Factory()).create();
     }
 
     /** On Java 8, Gson would store the private fields of these classes. On Java 17, it can neither write nor read them. */
