@@ -40,7 +40,8 @@ NODE = [
     Doing("snapshots made", "", _grew("mainstay_snapshots_made_total"), 1),
     Doing("slowest flush of the log", "ms", _is("mainstay_log_write_slowest_seconds", 1000), 20),
     Doing("time in apply transactions", "ms", _grew("mainstay_apply_seconds_sum", 1000), 200),
-    Doing("entries that no checkpoint has", "", _not_durable, 1000),
+    # A busy node keeps rows in memory for up to five seconds before it flushes them. This is twice that time, in rounds of 2 ms.
+    Doing("entries that no checkpoint has", "", _not_durable, 5000),
     Doing("ticks that came late", "", _grew("mainstay_ticks_late_total"), 5),
 ]
 STOLEN = Doing("taken by the hypervisor", "ms", _grew("stolen", 1000), 100)

@@ -167,6 +167,13 @@ class SlowestTest(unittest.TestCase):
         self.assertEqual((4, ["slowest flush of the log: 210 ms (normally 16)"]), (first["interval"], why))
         self.assertEqual([], nothing)
 
+    def test_only_a_late_checkpoint_stands_out(self):
+        for peak, findings in ((3000, 0), (6000, 1)):
+            seconds = [{**self.second(at, 20), "doings": {"entries that no checkpoint has": entries}}
+                       for at, entries in enumerate((500, 1000, 1500, 2000, 2500, peak, 500, 1000))]
+            seconds[5]["max_ms"] = 200
+            self.assertEqual(findings, len(slowest.slowest(seconds, 1)[0][1]))
+
     def test_what_began_while_requests_stood_still_counts(self):
         seconds = [self.second(at, 20) for at in range(10)]
         seconds[3]["events"], seconds[5]["max_ms"] = ["node 2 killed"], 1700
