@@ -222,6 +222,21 @@ TEST_F(ChangesTest, WhoComesTooLateIsHandedOver) {
   EXPECT_EQ(stream->pieces[1], "");
 }
 
+TEST_F(ChangesTest, ALongPollThatFallsBehindLearnsTheHistoryToResumeIn) {
+  backend.cluster_view.cluster = ClusterId{{1, 2}};
+  const auto waiting = begin(Method::get, "/v1/changes?after=2&wait=1000");
+  ASSERT_EQ(backend.waiters.size(), 1U);
+  ASSERT_EQ(backend.waiters.front().after, 2U) << "the position has been accepted";
+  put("a");
+  clock.passed = Millis{3LL * 24 * 3600 * 1000};
+  put("z");
+  put("z");
+  waiting->run();
+  ASSERT_EQ(waiting->answers.size(), 1U);
+  EXPECT_EQ(waiting->answers[0].status, 410);
+  EXPECT_EQ(header(waiting->answers[0], "Mainstay-History"), "00000000000000010000000000000002");
+}
+
 // What the feed would have shown, each to be read where the answer says.
 TEST_F(ChangesTest, WhoIsHandedOverLearnsWhereTheRecordsAre) {
   backend.declare("stock", R"({"kind":"ledger","ledger":{"dimensions":["location"]}})");
