@@ -16,15 +16,17 @@ std::uint32_t Driver::ticks_to_sleep() const {
   return std::min(core_->ticks_until_due(), sleep_ticks_max);
 }
 
-// A follower outside the quorum lacks the last entries, so it cannot win. If it is the first to
-// miss the leader, a follower that can win lets its own timer run out at once.
+// A follower outside the quorum lacks the last entries, so it cannot win. When it misses the
+// leader, a node that can win lets its own timer run out at once. That node may have asked before,
+// and been rejected because the follower still trusted the leader.
 void Driver::campaign_instead_of(const consensus::Message& pre_vote) {
-  if (!options_.saves_wakeups || core_->role() != consensus::CoreRole::follower ||
-      !core_->leader() || pre_vote.term <= core_->term())
-    return;
+  const bool has_asked = core_->role() == consensus::CoreRole::pre_candidate;
+  const bool follows = core_->role() == consensus::CoreRole::follower && core_->leader();
+  if (!options_.saves_wakeups || !(has_asked || follows) || pre_vote.term <= core_->term()) return;
   const consensus::ElectionTimer timer = core_->election_timer();
   const bool has_lost_link = timer.timeout < options_.core.election_ticks_min;
-  const bool misses_leader = has_lost_link || timer.elapsed >= options_.core.election_ticks_min;
+  const bool misses_leader =
+      has_asked || has_lost_link || timer.elapsed >= options_.core.election_ticks_min;
   if (!misses_leader || pre_vote.index >= core_->status().last) return;
   for (std::uint32_t tick = timer.elapsed; tick < timer.timeout; ++tick) core_.tick();
 }

@@ -146,6 +146,16 @@ TEST_F(DeferralTest, TheTimerOfTheDeferredFollowerElectsTheOtherOne) {
   EXPECT_EQ(room_.leader(), near_);
 }
 
+TEST_F(DeferralTest, AFollowerThatAskedTooEarlyAsksAgainWhenTheDeferredOneMissesTheLeader) {
+  room_.gone = id(leader_);
+  for (TestNode* node : {near_, far_}) {
+    for (int i = 0; i < 100 && node->driver->core().leader(); ++i) node->run_ticks(1);
+    ASSERT_EQ(node->driver->core().role(), consensus::CoreRole::pre_candidate);
+    room_.run();
+  }
+  EXPECT_EQ(room_.leader(), near_);
+}
+
 TEST_F(DeferralTest, AFollowerThatHearsTheLeaderJoinsNoCampaign) {
   room_.gone = id(leader_);
   far_->driver->peer_down(room_.gone);
