@@ -1,6 +1,7 @@
 // The part of the Driver that skips or shortens waits for the next tick.
 #include <algorithm>
 
+#include "runtime/consensus/quorum.hpp"
 #include "runtime/replica/driver.hpp"
 
 namespace mainstay::replica {
@@ -18,9 +19,11 @@ std::uint32_t Driver::ticks_to_sleep() const {
 
 // A follower outside the quorum lacks the last entries, so it cannot win. When it misses the
 // leader, a node that can win lets its own timer run out at once. That node may have asked before,
-// and been rejected because the follower still trusted the leader.
+// and been rejected because the follower still trusted the leader. It asks again only if these two
+// are a quorum. Otherwise a node that cannot win could make its rival yield in every round.
 void Driver::campaign_instead_of(const consensus::Message& pre_vote) {
-  const bool has_asked = core_->role() == consensus::CoreRole::pre_candidate;
+  const bool has_asked = core_->role() == consensus::CoreRole::pre_candidate &&
+                         consensus::majority(core_->membership().voters().size()) <= 2;
   const bool follows = core_->role() == consensus::CoreRole::follower && core_->leader();
   if (!options_.saves_wakeups || !(has_asked || follows) || pre_vote.term <= core_->term()) return;
   const consensus::ElectionTimer timer = core_->election_timer();

@@ -164,5 +164,30 @@ TEST_F(DeferralTest, AFollowerThatHearsTheLeaderJoinsNoCampaign) {
   EXPECT_EQ(near_->driver->core().leader(), id(leader_));
 }
 
+TEST(DeferralWithFiveNodes, ANodeThatReachesOnlyItsRivalDoesNotInterruptIt) {
+  Room room{5};
+  TestNode& leader = room.elect();
+  room.gone = leader.driver->core().status().id;
+  const NodeId ahead{room.gone.value % 5 + 1}, rival{ahead.value % 5 + 1};
+  const auto pass = [&room](NodeId from, NodeId to) {
+    room.at(from).driver->run(1000);
+    room.at(from).catch_up();
+    for (auto& [receiver, body] : std::exchange(room.at(from).sent, {}))
+      if (receiver == to) room.at(to).driver->receive(from, std::move(body));
+  };
+  leader.propose(1);
+  leader.run_ticks(1);
+  pass(room.gone, ahead);
+  pass(ahead, NodeId{});
+  ASSERT_GT(room.at(ahead).log.last_index(), room.at(rival).log.last_index());
+  for (const NodeId node : {ahead, rival})
+    for (int i = 0; i < 100 && room.at(node).driver->core().leader(); ++i)
+      room.at(node).run_ticks(1);
+  pass(ahead, NodeId{});
+  pass(rival, ahead);
+  pass(ahead, rival);
+  EXPECT_EQ(room.at(rival).driver->core().role(), consensus::CoreRole::pre_candidate);
+}
+
 }  // namespace
 }  // namespace mainstay::replica
