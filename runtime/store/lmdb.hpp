@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <lmdb.h>
 
@@ -99,13 +101,24 @@ class Txn {
   // Absent is fine.
   Result<void> erase(MDB_dbi table, std::string_view key);
   Result<std::uint64_t> count(MDB_dbi table) const;
+  // Each observer is called before each write of a row, also through a cursor. It may read. It
+  // stays behind if the transaction is moved.
+  using Observer = std::function<void(MDB_dbi table, std::string_view key)>;
+  void before_write(Observer observer) { observers_.push_back(std::move(observer)); }
   Error error(int code, std::string_view action) const {
     return error_of(code, action, env_->directory());
   }
 
  private:
+  friend class Cursor;
+
+  void announce(MDB_dbi table, std::string_view key) const {
+    for (const Observer& observer : observers_) observer(table, key);
+  }
+
   MDB_txn* txn_ = nullptr;
   const Env* env_ = nullptr;
+  std::vector<Observer> observers_;
 };
 
 // Must end before its write transaction commits.

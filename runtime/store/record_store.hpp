@@ -62,6 +62,8 @@ class RecordStore {
   // Writes all applied rows to LMDB, without a checkpoint. Same thread as apply().
   Result<void> flush();
   Result<void> make_visible() { return flush(); }  // The name in earlier releases.
+  void on_awaited(const std::function<void()>&) {
+  }  // For code of earlier releases. Readers see applied rows without it.
 
   // The version of the cluster in force, and the newest that rows have the form of: another one
   // while they are converted. Any thread.
