@@ -134,6 +134,9 @@ Plan draw_plan(Random& random, std::uint64_t seed, std::uint32_t nodes, bool liv
   plan.node.driver.saves_wakeups = seed % 11 % 5 != 0;
   if (seed % 7 > 1) plan.node.driver.deferral = {.entries_min = 0, .client_ticks = 1};
   plan.ends_with_lone_writer = seed % 4 == 1 && plan.node.driver.saves_wakeups;
+  // The lone writer's time limit holds for nodes that remember a client as long as the daemon does.
+  if (plan.ends_with_lone_writer)
+    plan.node.driver.deferral.client_ticks = replica::DeferralOptions{}.client_ticks;
   return plan;
 }
 

@@ -424,7 +424,7 @@ void Simulation::converge() {
     return std::all_of(nodes_.begin(), nodes_.end(), [this](const auto& entry) {
       const SimNode& node = *entry.second;
       if (retired_.contains(entry.first) || !is_member(node)) return true;
-      return node.up() && node.applied() == invariants_.committed();
+      return node.up() && !node.is_quarantined() && node.applied() == invariants_.committed();
     });
   };
   if (!run_until(convergence_time_max, agreed))
