@@ -10,6 +10,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
@@ -256,15 +257,6 @@ std::uint64_t run_of(const Value& result) {
   return number;
 }
 
-// Of one test, by whether they release: the last run that has a disposition. It decides its result,
-// and the earlier runs that led to it.
-using Decided = std::map<bool, std::uint64_t>;
-using Test = std::pair<std::string, std::string>;  // characteristic, sample
-
-Test test_of(const Value& result) {
-  return {text_of(result, "characteristic"), text_of(result, "sample")};
-}
-
 std::optional<bool> releases(const Value& result) {
   const std::string disposition = text_of(result, "disposition");
   // After rework there is another test: until then the verdict stands.
@@ -272,7 +264,49 @@ std::optional<bool> releases(const Value& result) {
   return disposition == "released";
 }
 
-LotStatus status_by(const Fact& result, const Decided& decided) {
+// A release also decides the results that led to it: the earlier runs of its test, unless they have
+// another item or a later time.
+class LotReleases {
+ public:
+  explicit LotReleases(const Facts& results) {
+    for (const Fact& result : results) {
+      if (!releases(result.value).value_or(false)) continue;
+      for (const Item& item : {Item{}, Item{text_of(result.value, "item")}}) {
+        WallTime& latest = times_[test_of(result.value, item)][run_of(result.value)];
+        latest = std::max(latest, time_of(text_of(result.value, "time")).value_or(WallTime::max()));
+      }
+    }
+    for (auto& [test, runs] : times_) {
+      WallTime latest{};
+      for (auto run = runs.rbegin(); run != runs.rend(); ++run)
+        run->second = latest = std::max(latest, run->second);
+    }
+  }
+
+  bool cover(const Value& result) const {
+    const std::string item = text_of(result, "item");
+    return item.empty() ? cover(result, Item{}) : cover(result, item) || cover(result, "");
+  }
+
+ private:
+  using Item = std::optional<std::string>;  // Nothing stands for all items.
+  using Test = std::tuple<std::string, std::string, Item>;
+
+  static Test test_of(const Value& result, const Item& item) {
+    return {text_of(result, "characteristic"), text_of(result, "sample"), item};
+  }
+  bool cover(const Value& result, const Item& item) const {
+    const auto runs = times_.find(test_of(result, item));
+    if (runs == times_.end()) return false;
+    const auto later = runs->second.upper_bound(run_of(result));
+    return later != runs->second.end() &&
+           time_of(text_of(result, "time")).value_or(WallTime{}) <= later->second;
+  }
+
+  std::map<Test, std::map<std::uint64_t, WallTime>> times_;  // The last release from each run on.
+};
+
+LotStatus status_by(const Fact& result, const LotReleases& released) {
   using Verdict = QualityFact::Verdict;
   const std::string verdict = text_of(result.value, "verdict");
   const Verdict known = verdict == "passed" ? Verdict::passed
@@ -280,8 +314,7 @@ LotStatus status_by(const Fact& result, const Decided& decided) {
                                             : Verdict::failed;
   std::vector<DispositionFact> decisions;
   if (const auto own = releases(result.value)) decisions.push_back({result.key, *own});
-  for (const auto& [released, run] : decided)
-    if (run > run_of(result.value)) decisions.push_back({result.key, released});
+  if (released.cover(result.value)) decisions.push_back({result.key, true});
   return lot_state({{result.key, known}}, decisions);
 }
 
@@ -422,19 +455,13 @@ void forget_made(Value& order) {
 
 bool fill_lot(Value& lot, const Facts& results, ItemUnits&, Uncounted&) {
   if (results.empty()) return false;
-  std::map<Test, Decided> decided;
-  for (const Fact& result : results) {
-    const auto released = releases(result.value);
-    if (!released) continue;
-    std::uint64_t& last = decided[test_of(result.value)][*released];
-    last = std::max(last, run_of(result.value));
-  }
+  const LotReleases released{results};
   // By the worst; of several, the newest tells why.
   const Fact* decides = &results.front();
   auto worst = std::tuple{LotStatus::unknown, std::uint64_t{0}, std::string_view{}};
   for (const Fact& result : results) {
-    const auto now = std::tuple{status_by(result, decided[test_of(result.value)]),
-                                run_of(result.value), std::string_view{result.key}};
+    const auto now =
+        std::tuple{status_by(result, released), run_of(result.value), std::string_view{result.key}};
     if (now < worst) continue;
     decides = &result;
     worst = now;
