@@ -226,8 +226,61 @@ void add_records_of(const record::StateReader& view, const Derivation& derivatio
                              Value::object({{derivation.by, Value::string(subject)}}));
 }
 
+bool blocks_lot(const Value& lot) {
+  return text_of(lot, "status") == "hold" || text_of(lot, "status") == "rejected";
+}
+
+bool is_marked_manual(const Value& lot) {
+  return blocks_lot(lot) && !json::flag_at(lot, marker, true);
+}
+
+// Whether a caller has blocked a lot that already had results. An earlier hold only awaits them.
+bool is_blocked_by_caller(const record::StateReader& view, std::string_view key, const Value& lot,
+                          const Facts& results) {
+  record::Record first = view.find_record("lot_status", key).value_or(record::Record{});
+  const std::string reason = text_of(lot, "reason");
+  bool is_edit = false;
+  view.scan_history("lot_status", key, first.revision - 1, [&](const record::Record& version) {
+    if (version.tombstone) return false;
+    const Value before = json::parse(version.value.view()).value_or(Value{});
+    is_edit =
+        text_of(before, "status") != text_of(lot, "status") || text_of(before, "reason") != reason;
+    if (!is_edit) first = version;
+    return !is_edit;
+  });
+  const auto author = record::decode_author(first.author.view());
+  const auto is_earlier = [&](const Fact& one) { return one.created < first.revision; };
+  // After an import, or when the history has expired, only the reason shows a calculated status.
+  const auto explains = [&](const Fact& one) {
+    return text_of(one.value, "characteristic") == reason;
+  };
+  return author && author->is_caller() && std::ranges::any_of(results, is_earlier) &&
+         (is_edit || std::ranges::none_of(results, explains));
+}
+
+// Results can make a caller's block more severe, but only a caller lifts it. The marker outlasts
+// the history.
+void keep_manual_block(const record::StateReader& view, std::string_view key, const Facts& results,
+                       Value& lot, Uncounted& uncounted) {
+  const auto stored = find_value(view, "lot_status", key);
+  if (!stored || !blocks_lot(*stored)) return;
+  if (!is_marked_manual(*stored) && !is_blocked_by_caller(view, key, *stored, results)) return;
+  const std::string calculated = text_of(lot, "status");
+  if (calculated == "released")
+    uncounted.push_back(
+        "the lot was blocked manually, so its quality results do not release it. To lift the "
+        "block, set its status to unknown");
+  for (const char* name : {"status", "result", "since", "reason"})
+    if (const Value* field = stored->find(name))
+      lot.set(name, *field);
+    else
+      lot.erase(name);
+  if (calculated == "rejected") lot.set("status", Value::string(calculated));
+  lot.set(marker, Value::boolean(false));
+}
+
 void forget(const Derivation& derivation, Value& record) {
-  if (record.find(marker) == nullptr) return;
+  if (record.find(marker) == nullptr || is_marked_manual(record)) return;
   derivation.forget(record);
   record.erase(marker);
 }
@@ -372,6 +425,7 @@ bool is_exported(const record::StateReader& view, std::string_view collection) {
 Value without_derived(std::string_view collection, Value record) {
   for (const Derivation& derivation : derivations) {
     if (derivation.collection != collection || !record.is(Type::object)) continue;
+    if (is_marked_manual(record)) continue;
     derivation.forget(record);
     record.erase(marker);
   }
@@ -410,6 +464,7 @@ Uncounted fill_derived(const record::StateReader& view, std::string_view collect
       record.set(marker, Value::boolean(true));
     else
       forget(derivation, record);
+    if (collection == "lot_status") keep_manual_block(view, key, facts, record, uncounted);
   }
   return uncounted;
 }
