@@ -29,6 +29,9 @@ bool contradicts_data(const Value& stored, const Value& read) {
 // A changed mapping or definition gives the same message other data. The stored entry stays.
 bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, const Value& stored,
                            const Value& read, Plan& plan) const {
+  if (without_origin(stored) == without_origin(read) &&
+      text_of(origin_in(stored), "system") == text_of(origin_in(read), "system"))
+    return true;                                     // Files can overlap.
   if (!plan.inbox.first_hash.empty()) return false;  // An operator has supplied another body.
   if (plan.was_read) return true;
   const Value origin = origin_in(stored);
