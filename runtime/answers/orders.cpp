@@ -143,7 +143,8 @@ class Orders final : public Question {
 
  private:
   void plan() {
-    if (!query_.open.value_or(false) && !query_.overdue.value_or(false))
+    if (!query_.open.value_or(false) && !query_.overdue.value_or(false) &&
+        !is_open(query_.progress))
       check_purged("orders", query_.key);
     for (const char* collection : {"orders", "order_responses", "shipments"})
       plan_links(collection);

@@ -17,6 +17,7 @@ const statuses = ['draft', 'confirmed', 'released', 'partial', 'closed', 'cancel
 /** The other views appear only when they have orders. */
 const mainViews = ['open', 'unshipped', 'partial', 'shipped', 'all'];
 const withUnknown = ['open', 'overdue', 'unknown', 'all'];
+const openViews = ['open', 'overdue', 'unshipped', 'partial', 'unknown'];
 /** The other views select one progress. */
 const viewParameters = { open: { open: true }, overdue: { overdue: true }, all: {} };
 
@@ -54,9 +55,10 @@ function countOf(view: string, { count, counts, overdue }: Orders): number {
   return view === 'all' ? count : parts.reduce((sum, part) => sum + (lookup({ ...counts, overdue }, part) ?? 0), 0);
 }
 
-/** The end of a page is no gap, and orders of unknown progress concern only the views that list them. */
+/** The end of a page is no gap, and purged orders and those of unknown progress concern only the views that list them. */
 function gapsOf(view: string, { gaps }: Orders) {
-  return gaps.filter(({ code }) => code !== 'limit' && (code !== 'unknown_progress' || withUnknown.includes(view)));
+  return gaps.filter(({ code }) => code !== 'limit' && (code !== 'unknown_progress' || withUnknown.includes(view))
+    && (code !== 'purged' || !openViews.includes(view)));
 }
 
 function OrderList() {
