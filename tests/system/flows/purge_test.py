@@ -74,9 +74,9 @@ class ManualTest(unittest.TestCase):
         world.wait(lambda: not any("document" in row for row in site.effects().values()), "the operations shrink")
         self.assertIn("delivered to", str(site.ask(f"/v1/trace/{site.orders()[0]}/summary")))
         self.follow("Purge finished documents", ("400d", "7d"))
-        # A change that came too late for the warehouse leaves its order unfinished, and the ERP never closes a purchase.
+        # Only an open quantity leaves an order unfinished, and the ERP never closes a purchase.
         unfinished = {key: order for key, order in documents["orders"].items()
-                      if order["status"] != "cancelled" and any(line.get("status") != "closed" for line in order["lines"])}
+                      if order["status"] != "cancelled" and any(float(line.get("open", 1)) for line in order["lines"])}
         self.assertEqual(unfinished, site.records("orders"))
         for words in (["orders", "--any-status"], ["purchase_orders", "--any-status"], ["production_orders"], ["lot_status"],
                       ["stock_observations"]):

@@ -12,6 +12,7 @@
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/purge/actor_mail.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/rows.hpp"
@@ -61,6 +62,21 @@ bool is_finished_document(const std::string& collection, const Value& value) {
   return is_closed(value) || (!lines.empty() && std::ranges::all_of(lines, is_closed));
 }
 
+// Rules out most documents without parsing them: those whose header has their only order number.
+bool may_list_other_orders(std::string_view stored) {
+  constexpr std::string_view field = "\"order\"";
+  const std::size_t first = stored.find(field);
+  if (first == stored.npos) return false;
+  const std::size_t end = stored.find('"', stored.find('"', first + field.size()) + 1);
+  const std::string_view named = stored.substr(first, end + 1 - first);
+  std::size_t last = first;
+  for (std::size_t at = first; at != stored.npos; at = stored.find(field, at + 1)) {
+    if (!stored.substr(at).starts_with(named)) return true;
+    last = at;
+  }
+  return stored.find('[') < first && last < stored.rfind(']');
+}
+
 class PurgePlanner {
  public:
   PurgePlanner(const record::StateReader& view, const OpenWork& work,
@@ -105,7 +121,50 @@ class PurgePlanner {
     for (const char* master : {"items", "locations", "parties"})
       if (version.collection == master && selection_.key.empty() && !selection_.where)
         return selection_.any_status;
-    return selection_.any_status || is_finished_document(version.collection, version.value());
+    return selection_.any_status || is_finished_document(version.collection, version.value()) ||
+           (version.collection == "orders" && has_shipped(version));
+  }
+  // The stored lines show the progress only while an adapter exports the orders.
+  bool has_shipped(const RecordVersion& version) const {
+    Value order = without_derived("orders", version.value());
+    const std::string number = text_of(order, "order");
+    if (number.empty() || has_status(order, {"draft"}) || copy_of_order(view_, version.key, order))
+      return false;
+    const auto original = original_with(version);
+    const std::string alias = alias_of(original);
+    const auto rename = [&](Value& part) {
+      if (!alias.empty() && text_of(part, "order") == alias)
+        part.set("order", Value::string(number));
+    };
+    Facts shipments;
+    std::set<std::string> seen;
+    for (const std::string& named : {number, alias})
+      each_fact(named, [&](const RecordVersion& fact) {
+        if (fact.collection != "shipments" || !seen.insert(fact.key).second) return true;
+        Value value = fact.value();
+        if (original_of(view_, fact.collection, fact.key, value)) return true;
+        rename(value);
+        if (!json::items_at(value, "lines").empty())
+          std::ranges::for_each(value.find("lines")->items(), rename);
+        shipments.push_back(
+            {fact.key, value, fact_time(value, fact.record), fact.record.created_revision});
+        return true;
+      });
+    ItemUnits units{view_, version.key};
+    Uncounted uncounted;
+    return fill_lines(order, shipments, units, uncounted) && uncounted.empty() &&
+           staying("orders", "order", number, {version.key, original ? original->key : ""})
+               .empty() &&
+           std::ranges::all_of(json::items_at(order, "lines"), [](const Value& line) {
+             const auto open = Decimal::parse(text_of(line, "open"));
+             return open && open->is_zero() && !text_of(line, "quantity").empty();
+           });
+  }
+  // A warehouse may name the shop's number instead of the ERP's. Returns "" if that is not unique.
+  std::string alias_of(const std::optional<RecordVersion>& original) const {
+    const std::string number = original ? text_of(original->value(), "order") : "";
+    return !number.empty() && staying("orders", "order", number, {original->key}).empty() ? number
+                                                                                          : "";
   }
   // A shop's order is finished when the ERP's copy is.
   bool has_finished_copy(const RecordVersion& version) const {
@@ -153,6 +212,23 @@ class PurgePlanner {
     return work_.about(version, number);
   }
 
+  // The keys of the facts by the orders that only their lines name. No index holds these, and
+  // hub-references has them only while an adapter exports the orders.
+  const std::multimap<std::string, std::string>& listed_in(const std::string& facts) const {
+    const auto known = listed_.try_emplace(facts);
+    auto& keys = known.first->second;
+    if (known.second &&
+        (facts == "receipts" || (facts == "shipments" && !is_exported(view_, "orders"))))
+      view_.scan_records(facts, "", "", [&](std::string_view key, const record::Record& stored) {
+        if (stored.tombstone || !may_list_other_orders(stored.value.view())) return true;
+        const Value value = json::parse(stored.value.view()).value_or(Value{});
+        for (const std::string& number : texts_at(value, "/lines/*/order"))
+          if (number != text_of(value, "order")) keys.emplace(number, key);
+        return true;
+      });
+    return keys;
+  }
+
   // Returns false if `visit` has ended the search.
   bool each_fact(const std::string& number,
                  const std::function<bool(const RecordVersion&)>& visit) const {
@@ -163,11 +239,14 @@ class PurgePlanner {
               [&](std::string_view key, const Value&, const record::Record& stored) {
                 return goes_on = goes_on && visit({facts, std::string{key}, stored});
               });
+      const auto visit_key = [&](const std::string& key) {
+        const auto fact = version_at(view_, facts, key);
+        return goes_on = goes_on && (!fact || fact->record.tombstone || visit(*fact));
+      };
       scan_rows(view_, hub::references, facts + "/" + key_part(number) + "/",
-                [&](std::string_view, const Value& row) {
-                  const auto fact = version_at(view_, facts, text_of(row, "key"));
-                  return goes_on = goes_on && (!fact || fact->record.tombstone || visit(*fact));
-                });
+                [&](std::string_view, const Value& row) { return visit_key(text_of(row, "key")); });
+      for (auto [at, end] = listed_in(facts).equal_range(number); at != end; ++at)
+        visit_key(at->second);
     }
     return goes_on;
   }
@@ -182,6 +261,7 @@ class PurgePlanner {
       return;
     const auto original = original_with(version);
     const std::string number = by_ != nullptr ? text_of(version.value(), by_) : "";
+    const std::string alias = alias_of(original);
     std::string reason = obstacle_to(version, number);
     if (!mail.is_complete)
       reason = "it has too much mail for one commit. Use `mainstay actor delete`";
@@ -195,7 +275,7 @@ class PurgePlanner {
       return is_old(fact) && (!is_fact || is_done(fact));
     };
     if (!(is_superseded || is_done(version)) || !each_fact(number, is_ready) ||
-        (original && !is_ready(*original))) {
+        !each_fact(alias, is_ready) || (original && !is_ready(*original))) {
       ++page_.unfinished;
       return;
     }
@@ -212,10 +292,12 @@ class PurgePlanner {
     take(version);
     take_mail(std::move(mail));
     if (original) take(*original);
-    if (!take_facts(number, UINT64_MAX))
-      page_.command.actions.push_back(put_action(
-          hub::purged, rest_key(number),
-          Value::object({{"number", Value::string(number)}, {"key", Value::string(version.key)}})));
+    for (const std::string& named : {number, alias})
+      if (!take_facts(named, UINT64_MAX))
+        page_.command.actions.push_back(
+            put_action(hub::purged, rest_key(named),
+                       Value::object({{"number", Value::string(named)},
+                                      {"key", Value::string(version.key)}})));
   }
 
   // Returns whether the page had room for all facts up to this revision.
@@ -286,6 +368,7 @@ class PurgePlanner {
   const record::TimeState times_;
   const char* by_ = nullptr;  // Null if the collection has no facts.
   ActorMail mail_{view_, selection_.collection};
+  mutable std::map<std::string, std::multimap<std::string, std::string>> listed_;
   bool is_closed_ = false;
   PurgePage page_;
   std::set<std::pair<std::string, std::string>> going_;
