@@ -35,7 +35,6 @@ using json::Value;
 namespace hub = integration::hub;
 
 constexpr std::uint64_t shrink_seconds_max = 20ULL * 366 * 86'400;
-constexpr std::size_t erased_text_bytes_min = 4;
 constexpr std::size_t purge_filters_max = 8;
 
 Result<void> check_may_remove(const Call& call, const record::StateReader& view) {
@@ -191,18 +190,8 @@ Result<void> serve_purge(const CallPtr& call, Members& members) {
   return {};
 }
 
-bool author_has(const Bytes& encoded, const std::string& wanted) {
-  const auto author = record::decode_author(encoded.view());
-  return author && author->is_caller() &&
-         lower(fmt::format("{}\n{}", author->name, author->note)).find(lower(wanted)) !=
-             std::string::npos;
-}
-
 Result<void> serve_erase(const CallPtr& call, Members& members) {
   TRY_ASSIGN(const std::string wanted, short_text_in(members, "text", limits::kib));
-  if (trimmed(wanted, " \\").size() < erased_text_bytes_min)
-    return members.at("text").wrong(
-        fmt::format("must have at least {} bytes", erased_text_bytes_min));
   TRY_ASSIGN(const std::string after, short_text_in(members, "after", limits::kib));
   if (after.size() - (after.find('/') + 1) > limits::record_key_bytes_max) return foreign_cursor();
   TRY_ASSIGN(const bool is_dry_run, members.flag("dry_run"));
@@ -213,8 +202,15 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
                 "erasing a record's history needs cluster version 5. Run `mainstay upgrade "
                 "finalize` first");
   TRY_ASSIGN(auto view, call->backend().view());
+  // The first page may already have erased the account.
+  if (const std::size_t size = trimmed(wanted, " \\").size();
+      size == 0 || (size < integration::erased_text_bytes_min && after.empty() &&
+                    !integration::is_account(*view, wanted)))
+    return members.at("text").wrong(
+        fmt::format("must have at least {} bytes, or be a person's account",
+                    integration::erased_text_bytes_min));
   TRY_ASSIGN(const Bytes caller, author_of(*call));
-  if (!is_dry_run && author_has(caller, wanted))
+  if (!is_dry_run && integration::author_mentions(caller, wanted))
     return fail(Errc::invalid_argument,
                 "your name or note contains the text, so the erasure would store it again. Use "
                 "another token or note");
@@ -236,7 +232,7 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
                                      {"erased", Value::boolean(match.is_erased)}}));
     if (match.is_in_history) matches.back().set("in_history", Value::boolean(true));
     if (const auto stored = view->find_record(match.collection, match.key);
-        stored && author_has(stored->author, wanted))
+        stored && integration::author_mentions(stored->author, wanted))
       matches.back().set("in_author", Value::boolean(true));
   }
   view.reset();

@@ -206,6 +206,8 @@ std::string erase_advice(const json::Value& match, bool ends_history) {
                : "To drop all old versions of the listed records, add --history";
   if (collection == "hub-people" || collection == "_tokens")
     return "To erase a person who has signed in, give the whole account name";
+  if (collection == "hub-commands")
+    return "An adapter command names its operator until it is replaced or expires";
   if (collection == "_audit")
     return "The audit log loses only a person's whole account name. Other text expires after "
            "400 days";
@@ -213,7 +215,8 @@ std::string erase_advice(const json::Value& match, bool ends_history) {
     return "Discard an actor's waiting mail, or run `mainstay actor delete KIND KEY`. The keys of "
            "calls expire after the retention window";
   return "Change or purge your own records, resolve pending operations, dead letters and "
-         "conflicts, and repeat the command";
+         "conflicts, and repeat the command. Read each record first, because the text may be part "
+         "of another name";
 }
 
 Result<int> run_erase(Run& run, const std::string& wanted, bool ends_history) {

@@ -79,11 +79,25 @@ std::size_t append_unescaped(std::string& plain, std::string_view text) {
   return 1;
 }
 
+bool is_short_text(std::string_view wanted) {
+  return trimmed(wanted, " ").size() < erased_text_bytes_min;
+}
+
+bool has_match(std::string_view text, std::string_view wanted, bool as_word) {
+  for (auto at = text.find(wanted); at != text.npos; at = text.find(wanted, at + 1)) {
+    const std::size_t end = at + wanted.size();
+    if (!as_word || ((at == 0 || !is_alphanumeric(text[at - 1])) &&
+                     (end == text.size() || !is_alphanumeric(text[end]))))
+      return true;
+  }
+  return false;
+}
+
 // Messages have the escapes of XML and URLs. The hub escapes a key again inside its own keys.
-bool mentions(std::string_view text, const std::string& wanted) {
+bool mentions(std::string_view text, const std::string& wanted, bool as_word = false) {
   constexpr int layers_max = 3;
   std::string plain = searchable(text);
-  for (int layer = 0; plain.find(wanted) == std::string::npos; ++layer) {
+  for (int layer = 0; !has_match(plain, wanted, as_word || is_short_text(wanted)); ++layer) {
     if (layer == layers_max || plain.find_first_of("%&") == std::string::npos) return false;
     std::string inner;
     for (std::size_t at = 0; at < plain.size();)
@@ -93,10 +107,16 @@ bool mentions(std::string_view text, const std::string& wanted) {
   return true;
 }
 
-bool has_in_author(const record::Record& stored, const std::string& wanted) {
-  const auto author = record::decode_author(stored.author.view());
+// The account li.nan is not li.na.
+bool is_longer_name(std::string_view name, const std::string& wanted) {
+  return mentions(name, wanted) && !mentions(name, wanted, true);
+}
+
+bool has_in_author(const Bytes& encoded, const std::string& wanted) {
+  const auto author = record::decode_author(encoded.view());
   return author && author->is_caller() &&
-         (mentions(author->name, wanted) || mentions(author->note, wanted));
+         (mentions(author->name, wanted, author->kind == record::AuthorKind::person) ||
+          mentions(author->note, wanted));
 }
 
 // Field names do not count, not even in a string that holds a JSON document.
@@ -188,18 +208,25 @@ class Eraser {
 
   // Returns whether the record has the text.
   bool erase_current(const record::Record& stored) {
-    const bool is_in_author = has_in_author(stored, wanted_);
+    const bool is_in_author = has_in_author(stored.author, wanted_);
     if (!is_in_author && !has(key_) && !is_in_value(stored)) return false;
     const Value row = json::parse(stored.value.view()).value_or(Value{});
     const bool is_token = collection_ == record::system_collection::tokens;
     if (is_token && (row.find("subject") == nullptr || !has(text_of(row, "name")))) return false;
+    if ((is_token || collection_ == record::people_collection) &&
+        is_longer_name(text_of(row, "name"), wanted_))
+      return false;
+    if (collection_ == record::system_collection::audit &&
+        is_longer_name(text_of(row, "who"), wanted_) &&
+        !mentions(stored.value.view(), wanted_, true))
+      return false;
     bool is_erased = false;
     if (is_token || collection_ == record::people_collection)
       is_erased = is_whole_name(text_of(row, "name"), wanted_) && remove();
     else if (collection_ == record::system_collection::audit)
       is_erased = erase_audit_entry(row);
     else if (collection_.starts_with(cluster::mail::collection_of("")))
-      is_erased = erase_receipt(stored);
+      is_erased = !is_short_text(wanted_) && erase_receipt(stored);
     else
       is_erased = erase_copy(row, is_in_author);
     page.matches.push_back({collection_, key_, is_erased});
@@ -218,8 +245,19 @@ class Eraser {
     return true;
   }
 
+  // A record that still has the text may be about somebody else, such as a person with a longer
+  // name.
+  bool is_in_source(const Value& row) const {
+    const auto effect = effect_row(row);
+    if (!effect || effect->source_collection.empty() || effect->source_key.empty()) return false;
+    const auto source = view_.find_record(effect->source_collection, effect->source_key);
+    return source && !source->tombstone && is_in_value(*source);
+  }
+
   bool erase_copy(Value row, bool is_in_author) {
     if (erase_operator(row) && !has_in_values(row, wanted_)) return put(row);
+    if (has_in_copy(row, wanted_) && collection_ == hub::effects && is_in_source(row)) return false;
+    if (is_short_text(wanted_) && !is_in_author) return false;
     const auto rest = without_copy(view_, collection_, row);
     if (!rest) return false;
     const bool is_erased = !has(key_) && !has_in_values(*rest, wanted_);
@@ -268,7 +306,7 @@ class Eraser {
     if (has(row.body)) row.body = "null";
     if (has(row.caller)) row.caller.clear();
     if (row.error && has(row.error->message)) row.error->message = "the reason was erased";
-    if (to_text(row) == to_text(before) && !has_in_author(stored, wanted_)) return false;
+    if (to_text(row) == to_text(before) && !has_in_author(stored.author, wanted_)) return false;
     // Receipts expire in the order of their last change.
     row.queue = receipt_of(row, "", view_.counters().stamp.millis).queue;
     return put(json::parse(to_text(row)).value_or(Value{}));
@@ -278,7 +316,7 @@ class Eraser {
     bool is_found = false;
     view_.scan_history(collection_, key_, current.revision, [&](const record::Record& version) {
       bytes_ += version.value.size();
-      is_found = is_in_value(version) || has_in_author(version, wanted_);
+      is_found = is_in_value(version) || has_in_author(version.author, wanted_);
       return !is_found;
     });
     if (!is_found) return;
@@ -299,6 +337,25 @@ class Eraser {
 };
 
 }  // namespace
+
+bool is_account(const record::StateReader& view, std::string_view text) {
+  const std::string wanted = searchable(text);
+  bool is_found = false;
+  const auto look = [&](std::string_view, const record::Record& stored) {
+    if (wanted.empty() || stored.tombstone || !mentions(stored.value.view(), wanted)) return true;
+    const Value row = json::parse(stored.value.view()).value_or(Value{});
+    is_found =
+        is_whole_name(text_of(row, text_of(row, "what") == "sign in" ? "who" : "name"), wanted);
+    return !is_found;
+  };
+  view.scan_records(record::people_collection, "", "", look);
+  if (!is_found) view.scan_records(record::system_collection::audit, "", "", look);
+  return is_found;
+}
+
+bool author_mentions(const Bytes& author, std::string_view text) {
+  return has_in_author(author, searchable(text));
+}
 
 ErasePage plan_erase(const record::StateReader& view, std::string_view text, std::string_view after,
                      bool ends_history) {

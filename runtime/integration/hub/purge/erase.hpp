@@ -22,6 +22,14 @@ struct ErasePage {
   std::string next;  // "" after the last page.
 };
 
+// A shorter text matches only whole words, and erases only the account with that name.
+inline constexpr std::size_t erased_text_bytes_min = 4;
+
+// Whether a person with this account has signed in.
+bool is_account(const record::StateReader& view, std::string_view text);
+// Whether a caller's name or note has the text.
+bool author_mentions(const Bytes& author, std::string_view text);
+
 // The search ignores the case of ASCII letters and the escapes of JSON. REQUIRES: `text` is UTF-8.
 // With `ends_history`, the old versions of such records expire after the retention window.
 ErasePage plan_erase(const record::StateReader& view, std::string_view text, std::string_view after,
