@@ -83,15 +83,40 @@ Result<int> remove(Run& run, const TokenOptions& options) {
   return print(run, result, "deleted token " + options.id);
 }
 
-// A person's name is known only while a session is listed.
-Result<std::string> subject_of_user(const json::Array& tokens, const std::string& user) {
+bool names_user(const std::string& name, const std::string& user) {
+  return name == user || name.ends_with(" (" + user + ")");
+}
+
+// The target of a sign-in is "ID (ROLE, subject SUBJECT)".
+Result<std::set<std::string>> subjects_in_audit(Run& run, const std::string& user) {
+  const std::string lead = ", subject ";
+  std::set<std::string> subjects;
+  TRY(each_item(run, "/v1/audit?limit=1000", "entries", "", [&](const json::Value& entry) {
+    const std::string target = text_of(entry, "target");
+    if (const std::size_t at = target.find(lead); at != target.npos &&
+                                                  text_of(entry, "what") == "sign in" &&
+                                                  names_user(text_of(entry, "who"), user))
+      subjects.insert(target.substr(at + lead.size(), target.size() - at - lead.size() - 1));
+    return true;
+  }));
+  return subjects;
+}
+
+// After a person's last session, only the audit log links the name to the subject.
+Result<std::string> subject_of_user(Run& run, const json::Array& tokens, const std::string& user) {
   std::set<std::string> subjects;
   for (const json::Value& token : tokens) {
     const std::string subject = text_of(token, "subject");
     if (subject == user || text_of(token, "creator_subject") == user) return user;
-    const std::string name = text_of(token, "name");
-    if (!subject.empty() && (name == user || name.ends_with(" (" + user + ")")))
-      subjects.insert(subject);
+    if (!subject.empty() && names_user(text_of(token, "name"), user)) subjects.insert(subject);
+  }
+  if (subjects.empty()) {
+    TRY_ASSIGN(subjects, subjects_in_audit(run, user));
+    if (std::ranges::none_of(tokens, [&](const json::Value& token) {
+          return subjects.contains(text_of(token, "subject")) ||
+                 subjects.contains(text_of(token, "creator_subject"));
+        }))
+      subjects.clear();
   }
   if (subjects.size() == 1) return *subjects.begin();
   const std::string advice =
@@ -109,7 +134,7 @@ Result<int> revoke_tokens(Run& run, TokenOptions options) {
     return fail(Errc::invalid_argument,
                 "--operation cannot be used with --user, because each token is one write");
   TRY_ASSIGN(const json::Array tokens, all_tokens(run));
-  TRY_ASSIGN(const std::string subject, subject_of_user(tokens, options.user));
+  TRY_ASSIGN(const std::string subject, subject_of_user(run, tokens, options.user));
   // The sessions go first, because they could create more tokens.
   for (const char* field : {"subject", "creator_subject"}) {
     TRY_ASSIGN(const json::Array left, all_tokens(run));

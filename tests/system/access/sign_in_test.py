@@ -60,6 +60,17 @@ class SignInTest(AccessCase):
             self.call(401 if revoked else 200, "GET /v1/identity", token=secret)
         self.assertEqual([("张伟 (zhang.wei)", "sign out"), ("张伟 (zhang.wei)", "sign in")], self.audit(session["id"]))
 
+    def test_a_leaver_is_revoked_and_erased_by_the_account(self):
+        for account in ("mo.lin", "mo.li", "qzx"):
+            session = self.finish(self.visit({"sub": f"id-{len(account)}", "preferred_username": account, "groups": ["plant-it"]}))["token"]
+        own = self.call(201, "POST /v1/tokens", {"name": "laptop", "role": "admin"}, session)
+        self.call(200, "POST /v1/sign-out", token=session)
+        self.cluster.run_tool("token", "revoke", "--user", "qzx")
+        self.assertNotIn(own["id"], self.tokens())
+        for account in ("qzx", "mo.li"):
+            self.assertIn(": erased", self.cluster.run_tool("erase", account))
+        self.assertEqual([("mo.lin", "sign in")], self.audit("mo.li"))
+
     def test_a_wrong_id_token_gives_no_access(self):
         for claim, value, reason in (("iss", self.provider.issuer + "/", "issuer"), ("iss", None, "issuer"), ("aud", "wiki", "audience"),
                                      ("aud", [CLIENT, "wiki"], "audience"), ("aud", None, "audience"), ("azp", "wiki", "audience"),
