@@ -38,6 +38,10 @@ void infer_sides(LotMove& move) {
     assume(source, Side::customer);
   if (move.reason == "consumption") assume(target, Side::production);
   if (move.reason == "production") assume(source, Side::production);
+  // A supplier that gets material for a job is a subcontractor.
+  if (target.type == Side::supplier && !move.job.empty() &&
+      (move.reason.empty() || move.reason == "transfer"))
+    target.side = Side::production;
 }
 
 }  // namespace
@@ -71,8 +75,24 @@ void LotGraph::add_record(const std::string& name, Collection collection, std::s
   if (records.capacity() != capacity) keep_(records.capacity() - capacity);
 }
 
+LotGraph::Use& LotGraph::use_of(const std::string& item, const std::string& number) {
+  const auto [at, is_new] = uses_[item].try_emplace(number);
+  if (is_new) keep_(sizeof(Use));
+  return at->second;
+}
+
+void LotGraph::add_maker(const std::string& name, const std::string& item,
+                         const std::string& number) {
+  Lot& known = lot(name);
+  insert(known.items, item);
+  if (!item.empty() && known.makers.emplace(item, number).second)
+    keep_(item.size() + number.size());
+}
+
 void LotGraph::add_job(std::string_view key, Raw order) {
-  Job& known = job(order["order"].text());
+  const std::string number = order["order"].text();
+  Job& known = job(number);
+  known.has_order = true;
   const std::string status = order["status"].text();
   if (status == "running" || status == "completed" || status == "closed") known.has_started = true;
   insert(known.items, order["item"].text());
@@ -81,26 +101,37 @@ void LotGraph::add_job(std::string_view key, Raw order) {
   if (steps > 1) known.has_steps = true;
   if (const std::string made = named_lot(order["lot"].text()); !made.empty()) {
     insert(known.lots, made);
-    insert(lot(made).items, order["item"].text());
+    add_maker(made, order["item"].text(), number);
   }
   std::set<std::string> inputs;
-  order["inputs"].items([&](Raw input) { inputs.insert(named_lot(input["lot"].text())); });
+  order["inputs"].items([&](Raw input) {
+    const std::string name = named_lot(input["lot"].text());
+    inputs.insert(name);
+    if (!name.empty()) use_of(input["item"].text(), number).is_planned = true;
+  });
   for (const std::string& input : inputs) add_record(input, jobs, key);
 }
 
 // Material may be reported before the lot that it goes into, so it counts for the whole order. A
 // report without an order is a job of its own.
 void LotGraph::add_report(std::string_view key, Raw report) {
-  const std::string number = report["order"].text();
-  Job& known = job(number.empty() ? std::string{key} : number);
+  std::string number = report["order"].text();
+  if (number.empty()) number = key;
+  Job& known = job(number);
   known.has_started = true;
   if (const std::string made = named_lot(report["lot"].text()); !made.empty()) {
     insert(known.lots, made);
-    Lot& output = lot(made);
-    for (const std::string& item : known.items) insert(output.items, item);
+    lot(made);  // It is known even if its item is not.
+    for (const std::string& item : known.items) add_maker(made, item, number);
   }
   std::set<std::string> inputs;
-  report["consumed"].items([&](Raw input) { inputs.insert(named_lot(input["lot"].text())); });
+  report["consumed"].items([&](Raw input) {
+    const std::string name = named_lot(input["lot"].text());
+    inputs.insert(name);
+    if (const auto used = Decimal::parse(input["quantity"].text()); used && used->is_zero()) return;
+    Use& use = use_of(input["item"].text(), number);
+    (name.empty() ? use.has_bare_report : use.is_reported) = true;
+  });
   for (const std::string& input : inputs) add_record(input, reports, key);
 }
 
@@ -153,6 +184,31 @@ void LotGraph::add_output(const LotMove& move, const Move& entry) {
   at->second = at->second.plus(quantity).value_or(quantity);
 }
 
+void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& entry) {
+  if (move.from.side == Side::supplier && !move.job.empty() && !move.to.lot.empty() &&
+      job(move.job).received.emplace(move.to.lot, move.from.location).second)
+    keep_(move.to.lot.size());
+  const bool is_issue = move.to.side == Side::production;
+  if (is_issue == (move.from.side == Side::production) || move.reason == "production") return;
+  const char* end = is_issue ? "from" : "to";
+  const std::string& name = is_issue ? move.from.lot : move.to.lot;
+  const std::string item = entry.dimension(end, "item");
+  const Decimal quantity = is_issue ? entry.quantity() : entry.quantity().negated();
+  Use& use = use_of(item, move.job);
+  if (name.empty()) {
+    use.bare_issues = use.bare_issues.plus(quantity).value_or(quantity);
+    if (is_issue && move.job.empty()) bare_moves_[item] = key;
+    return;
+  }
+  use.is_moved = use.is_moved || is_issue;
+  if (move.job.empty()) return;
+  Job& known = job(move.job);
+  if (is_issue && move.to.type == Side::supplier) insert(known.contractors, move.to.location);
+  const auto [at, is_new] = known.taken.try_emplace({name, entry.dimension(end, "unit")});
+  if (is_new) keep_(name.size());
+  at->second = at->second.plus(quantity).value_or(quantity);
+}
+
 void LotGraph::add_move(const record::StateReader& view, std::string_view key, const Move& entry) {
   const LotMove move = meaning_of(view, key, entry);
   const LotMove::End &from = move.from, &to = move.to;
@@ -163,6 +219,13 @@ void LotGraph::add_move(const record::StateReader& view, std::string_view key, c
     if (from.type == Side::supplier && move.reason != "opening") known.is_purchased = true;
     if (known.is_purchased || from.side == Side::production || from.lot != to.lot)
       known.begins_in_ledger = true;
+    const bool is_back =
+        move.reason == "return" || move.reason == "consumption" || !move.reverses.empty();
+    if (from.side == Side::supplier && move.job.empty())
+      insert(known.bought, item);
+    else if (from.lot != to.lot ||
+             (!is_back && (from.side == Side::production || from.side == Side::supplier)))
+      add_maker(to.lot, item, move.job);
   }
   if (from.lot == to.lot && from.side <= Side::stock && to.side <= Side::stock) return;
   add_record(from.lot, moves, key);
@@ -172,6 +235,7 @@ void LotGraph::add_move(const record::StateReader& view, std::string_view key, c
       insert(lot(from.lot).relabeled_as, to.lot);
   }
   add_output(move, entry);
+  add_use(key, move, entry);
   const bool has_lot = !from.lot.empty() || !to.lot.empty();
   insert(items_without_lot_[to.side], has_lot ? std::string{} : item);
   if (has_lot && !move.shipment.empty()) add_shipped(move, entry, item);
@@ -193,14 +257,58 @@ integration::DatedAmounts LotGraph::shipped_with_lot(const std::string& shipment
   return at == shipped_with_lot_.end() ? integration::DatedAmounts{} : at->second;
 }
 
+// Whether the lot is material, of which the job gave back no more than it got.
+bool LotGraph::is_leftover(const Job& known, const std::string& name) {
+  for (const std::string& item : lot(name).items)
+    if (known.items.contains(item)) return false;
+  bool is_taken = false;
+  for (auto at = known.taken.lower_bound({name, ""});
+       at != known.taken.end() && at->first.first == name; ++at) {
+    if (at->second.is_negative()) return false;
+    is_taken = true;
+  }
+  return is_taken;
+}
+
 std::set<std::string> LotGraph::outputs_of(const std::string& number) {
   const Job& known = job(number);
   std::set<std::string> outputs = known.lots;
   for (const auto& [name, quantity] : known.made)
     if (!quantity.is_zero()) outputs.insert(name);
+  std::set<std::string> leftovers;
   for (const auto& [name, quantity] : known.moved_out)
-    if (!quantity.is_zero() && !lot(name).is_purchased) outputs.insert(name);
-  return outputs;
+    if (!quantity.is_zero() && !lot(name).is_purchased)
+      (is_leftover(known, name) ? leftovers : outputs).insert(name);
+  for (const auto& [name, supplier] : known.received)
+    if (known.contractors.contains(supplier))
+      (is_leftover(known, name) ? leftovers : outputs).insert(name);
+  return outputs.empty() ? leftovers : outputs;  // A job without another product is rework.
+}
+
+bool LotGraph::has_origin(const std::string& name) const {
+  const auto at = lots_.find(name);
+  return at != lots_.end() && !(at->second.bought.empty() && at->second.makers.empty());
+}
+
+std::set<std::string> LotGraph::users_without_lot(const std::string& item) const {
+  std::set<std::string> users;
+  const auto uses = uses_.find(item);
+  if (uses == uses_.end()) return users;
+  const bool is_documented = std::ranges::any_of(uses->second, [](const auto& one) {
+    return one.second.is_reported || one.second.is_planned;
+  });
+  for (const auto& [number, use] : uses->second) {
+    const bool has_bare_move = use.bare_issues > Decimal{};
+    if (!use.has_bare_report && !has_bare_move) continue;
+    if ((use.is_reported && !use.has_bare_report) || (use.is_moved && !has_bare_move) ||
+        (use.is_planned && !use.is_reported && !use.is_moved))
+      continue;
+    if (!number.empty())
+      users.insert(number);
+    else if (!is_documented)
+      users.insert(bare_moves_.at(item));
+  }
+  return users;
 }
 
 bool LotGraph::books_lots_to(Side side, const std::set<std::string>& items) const {

@@ -40,6 +40,8 @@ class LotGraph {
  public:
   struct Lot {
     std::set<std::string> items, relabeled_as;
+    std::set<std::string> bought;  // The items that came from a supplier, for no job.
+    std::set<std::pair<std::string, std::string>> makers;  // Items and their jobs, which may be "".
     // Each key follows the index of its collection in `collections`, and ends with a zero byte.
     std::string records;
     bool is_purchased = false;
@@ -49,7 +51,10 @@ class LotGraph {
     std::set<std::string> items, lots;
     // The net quantity of each lot that came from production, for that reason or for another one.
     std::map<std::string, Decimal> made, moved_out;
-    bool has_started = false, has_steps = false, has_output_without_lot = false;
+    std::map<std::pair<std::string, std::string>, Decimal> taken;  // Net issues, by lot and unit.
+    std::set<std::string> contractors;            // The suppliers that got material.
+    std::map<std::string, std::string> received;  // The supplier of each lot.
+    bool has_order = false, has_started = false, has_steps = false, has_output_without_lot = false;
   };
   enum Collection : char { jobs, reports, moves };
   static constexpr const char* collections[] = {"production_orders", "production_reports",
@@ -69,6 +74,11 @@ class LotGraph {
   Lot& lot(const std::string& name);
   Job& job(const std::string& number);
   std::set<std::string> outputs_of(const std::string& number);
+  const std::unordered_map<std::string, Lot>& lots() const { return lots_; }
+  // Whether the ledger or a production record shows where the lot came from.
+  bool has_origin(const std::string& name) const;
+  // The jobs that used the item without naming its lot. A move's key stands for a missing job.
+  std::set<std::string> users_without_lot(const std::string& item) const;
 
   // The net quantity of this item of the shipment for which moves name a lot. Empty without moves.
   integration::DatedAmounts shipped_with_lot(const std::string& shipment,
@@ -77,6 +87,16 @@ class LotGraph {
   bool books_lots_to(Side side, const std::set<std::string>& items) const;
 
  private:
+  // Which records name the lot of one item that a job used.
+  struct Use {
+    bool is_planned = false, is_reported = false, is_moved = false, has_bare_report = false;
+    Decimal bare_issues;  // The net quantity of the moves without a lot.
+  };
+
+  Use& use_of(const std::string& item, const std::string& number);
+  void add_maker(const std::string& name, const std::string& item, const std::string& number);
+  void add_use(std::string_view key, const LotMove& move, const Move& entry);
+  bool is_leftover(const Job& known, const std::string& name);
   Side type_of(const std::string& location);
   void add_record(const std::string& name, Collection collection, std::string_view key);
   void add_output(const LotMove& move, const Move& entry);
@@ -88,6 +108,8 @@ class LotGraph {
   std::unordered_map<std::string, Side> types_;
   std::unordered_map<std::string, Lot> lots_;
   std::unordered_map<std::string, Job> jobs_;
+  std::unordered_map<std::string, std::map<std::string, Use>> uses_;  // By item and job.
+  std::map<std::string, std::string> bare_moves_;  // By item: an issue without a lot and a job.
   std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;
   std::map<Side, std::set<std::string>> items_without_lot_;  // It has each side that got goods.
 };

@@ -1,5 +1,6 @@
 #include "runtime/answers/lot_trace.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "runtime/base/mutant.hpp"
@@ -10,6 +11,14 @@ namespace {
 
 constexpr Gap untraced_gap{"untraced_lots",
                            "These lots went into a product whose lot is not recorded"};
+
+std::string plain_spelling(const std::string& lot) {
+  std::string plain = in_ascii_capitals(lot);
+  for (const std::string_view space : {" ", "\t", "\r", "\n", "\u00A0", "\u3000"})
+    for (auto at = plain.find(space); at != plain.npos; at = plain.find(space, at))
+      plain.erase(at, space.size());
+  return plain;
+}
 
 }  // namespace
 
@@ -34,6 +43,49 @@ LotTrace::LotTrace(Asker who, const std::string& lot) : Question{std::move(who)}
     return true;
   });
   then([this] { return follow(); });
+  then_each(trace_.lots, [this](const std::string& reached) { check_makers(reached); });
+  then([this] {
+    check_trail();
+    return true;
+  });
+}
+
+bool LotTrace::is_namesake(const std::string& lot, const std::string& item) {
+  const LotGraph::Lot& known = graph_.lot(lot);
+  return lot != trace_.lots.front() && known.bought.contains(item) && !known.makers.empty() &&
+         std::ranges::none_of(known.makers, [&](const auto& one) { return one.first == item; });
+}
+
+void LotTrace::check_spelling(const std::string& lot) {
+  const auto like = spellings_.find(plain_spelling(lot));
+  if (like == spellings_.end() || trace_.books.contains(lot)) return;
+  if (!graph_.has_origin(lot) || !graph_.has_origin(like->second))
+    add_gap(
+        {"similar_lots", "These lots are left out, but may be other spellings of an affected lot"},
+        lot);
+}
+
+// Two systems may have different codes for one item, so the other product stays in the recall.
+void LotTrace::check_makers(const std::string& lot) {
+  if (lot == trace_.lots.front()) return;
+  std::set<std::string> affected, others;
+  for (const auto& [item, job] : graph_.lot(lot).makers)
+    (trace_.jobs.contains(job) ? affected : others).insert(item);
+  if (affected.empty() && others.size() < 2) return;
+  for (const std::string& item : others)
+    if (!affected.contains(item))
+      add_gap({"shared_lots", "These lot numbers also include products that may be unaffected"},
+              lot, item);
+}
+
+void LotTrace::check_trail() {
+  for (const auto& known : graph_.lots()) check_spelling(known.first);
+  for (const std::string& item : trace_.items)
+    for (const std::string& job : graph_.users_without_lot(item))
+      if (!trace_.jobs.contains(job))
+        add_gap({"uses_without_lot",
+                 "These production orders or moves used an affected item without a lot"},
+                job, item);
 }
 
 integration::ItemUnits& LotTrace::units() {
@@ -42,7 +94,7 @@ integration::ItemUnits& LotTrace::units() {
   return *units_;
 }
 
-void LotTrace::convert(Flow& flow, const record::Record& stored) {
+void LotTrace::convert(const std::string& lot, Flow& flow, const record::Record& stored) {
   std::string& common = common_units_[flow.item];
   if (common.empty()) common = units().base_unit(flow.item);
   if (common.empty()) common = flow.stated_unit;
@@ -52,6 +104,12 @@ void LotTrace::convert(Flow& flow, const record::Record& stored) {
   const auto converted = [&]() -> Result<Decimal> {
     TRY_ASSIGN(const Decimal millionths, flow.amount.times({1'000'000, 0}));
     const WallTime at = integration::fact_time(flow.time, stored);
+    if (units().has_several_factors(flow.item)) {
+      TRY_ASSIGN(const Decimal factor,
+                 units().total(flow.item, {{Decimal{1, 0}, flow.unit, at}}, common));
+      if (factors_.try_emplace({lot, flow.item, flow.unit}, factor).first->second != factor)
+        add_gap(changed_factors_gap, flow.item, lot);
+    }
     TRY_ASSIGN(const Decimal total,
                units().total(flow.item, {{millionths, flow.unit, at}}, common));
     return rounded_sum(total).times({1, 6});
@@ -78,6 +136,7 @@ void LotTrace::add_remainder(const Gap& gap, const std::string& lot, const Flow&
 
 void LotTrace::reach(const std::string& lot) {
   if (trace_.books.try_emplace(lot).second) trace_.lots.push_back(lot);
+  spellings_.try_emplace(plain_spelling(lot), lot);
 }
 
 // Reads one record, or finishes one lot. Returns whether all lots are finished.
@@ -85,7 +144,8 @@ bool LotTrace::follow() {
   const std::string& lot = trace_.lots[followed_];
   const LotGraph::Lot& known = graph_.lot(lot);
   if (next_record_ == known.records.size()) {
-    trace_.items.insert(known.items.begin(), known.items.end());
+    for (const std::string& item : known.items)
+      if (!is_namesake(lot, item)) trace_.items.insert(item);
     balance_production(lot);
     for (const std::string& next : known.relabeled_as) reach(next);
     next_record_ = 0;
@@ -128,7 +188,8 @@ void LotTrace::read_uses(const std::string& lot, const std::string& key,
     flow.item = line["item"].text();
     flow.stated = Decimal::parse(line["quantity"].text()).value_or(Decimal{});
     flow.stated_unit = line["unit"].text();
-    convert(flow, stored);
+    if (is_namesake(lot, flow.item)) return;
+    convert(lot, flow, stored);
     keep(sizeof flow);
     uses->push_back(flow);
   });
@@ -150,7 +211,8 @@ void LotTrace::read_move(const std::string& lot, const std::string& key,
     const bool is_source = end == &move.from;
     flow.item = entry_.dimension(is_source ? "from" : "to", "item");
     flow.stated_unit = entry_.dimension(is_source ? "from" : "to", "unit");
-    convert(flow, stored);
+    if (is_namesake(lot, flow.item)) continue;
+    convert(lot, flow, stored);
     count_stock(lot, end->type, flow, is_source ? flow.amount.negated() : flow.amount);
     if (is_source) enter_source(lot, move, flow);
     if (!is_source || move.to.lot.empty()) enter_target(lot, move, flow);
@@ -180,7 +242,9 @@ void LotTrace::enter_source(const std::string& lot, const LotMove& move, const F
 // Enters what the move delivered, or brought back.
 void LotTrace::enter_target(const std::string& lot, const LotMove& move, const Flow& flow) {
   const bool is_correction = !move.reverses.empty() || move.reason == "correction";
-  if (move.from.side == Side::production) {
+  const bool is_from_contractor =
+      !move.job.empty() && graph_.job(move.job).contractors.contains(move.from.location);
+  if (move.from.side == Side::production || is_from_contractor) {
     const bool is_handed_on = move.to.side == Side::production && move.reason != "production";
     const bool is_unused = !move.reverses.empty() || move.reason == "consumption" ||
                            move.reason == "return" ||
@@ -208,12 +272,13 @@ void LotTrace::balance_production(const std::string& lot) {
   for (Flow& plan : std::exchange(unstarted_, {}))
     if (!working.contains(plan.document)) uses.push_back(std::move(plan));
   for (const Flow& use : uses) {
-    trace_.has_issues = true;
     std::set<std::string> outputs;
     bool is_lost = false;
     if (!use.document.empty()) {
       const LotGraph::Job& job = graph_.job(use.document);
       trace_.jobs.insert(use.document);
+      if (!job.has_order && job.made.empty() && job.received.empty())
+        trace_.relies_on_reports = true;
       trace_.items.insert(job.items.begin(), job.items.end());
       outputs = graph_.outputs_of(use.document);
       is_lost = job.has_output_without_lot && job.lots.empty();

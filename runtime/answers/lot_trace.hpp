@@ -31,7 +31,8 @@ class LotTrace : public Question {
     std::map<std::tuple<std::string, std::string, std::string>, Totals>
         totals;                               // By item, lot and unit.
     std::map<Remainder, Decimal> remainders;  // By gap, lot, document, item and unit.
-    bool is_known = false, has_moves = false, has_issues = false;
+    bool is_known = false, has_moves = false;
+    bool relies_on_reports = false;  // Some job has neither its order nor a booked output.
   };
 
   // Plans the steps that fill trace().
@@ -41,13 +42,19 @@ class LotTrace : public Question {
   LotGraph& graph() { return graph_; }
   integration::ItemUnits& units();
   // Sets the flow's amount from its stated quantity.
-  void convert(Flow& flow, const record::Record& stored);
+  void convert(const std::string& lot, Flow& flow, const record::Record& stored);
   void add_to(Decimal& sum, const Decimal& more);
   void add_remainder(const Gap& gap, const std::string& lot, const Flow& flow);
+  // Whether these are purchased goods that only share their lot number with an affected product.
+  bool is_namesake(const std::string& lot, const std::string& item);
+  // Reports a lot that was not reached, but may be another spelling of one that was.
+  void check_spelling(const std::string& lot);
 
  private:
   void reach(const std::string& lot);
   bool follow();
+  void check_trail();
+  void check_makers(const std::string& lot);
   void read_uses(const std::string& lot, const std::string& key, const record::Record& stored,
                  bool is_report);
   void read_move(const std::string& lot, const std::string& key, const record::Record& stored);
@@ -61,6 +68,10 @@ class LotTrace : public Question {
   Move entry_;
   std::optional<integration::ItemUnits> units_;
   std::unordered_map<std::string, std::string> common_units_;  // By item.
+  std::unordered_map<std::string, std::string>
+      spellings_;  // The reached lots, by their plain form.
+  std::map<std::tuple<std::string, std::string, std::string>, Decimal>
+      factors_;  // By lot, item, unit.
   std::size_t followed_ = 0;
   // These belong to the lot that is being followed.
   std::size_t next_record_ = 0;

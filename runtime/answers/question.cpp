@@ -11,6 +11,7 @@
 #include "runtime/integration/canonical/usable_index.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/index_key.hpp"
 
@@ -127,6 +128,31 @@ void Question::then_check_sources(std::vector<std::string> collections,
     else
       add_gap(letters_gap, *affected);
   });
+  then([this, collections] {
+    if (!gaps_.contains(letters_gap.code)) check_quarantines(collections);
+    return true;
+  });
+}
+
+// A later file with the same name resolves the dead letter, although it may have other documents.
+void Question::check_quarantines(const std::vector<std::string>& collections) {
+  if (!view().find_collection(integration::hub::adapters)) return;
+  for (const auto& known : integration::adapter_health(view(), asker_.now, {})) {
+    const std::string& adapter = known.first;
+    const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
+      return may_write(asker_.adapters.get(), adapter, "", name);
+    });
+    if (affected == collections.end()) continue;
+    integration::scan_notices(
+        view(), adapter, "quarantined", [&](std::string_view, const integration::Notice& notice) {
+          if (notice.kind != "quarantined") return false;
+          add_gap({"quarantined_files",
+                   "These unreadable files are still in quarantine, and may change the answer"},
+                  asker_.may_see(integration::hub::letters) ? adapter + "/" + notice.document
+                                                            : *affected);
+          return true;
+        });
+  }
 }
 
 bool Question::spend(std::size_t cost) {

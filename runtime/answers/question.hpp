@@ -50,6 +50,8 @@ struct Gap {
   const char* code;
   const char* text;
 };
+inline constexpr Gap changed_factors_gap{
+    "changed_factors", "A unit of these items changed its size while goods were in stock"};
 
 class Question {
  public:
@@ -122,6 +124,8 @@ class Question {
     std::map<std::string, std::set<std::string>> names;  // Each has its details.
     bool has_more = false;
   };
+
+  void check_quarantines(const std::vector<std::string>& collections);
 
   Asker asker_;
   CodeNames names_{asker_.may_see};

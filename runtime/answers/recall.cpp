@@ -18,6 +18,8 @@ using json::Value;
 
 constexpr Gap unlisted_gap{"unlisted_deliveries",
                            "More of these lots went to customers than the shipments list"};
+constexpr Gap unbooked_gap{
+    "unbooked_shipments", "These lots have shipments without a stock move, so less may be on hand"};
 
 Value sum_value(const Decimal& sum) {
   return quantity_value(rounded_sum(sum));
@@ -65,7 +67,7 @@ class Recall final : public LotTrace {
   };
   // What the records with one number say.
   struct Parties {
-    std::set<std::string> customers, orders;
+    std::set<std::string> customers, orders, keys;
     bool has_head_order = false;
   };
 
@@ -78,20 +80,20 @@ class Recall final : public LotTrace {
     shipment["lines"].items([&](Raw line) {
       const std::string lot = named_lot(line["lot"].text());
       const auto book = trace().books.find(lot);
-      if (book == trace().books.end() && !lot.empty()) return;
+      if (book == trace().books.end() && !lot.empty()) return check_spelling(lot);
       trace().is_known = trace().is_known || !lot.empty();
       if (!head) head = head_of(key, shipment);
       const std::string item = line["item"].text();
       if (head->status == "cancelled" || counted.contains(item)) return;
       lacks_lots = lacks_lots || lot.empty();
-      if (lot.empty()) return;
+      if (lot.empty() || is_namesake(lot, item)) return;
       if (!item.empty()) trace().items.insert(item);
       Flows& flows =
           integration::has_left(head->status) ? book->second.delivered : book->second.waiting;
       Flow& flow = flows.emplace_back(line_of(*head, line));
       // A collection without a schema accepts lines that name only the lot.
       if (item.empty()) flow.item = only_one_of(graph().lot(lot).items);
-      convert(flow, stored);
+      convert(lot, flow, stored);
       positions_.emplace(flow.key + '\0' + lot, positions_.size());
       keep(sizeof(Flow));
       spend(parse_cost_factor * row_cost);
@@ -216,12 +218,23 @@ class Recall final : public LotTrace {
           alike(line).emplace(system_of(line), line.key);
       for (const Flow& line : lines) {
         if (!has_rest(line) || alike(line).size() < 2) continue;
-        has_repetitions_ = true;
+        counts_twice_ = true;
         for (const auto& one : alike(line))
           add_gap(
               {"repeated_shipments", "Two systems may list the same delivery in these shipments"},
               one.second);
       }
+    }
+  }
+
+  // Goods that left without a move still count as on hand. Some plants book no departures at all.
+  void check_unbooked(const std::string& lot, const Flows& lines) {
+    for (const Flow& line : lines) {
+      const auto totals = trace().totals.find({line.item, lot, line.unit});
+      const bool is_on_hand = totals != trace().totals.end() && totals->second.on_hand > Decimal{};
+      if (!has_rest(line) || !(is_on_hand || graph().lot(lot).begins_in_ledger)) continue;
+      counts_twice_ = true;
+      if (graph().books_lots_to(Side::customer, {})) add_remainder(unbooked_gap, lot, line);
     }
   }
 
@@ -239,6 +252,7 @@ class Recall final : public LotTrace {
     // Next to a line without moves, a move without a line may be the same delivery.
     const bool has_unmoved = std::ranges::any_of(book.delivered, has_rest);
     if (has_unmoved) check_repetitions(book.delivered);
+    if (has_unmoved) check_unbooked(lot, book.delivered);
     if (has_unmoved || !book.departures.empty()) matches_ledger_ = false;
     for (Flows* flows : {&book.delivered, &book.waiting})
       for (Flow& flow : *flows) {
@@ -254,7 +268,7 @@ class Recall final : public LotTrace {
   }
 
   // A missing customer comes from the shipment's header if that names the same order, or else from
-  // the order. A number that several systems use for different customers tells nothing.
+  // the order.
   void plan_customers() {
     for (const Entry& entry : entries_) {
       if (!entry.flow->customer.empty()) continue;
@@ -265,22 +279,48 @@ class Recall final : public LotTrace {
     then_scan("shipments", [this](std::string_view key, const record::Record& stored) {
       note_parties(key, Raw{stored.value.view()});
     });
-    then_scan("orders", [this](std::string_view, const record::Record& stored) {
+    then_scan("orders", [this](std::string_view key, const record::Record& stored) {
       const Raw order{stored.value.view()};
       if (const auto at = of_orders_.find(order["order"].text());
           at != of_orders_.end() && !at->first.empty())
-        at->second.insert(order["customer"].text());
+        at->second.emplace(key, order["customer"].text());
     });
     then_each(entries_, [this](const Entry& entry) {
       Flow& flow = *entry.flow;
       if (!flow.customer.empty()) return;
       const Parties& said = of_shipments_[&flow];
       if (flow.order.empty()) flow.order = only_one_of(said.orders);
-      const std::string ordering = only_one_of(of_orders_[flow.order]);
+      const std::string ordering = customer_of_order(flow.order, said.keys);
       flow.customer = only_one_of(said.customers);
-      if (flow.customer.empty() || (!said.has_head_order && !ordering.empty()))
-        flow.customer = ordering;
+      if (!flow.customer.empty() && (said.has_head_order || ordering.empty())) return;
+      flow.customer = ordering;
+      if (!flow.order.empty()) asked_orders_.insert(flow.order);
     });
+  }
+
+  integration::Fact fact_at(const char* collection, const std::string& key) {
+    return {key,
+            read(collection, key),
+            {},
+            view().find_record(collection, key).value_or(record::Record{}).created_revision};
+  }
+
+  // If several systems use the number, the shipments choose their order as they do for its
+  // progress.
+  std::string customer_of_order(const std::string& number, const std::set<std::string>& shipments) {
+    std::set<std::string> customers;
+    for (const auto& order : of_orders_[number]) customers.insert(order.second);
+    if (customers.size() < 2) return only_one_of(customers);
+    customers.clear();
+    for (const auto& [key, customer] : of_orders_[number]) {
+      integration::Facts rivals, own;
+      for (const auto& other : of_orders_[number])
+        if (other.first != key) rivals.push_back(fact_at("orders", other.first));
+      for (const std::string& shipment : shipments) own.push_back(fact_at("shipments", shipment));
+      keep_own_facts(fact_at("orders", key), rivals, own);
+      if (!own.empty()) customers.insert(customer);
+    }
+    return only_one_of(customers);
   }
 
   void note_parties(std::string_view key, Raw shipment) {
@@ -297,6 +337,7 @@ class Recall final : public LotTrace {
           flow->order.empty() && !is_line ? orders[flow->item] : std::set{flow->order};
       if (own.empty()) own.insert(head.order);
       Parties& said = of_shipments_[flow];
+      said.keys.emplace(key);
       said.has_head_order = !head.order.empty();
       for (const std::string& order : own) {
         of_orders_.try_emplace(order);
@@ -315,7 +356,8 @@ class Recall final : public LotTrace {
                            });
     if (!is_booked || !matches_ledger_ || !graph().books_lots_to(Side::customer, trace().items))
       check_purged("shipments");
-    if (!is_booked || trace().has_issues || !graph().books_lots_to(Side::production, trace().items))
+    if (!is_booked || trace().relies_on_reports ||
+        !graph().books_lots_to(Side::production, trace().items))
       for (const char* name : {"production_orders", "production_reports"}) check_purged(name);
   }
 
@@ -330,6 +372,7 @@ class Recall final : public LotTrace {
     then_each(entries_, [this](const Entry& entry) { list(entry); });
     then([this] {
       sum_up();
+      if (!asked_orders_.empty()) then_check_sources({"orders"}, asked_orders_);
       return true;
     });
     std::set<std::string> shipments{trace().lots.begin(), trace().lots.end()}, jobs = shipments;
@@ -426,7 +469,7 @@ class Recall final : public LotTrace {
     if (!trace().is_known && asker().wants_csv)
       add_gap({"unknown_lot", "No record names this lot"}, trace().lots.front());
     set("known", Value::boolean(trace().is_known));
-    set("balanced", Value::boolean(trace().has_moves && remainders.empty() && !has_repetitions_));
+    set("balanced", Value::boolean(trace().has_moves && remainders.empty() && !counts_twice_));
     set_list("lots", std::move(lots));
     set_list("customers", std::move(customers));
     set_list("totals", std::move(totals));
@@ -441,10 +484,12 @@ class Recall final : public LotTrace {
   std::multimap<std::string, std::size_t> positions_;  // Of the lines, by shipment key and lot.
   std::set<std::string> copied_;  // The keys of the shipments that have a copy.
   std::vector<Entry> entries_;
-  bool matches_ledger_ = true, has_repetitions_ = false;
+  bool matches_ledger_ = true, counts_twice_ = false;
   std::map<std::string, std::vector<const Flow*>> unknown_;  // Without a customer, by shipment.
   std::map<const Flow*, Parties> of_shipments_;
-  std::map<std::string, std::set<std::string>> of_orders_;  // The customers of each order number.
+  // The customers of the orders, by number and key.
+  std::map<std::string, std::map<std::string, std::string>> of_orders_;
+  std::set<std::string> asked_orders_;  // The numbers of those that had to supply a customer.
   std::map<std::string, Customer> customers_;
   json::Array returns_;
 };

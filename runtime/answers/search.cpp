@@ -27,20 +27,6 @@ constexpr std::size_t walked_keys_max = 200'000;
 // After this many keys without a system, the walk also skips series: after M-17, all keys M-1….
 constexpr std::size_t plain_keys_max = 1000;
 
-// Chinese input methods can type the full-width forms U+FF01 to U+FF5E in place of ASCII.
-std::string in_ascii_capitals(std::string_view text) {
-  std::string capitals;
-  for (; !text.empty(); text.remove_prefix(1)) {
-    char c = text.front();
-    if (text.size() >= 3 && text.substr(0, 3) >= "\uFF01" && text.substr(0, 3) <= "\uFF5E") {
-      c = static_cast<char>(' ' + (text[1] & 1) * 64 + (text[2] & 63));
-      text.remove_prefix(2);
-    }
-    capitals += c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  }
-  return capitals;
-}
-
 // Also capitalizes U+00E0 to U+00FE, the accented letters of western Europe.
 std::string folded_name(std::string_view name) {
   std::string folded = in_ascii_capitals(name);

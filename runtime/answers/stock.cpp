@@ -107,6 +107,8 @@ class Stock final : public Question {
     then_each(order_, [this](Holdings::value_type* one) { add_to_rows(one->first, one->second); });
     then([this] {
       add_up_rows();
+      for (const std::string& item : resized_)
+        if (stocked_.contains(item)) add_gap(changed_factors_gap, item);
       return true;
     });
     then_each(sums_, [this](const Sum& sum) {
@@ -315,7 +317,29 @@ class Stock final : public Question {
            std::ranges::any_of(sums, [](const auto& one) { return one.second.is_negative(); });
   }
 
+  // Boxes that came in before their size changed, and left afterwards, may have had either size.
+  void check_sizes(Holding& holding) {
+    const auto size_of = [&](const integration::DatedAmount& one) {
+      return units()
+          .total(holding.item, {{Decimal{1, 0}, one.unit, one.at}}, units().base_unit(holding.item))
+          .value_or(Decimal{});
+    };
+    integration::Amounts sums;
+    for (const auto& one : holding.amounts) {
+      sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
+      for (const auto& other : holding.amounts)
+        if (one.amount.is_negative() && other.amount > Decimal{} && one.unit == other.unit &&
+            size_of(one) != size_of(other))
+          resized_.insert(holding.item);
+    }
+    if (std::ranges::all_of(sums, [](const auto& one) { return one.second.is_zero(); }))
+      holding.amounts.clear();
+    else
+      stocked_.insert(holding.item);
+  }
+
   void convert(Holding& holding) {
+    if (holding.has_periods) check_sizes(holding);
     if (std::ranges::all_of(holding.amounts, [](const auto& one) { return one.amount.is_zero(); }))
       return;
     spend(parse_cost_factor * row_cost);
@@ -406,6 +430,7 @@ class Stock final : public Question {
   Holdings holdings_;
   std::vector<Holdings::value_type*> order_;
   std::unordered_set<std::string> recounted_;  // Items whose current stock needs their entries.
+  std::set<std::string> resized_, stocked_;    // Items. See check_sizes().
   std::vector<Sum> sums_;
   std::string after_;
   record::Revision revision_ = 0;

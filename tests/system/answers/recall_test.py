@@ -16,6 +16,13 @@ def part(answer, name, *fields):
     return [tuple(row[field] for field in fields) for row in answer.details[name]]
 
 
+def until(condition):
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.1)
+
+
 class Recalls(Plant):
     def report(self, number, job, lot, used=None, **more):
         self.put("production_reports", number, report=number, order=job, good="1", unit="EA", lot=lot, **more,
@@ -128,6 +135,71 @@ class Recalls(Plant):
         self.assertEqual(["purged" in gaps(self.client.recall(lot)) for lot in ("L1", "L2", "L3")], [True, False, True])
         self.assertIn("purged", gaps(self.client.search("C-100")))
 
+    def make(self, job, used, made):
+        """Both are an item and its lot."""
+        self.move("A", "PRODUCTION", 5, *used, reason="consumption", production_order=job)
+        self.move("PRODUCTION", "A", 5, *made, reason="production", production_order=job)
+
+    def test_a_lost_trail_leaves_a_gap(self):
+        self.move("SUPPLIER", "A", 100)
+        self.make("J1", ("F-02", "-"), ("P", "P1"))
+        self.ship("S1", "1", line={"lot": "L1"}, customer="C-1")
+        self.ship("S2", "1", line={"lot": "ｌ１ "})
+        self.move("A", "CUSTOMER", 1, lot="l1")
+        self.assertEqual(gaps(self.client.recall("L1")),
+                         {"uses_without_lot": ["J1"], "unbooked_shipments": ["L1"], "similar_lots": ["l1", "ｌ１ "]})
+        self.report("R1", "J1", "P1", 5)
+        self.move("A", "CUSTOMER", 1, shipment="S1")
+        self.ship("S2", "1", line={"lot": "l1"})
+        self.move("SUPPLIER", "A", 1, lot="l1")
+        self.assertEqual(self.remainders(), [])
+
+    def test_products_include_subcontracted_goods_but_no_leftovers_or_namesakes(self):
+        for day in (1, 2):
+            self.move("SUPPLIER", "A", 9, "MILK", f"D{day}")
+            self.make(f"J{day}", ("MILK", f"D{day}"), ("CURD", f"D{day + 1}"))
+        self.move("A", "PRODUCTION", 5, "SALT", "Z", production_order="J1")
+        self.move("PRODUCTION", "A", 1, "SALT", "Z", production_order="J1")
+        self.move("SUPPLIER", "A", 1, "CUPS", "C", reason="receipt", production_order="J1")
+        self.move("A", "SUPPLIER", 4, "MILK", "D1", production_order="J3")
+        self.move("SUPPLIER", "A", 1, "POWDER", "P", reason="receipt", production_order="J3")
+        self.put("production_orders", "old", order="J0", status="closed", item="X", quantity="1", unit="EA")
+        self.cluster.run_tool("purge", "production_orders", "--key", "old", "--archive", self.cluster.directory / "archive")
+        answer = self.client.recall("D1")
+        self.assertEqual((sorted(answer.details["lots"]), gaps(answer)), (["D1", "D2", "P"], {}))
+        self.make("J4", ("SALT", "Z"), ("BRINE", "D2"))
+        self.assertEqual(gaps(self.client.recall("D1")), {"shared_lots": ["D2"]})
+
+    def test_a_reference_tells_equal_order_numbers_apart(self):
+        for system in ("erp", "shop"):
+            self.order("1", system, customer=system, customer_reference=f"{system}-7")
+        self.ship("S1", "1", line={"lot": "L1"}, customer_reference="shop-7")
+        self.assertEqual(cells(self.client.recall("L1"), "customer"), [("shop",)])
+
+    def test_boxes_outlast_their_size(self):
+        for size, ends in (("12", ("SUPPLIER", "A", 2)), ("10", ("A", "LOSS", 1))):
+            self.put("items", "F-02", item="F-02", unit="EA", conversions=[{"unit": "BX", "quantity": size}])
+            self.move(*ends, unit="BX", **({"time": "2020-01-01T10:00:00Z"} if size == "12" else {}))
+        for path in ("recall?lot=L1", "stock?units=base"):
+            self.assertEqual([gap["code"] for gap in self.send("GET", path)["gaps"]], ["changed_factors"])
+        self.move("A", "LOSS", 1, unit="BX")
+        answer = self.send("GET", "stock?units=base")
+        self.assertEqual((answer["rows"], answer["gaps"]), ([], []))
+
+    def test_a_purge_counts_the_shipments_that_the_progress_counts(self):
+        for number in "123":
+            self.order(number)
+        self.order("W4", "shop")
+        self.order("4", customer_reference="W4", extension={"copy_of": "shop/W4"})
+        self.ship("S1", "1", 9)
+        self.ship("S2", "2", "10.04")
+        self.ship("S3", "0", 10, line={"order": "3"})
+        self.ship("S4", "W4", 10)
+        self.assertIn("4 of orders, 3 of shipments",
+                      self.cluster.run_tool("purge", "orders", "--before", "0s", "--archive", self.cluster.directory / "archive"))
+        answer = self.client.orders(progress="partial")
+        self.assertEqual((cells(answer, "order"), gaps(answer)), ([("1",)], {}))
+
     def test_names_and_search_stay_within_the_tokens_rights(self):
         self.cluster.run_tool("collection", "declare", "parties", "--standard")
         self.put("parties", "erp/C-100", party="C-100", name="Müller 华东机械")
@@ -148,12 +220,6 @@ class Recalls(Plant):
         self.client.collection("orders").patch_declaration({"indexes": []})
         self.assertEqual(cells(sales.search("C-100"), "key"), [("erp/SO-1",)])
 
-    def until(self, condition):
-        deadline = time.monotonic() + 60
-        while not condition():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.1)
-
     def test_missing_messages_make_only_their_own_answers_partial(self):
         folder = self.cluster.directory / "wms"
         (folder / "in").mkdir(parents=True)
@@ -166,7 +232,7 @@ class Recalls(Plant):
             'in = [{type = "shipment", pattern = "*.ndjson", format = "ndjson", split = "row"}, '
             '{type = "shipment", pattern = "*.csv", format = "csv", split = "row"}]\n'
             '[source]\npoll = "100ms"\ntypes = {shipment = "wms_shipment.json"}\n')
-        self.until(lambda: list(gaps(self.client.recall("批12"))) == ["dead_letters"])
+        until(lambda: list(gaps(self.client.recall("批12"))) == ["dead_letters"])
         (letter,) = gaps(self.client.recall("批12"))["dead_letters"]
         self.assertEqual(cells(self.client.search("S-9"), "key", "match"), [(letter, "rejected")])
         self.assertEqual((gaps(self.client.recall("批1")), gaps(self.client.stock())), ({}, {}))
@@ -179,14 +245,14 @@ class Recalls(Plant):
         self.assertNotIn("dead_letters", gaps(self.client.recall("5")))
         (folder / "in/no-lot.ndjson").write_text('{"shipment": "S-8", "lines": [{"item": "F-02"}, {"item": "V", "lot": "V9"}]}\n')
         self.cluster.run_tool("flow", "resume", "wms")
-        self.until(lambda: "dead_letters" in gaps(self.client.recall("5")))
+        until(lambda: "dead_letters" in gaps(self.client.recall("5")))
         for item in "XY":
             self.move("SUPPLIER", "A", 1, item=item, lot=f"{item}1")
         (folder / "in/rows.csv").write_text("item,lot,time\nX,X2,never\nY,,never\n")
-        self.until(lambda: "dead_letters" in gaps(self.client.recall("Y1")))
+        until(lambda: "dead_letters" in gaps(self.client.recall("Y1")))
         self.assertNotIn("dead_letters", gaps(self.client.recall("X1")))
         (folder / "in/torn.ndjson").write_text('{"shipment": \n')
-        self.until(lambda: list(gaps(self.client.recall("批1"))) == ["dead_letters"])
+        until(lambda: list(gaps(self.client.recall("批1"))) == ["dead_letters"])
 
     def test_a_removed_adapter_counts_only_if_it_had_a_source_and_is_not_paused(self):
         shutil.copy("config/examples/adapters/postgres/wms_shipment.json", self.adapters)
@@ -200,12 +266,82 @@ class Recalls(Plant):
             (self.cluster.directory / name / "out").mkdir()
             file = self.adapters / f"{name}.toml"
             file.write_text(f'kind = "file"\n[settings]\ndirectory = "{self.cluster.directory / name}"\n{rest}')
-            self.until(lambda: self.send("GET", f"adapters/{name}", statuses=(200, 404)).get("paths"))
+            until(lambda: self.send("GET", f"adapters/{name}", statuses=(200, 404)).get("paths"))
             file.unlink()
-            self.until(lambda: self.send("GET", f"adapters/{name}")["state"] == "not_defined")
+            until(lambda: self.send("GET", f"adapters/{name}")["state"] == "not_defined")
         self.assertEqual(gaps(self.client.stock()), {"stopped_sources": ["wms"]})
         self.cluster.run_tool(*self.client.stock().gaps[0]["text"].split("`")[1].split()[1:])
         self.assertEqual(gaps(self.client.stock()), {})
+
+
+class Adapters(Plant):
+    def connect(self, mapping, exported=None):
+        self.folder = self.cluster.directory / "wms"
+        (self.folder / "in").mkdir(parents=True)
+        shutil.copy(f"config/examples/adapters/{mapping}.json", self.adapters / "in.json")
+        (self.adapters / "out.json").write_text(json.dumps({"mapping": "out", "version": 1, "effects": [
+            {"type": "o", "key": "/_record/key", "revisions": True, "document": {"status": "/status", "customer": "/customer"}}]}))
+        (self.adapters / "wms.toml").write_text(
+            f'kind = "file"\n[settings]\ndirectory = "{self.folder}"\narrival = "rename"\n'
+            'in = [{type = "i", pattern = "*", format = "json", rows = "/rows", split = "row"}]\n'
+            'out = [{type = "o", name = "{key}.json", format = "json"}]\n[source]\npoll = "100ms"\ntypes = {i = "in.json"}\n'
+            + (f'[[export]]\ncollection = "{exported}"\nmapping = "out.json"\n' if exported else ""))
+
+    def deliver(self, name, *rows, cut=None):
+        (self.folder / "upload").write_text(json.dumps({"rows": rows})[:cut])
+        file = (self.folder / "upload").rename(self.folder / "in" / name)
+        until(lambda: not file.exists())
+
+    def test_an_overlap_leaves_no_gap_but_an_unread_file_does(self):
+        self.connect("postgres/wms_move")
+        moves = [{"move": n, "item": "F-02", "from": "SUPPLIER", "to": "A", "quantity": "1", "unit": "EA"} for n in "123"]
+        self.deliver("day", moves[0], cut=-5)
+        self.deliver("day", moves[1])
+        self.deliver("week", *moves)
+        until(lambda: list(gaps(self.client.stock())) == ["quarantined_files"])
+        for file in (self.folder / "quarantine").iterdir():
+            file.unlink()
+        until(lambda: self.client.stock().complete)
+        self.assertEqual(cells(self.client.stock(), "quantity"), [(3,)])
+
+    def test_a_customer_depends_on_the_source_of_its_order(self):
+        self.connect("file/shop_order")
+        self.order("W-1")
+        self.ship("S1", "W-1", line={"lot": "L1"})
+        self.ship("S2", "W-1", line={"lot": "L2"}, customer="C-1")
+        self.deliver("day", {"order_no": "W-1"})
+        self.assertEqual(["dead_letters" in gaps(self.client.recall(lot)) for lot in ("L1", "L2")], [True, False])
+
+    def test_erasing_spares_the_document_of_a_longer_name(self):
+        self.connect("postgres/wms_move", "orders")
+        self.deliver("empty")
+        self.order("1", customer="王明华")
+        until(lambda: "acknowledged" in str(self.send("GET", "collections/hub-effects/records")))
+        self.assertEqual([match["erased"] for match in self.send("POST", "erase", {"text": "王明"})["matches"]], [False, False])
+
+    def test_a_release_covers_no_later_test_other_item_or_manual_hold(self):
+        def report(name, lot, day, verdict="passed", **more):
+            self.deliver(name, {"id": name, "lot": lot, "item": "A", "run": 1, "verdict": verdict, "time": f"2020-01-0{day}T10:00:00Z",
+                                **more})
+
+        def expect(lot, **fields):
+            until(lambda: fields.items() <= self.send("GET", f"collections/lot_status/records/{lot}", statuses=(200, 404)).items())
+        self.connect("mqtt/mes_quality", "lot_status")
+        for lot, day, more in (("L1", 3, {}), ("L2", 1, {"item": "B"}), ("L3", 1, {"sample": "2"}), ("L4", 1, {})):
+            report(f"{lot}-release", lot, 2, run=2, disposition="released")
+            report(f"{lot}-failure", lot, day, "failed", **more)
+            expect(lot, status="released" if lot == "L4" else "rejected")
+        self.cluster.run_tool("patch", "lot_status", "L4", '{"status": "hold"}')
+        expect("L4", status="hold", derived=False)
+        report("routine", "L4", 4)
+        report("barrier", "L5", 4, "hold")
+        expect("L5", status="hold")
+        expect("L4", status="hold")
+        self.cluster.run_tool("patch", "lot_status", "L4", '{"status": "unknown"}')
+        self.cluster.run_tool("patch", "lot_status", "L5", '{"expires": "2030-01-01"}')
+        report("decision", "L5", 5, run=2, disposition="released")
+        for lot in ("L4", "L5"):
+            expect(lot, status="released", derived=True)
 
 
 class Files(Plant):
