@@ -82,8 +82,29 @@ class RecordLines {
   std::vector<Row> rows_;
 };
 
+// An index tells the number 100234 from the text "100234", but a command line does not.
+Result<std::string> matching_target(Run& run, const ListOptions& options) {
+  ListOptions given = options;
+  given.where.clear();
+  ListOptions quoted = given;
+  for (std::string* bound : {&quoted.value, &quoted.from, &quoted.to})
+    if (json::is_number(*bound)) *bound = '"' + *bound + '"';
+  TRY_ASSIGN(const std::string as_number, list_target(given));
+  TRY_ASSIGN(const std::string as_text, list_target(quoted));
+  if (as_number == as_text) return list_target(options);
+  TRY_ASSIGN(const json::Value texts, run.get(as_text + "&limit=1"));
+  if (items_at(texts, "records").empty()) return list_target(options);
+  TRY_ASSIGN(const json::Value numbers, run.get(as_number + "&limit=1"));
+  const bool has_numbers = !items_at(numbers, "records").empty();
+  quoted.where = options.where;
+  if (!options.value.empty() && !has_numbers) return list_target(quoted);
+  if (!options.value.empty() || !has_numbers)
+    tell_notice(run, R"(only numbers were compared. To find text, use quotes, as in '"0042"')");
+  return list_target(options);
+}
+
 Result<int> list(Run& run, const ListOptions& options) {
-  TRY_ASSIGN(const std::string target, list_target(options));
+  TRY_ASSIGN(const std::string target, matching_target(run, options));
   if (options.csv) return print_csv(run, target);
   if (options.count) {
     TRY_ASSIGN(const http::Reply reply, ask_patiently(run, target + "&count=true"));
