@@ -7,6 +7,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "runtime/answers/sheet.hpp"
 #include "runtime/base/ascii.hpp"
@@ -188,6 +189,11 @@ class Export {
       tell_notice(run_, fmt::format("the field '{}' was not exported, because the CSV file has no "
                                     "column for it. It first appears in record {}",
                                     member, key));
+    if (!typed_.empty() && !options_.ledger && !options_.file.empty())
+      tell_notice(
+          run_,
+          fmt::format("CSV has no types. To import this file as new records, add --as-json {}",
+                      fmt::join(typed_, ",")));
     return count_;
   }
 
@@ -266,6 +272,7 @@ class Export {
     const bool object = value->is(json::Type::object);
     const json::Value* member = object ? value->find(column) : column == "value" ? value : nullptr;
     if (member == nullptr || member->is(json::Type::null)) return {};
+    if (!member->is(json::Type::string)) typed_.insert(column);
     if (options_.spreadsheet) return kind_of(column).cell(*member);
     return member->is(json::Type::string) ? member->text() : json::to_text(*member);
   }
@@ -277,6 +284,7 @@ class Export {
   std::uint64_t count_ = 0;
   bool chosen_ = false;  // the columns, by whoever asks
   std::set<std::string> columns_;
+  std::set<std::string> typed_;  // The columns with values other than text.
   answers::SheetColumn keys_{"key"};
   std::map<std::string, answers::SheetColumn> kinds_;
   std::map<std::string, std::string> left_out_;  // members, with the first record's key

@@ -1,8 +1,13 @@
 // import: records or ledger entries of a file into a collection, in batches. Each line has an
 // operation id made of the file's name, the line and its place, and the place up to which
 // everything is written is kept: so it goes on where it was, and a repetition doubles nothing.
+#include <algorithm>
+#include <map>
 #include <ostream>
 #include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "runtime/base/limits.hpp"
 #include "runtime/config/values.hpp"
@@ -26,6 +31,7 @@ struct ImportCommand {
   std::string unpacked_max = "1GiB";
   std::uint64_t batch = 250;
   bool restart = false, keep_going = false;
+  std::uint64_t records = 0;  // In the collection, before the import.
 };
 
 int print_tally(const Run& run, const ImportCommand& options, const ImportWriter::Tally& tally) {
@@ -39,6 +45,49 @@ int print_tally(const Run& run, const ImportCommand& options, const ImportWriter
   return tally.refused == 0 ? 0 : exit_code_of(Errc::conflict);
 }
 
+// Returns why the item must not replace the stored record, or "".
+Result<std::string> fit_item(ImportItem& item, ImportSource& source, StoredShapes& shapes,
+                             bool overwrites) {
+  if (!source.is_table() || item.write.find("put") == nullptr) return std::string{};
+  TRY_ASSIGN(const json::Value* stored, shapes.find(item.key));
+  const std::vector<std::string> lost = source.fit_to_stored(item, stored);
+  if (lost.empty()) return std::string{};
+  if (!overwrites)
+    return fmt::format("the row would erase stored fields that have no imported column: {}",
+                       fmt::join(lost, ", "));
+  for (const std::string& name : lost)
+    source.note(
+        "lost " + name,
+        fmt::format(
+            "the stored field '{}' has no imported column, so it is erased, starting at line {}",
+            name, item.line));
+  return std::string{};
+}
+
+// The lines before `position` whose records differ from them by a change after `since`, by key.
+Result<std::map<std::string, std::uint64_t>> changed_lines(Run& run, const ImportCommand& options,
+                                                           const ImportPosition& position,
+                                                           Changes& changes, std::uint64_t since) {
+  std::map<std::string, std::uint64_t> lines;
+  if (options.source.ledger || position.items == 0) return lines;  // Entries never change.
+  TRY_ASSIGN(const bool any, changes.any(since));
+  if (!any) return lines;
+  StoredShapes shapes{run, options.source.collection, options.records};
+  TRY_ASSIGN(ImportSource source, ImportSource::open(options.source, run.world.in));
+  while (source.position().items < position.items) {
+    TRY_ASSIGN(auto item, source.next());
+    if (!item) break;
+    if (!item->fault.empty() || item->is_skipped) continue;
+    TRY(fit_item(*item, source, shapes, true));
+    TRY_ASSIGN(const bool differs, changes.undid(since, item->key, item->value()));
+    if (differs)
+      lines[item->key] = item->line;
+    else
+      lines.erase(item->key);
+  }
+  return lines;
+}
+
 class Import {
  public:
   // `newest`: the cluster's revision.
@@ -49,38 +98,93 @@ class Import {
         source_{std::move(source)},
         place_{place},
         reached_{from},
-        writer_{run, options.source, {from.began, newest}, options.keep_going},
+        writer_{run, options.source, {from.began, newest, from.overwrites}, options.keep_going},
         progress_{run.world.err, run.world.err_terminal, "records",
                   size_of_file(options.source.file)} {}
 
   Result<int> all() {
     keep_place();  // which says when it began, should it be interrupted
-    while (true) {
-      TRY_ASSIGN(auto item, source_.next());
-      const std::size_t bytes = item ? json::to_text(item->write).size() : 0;
-      const bool full = items_.size() >= options_.batch || bytes_ + bytes > batch_bytes_max;
-      const bool is_repeated = item && item->fault.empty() && keys_.contains(item->key);
-      if (!item || full || !item->fault.empty() || is_repeated) {
-        TRY(send());
-      }
-      if (!item) break;
-      if (!item->fault.empty()) {
-        TRY(writer_.refuse(item->line, item->key, {Errc::invalid_argument, item->fault}));
-      } else if (!item->is_skipped) {
-        bytes_ += bytes;
-        keys_.insert(item->key);
-        items_.push_back(std::move(*item));
-      }
-      go_to(source_.position());
-    }
+    TRY(check_earlier_lines());
+    const auto written = write_lines();
+    writer_.finish();
+    if (written) progress_.finish(writer_.tally().written);
+    for (const std::string& notice : source_.notices()) tell_notice(run_, notice);
+    if (!written) return Failure{written.error()};
+    go_to(source_.position());
     TRY_ASSIGN(reached_.ended, newest_revision(run_));
     keep_place();
-    progress_.finish(writer_.tally().written);
-    for (const std::string& notice : source_.notices()) tell_notice(run_, notice);
     return print_tally(run_, options_, writer_.tally());
   }
 
  private:
+  // The user may have undone the part that an interrupted run wrote.
+  Result<void> check_earlier_lines() {
+    Changes changes{run_, options_.source.collection};
+    TRY_ASSIGN(const auto lines, changed_lines(run_, options_, reached_, changes, reached_.began));
+    if (changes.unknown())
+      tell_notice(run_,
+                  "the change history has expired, so the earlier lines were not checked. Use "
+                  "--restart to write them again");
+    else
+      for (const auto& [key, line] : lines) writer_.leave(key, line);
+    return {};
+  }
+
+  Result<void> write_lines() {
+    while (true) {
+      TRY_ASSIGN(auto item, source_.next());
+      if (!item) break;
+      TRY_ASSIGN(const std::string loss, fit_item(*item, source_, shapes_, reached_.overwrites));
+      if (!item->fault.empty()) {
+        TRY(options_.keep_going ? send() : send_all());
+        TRY(writer_.refuse(item->line, item->key, {Errc::invalid_argument, item->fault}));
+      } else if (!loss.empty()) {
+        writer_.leave(item->key, item->line, loss);
+      } else if (depends_on_order(*item)) {
+        item->write = text(json::to_text(item->write));  // Text takes far less memory.
+        held_.push_back(std::move(*item));
+      } else if (!item->is_skipped) {
+        TRY(add(std::move(*item)));
+      }
+      if (held_.empty() && !writer_.has_left_lines()) go_to(source_.position());
+    }
+    return send_all();
+  }
+
+  // An export is sorted by ID, so a pick can precede its receipt, and a reversal its original.
+  bool depends_on_order(const ImportItem& item) const {
+    const auto& ledger = options_.source.declaration.ledger;
+    return item.revision != 0 && ((ledger && ledger->never_below) ||
+                                  json::find(item.write, "/post/entry/reverses") != nullptr);
+  }
+
+  Result<void> send_all() {
+    TRY(send());
+    std::ranges::stable_sort(held_, {}, &ImportItem::revision);
+    for (ImportItem& item : held_) {
+      TRY_ASSIGN(item.write, json::parse(item.write.text()));
+      TRY(add(std::move(item)));
+    }
+    return send();
+  }
+
+  Result<void> add(ImportItem item) {
+    const std::size_t bytes = json::to_text(item.write).size();
+    const bool continues_transaction =
+        item.revision != 0 && !items_.empty() && items_.back().revision == item.revision;
+    const bool full =
+        items_.size() >= (continues_transaction ? limits::batch_operations_max : options_.batch) ||
+        bytes_ + bytes > batch_bytes_max;
+    if (full || keys_.contains(item.key)) TRY(send());
+    // No later line may share a batch with one that will stop the import.
+    const bool stops =
+        !options_.keep_going && !check_import_item(item, options_.source.declaration);
+    bytes_ += bytes;
+    keys_.insert(item.key);
+    items_.push_back(std::move(item));
+    return stops ? send() : Result<void>{};
+  }
+
   static std::uint64_t size_of_file(const std::string& file) {
     std::error_code error;
     const std::uint64_t bytes = std::filesystem::file_size(file, error);
@@ -92,6 +196,7 @@ class Import {
     reached_.lines = position.lines;
     reached_.items = position.items;
     reached_.last = position.last;
+    reached_.writes = position.writes;
   }
 
   Result<void> send() {
@@ -126,6 +231,8 @@ class Import {
   Progress progress_;
   std::vector<ImportItem> items_;  // of the batch
   std::set<std::string> keys_;     // theirs
+  std::vector<ImportItem> held_;   // Entries that are posted at the end, in their original order.
+  StoredShapes shapes_{run_, options_.source.collection, options_.records};
   std::size_t bytes_ = 0;
   bool told_ = false;
 };
@@ -138,27 +245,19 @@ Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFil
   ImportWriter::Tally tally;
   tally.refused = before.refused;
   tally.unchanged = before.items - std::min(before.items, before.refused + skipped);
+  if (before.refused != 0) tell_notice(run, "to try the refused lines again, use --restart");
   if (options.source.ledger) return print_tally(run, options, tally);  // entries never change
   Changes changes{run, options.source.collection};
-  std::uint64_t changed = 0, line = 0;
-  TRY_ASSIGN(const bool any, changes.any(before.ended));
-  if (any) {
-    TRY_ASSIGN(ImportSource source, ImportSource::open(options.source, run.world.in));
-    while (true) {
-      TRY_ASSIGN(const auto item, source.next());
-      if (!item) break;
-      if (!item->fault.empty() || item->is_skipped) continue;
-      TRY_ASSIGN(const bool other, changes.undid(before.ended, item->key, item->value()));
-      if (other && changed++ == 0) line = item->line;
-    }
-  }
-  if (changed != 0)
+  TRY_ASSIGN(const auto changed, changed_lines(run, options, before, changes, before.ended));
+  std::uint64_t line = UINT64_MAX;
+  for (const auto& one : changed) line = std::min(line, one.second);
+  if (!changed.empty())
     return fail(
         Errc::conflict,
         "nothing was written: " + options.source.file + " was imported before, and " +
             (changes.unknown()
                  ? "its records may have changed since then (the change history has expired)"
-                 : std::to_string(changed) +
+                 : std::to_string(changed.size()) +
                        " of its records changed afterwards. The first changed record is on line " +
                        std::to_string(line)) +
             ". Use --restart to overwrite them with the file's contents");
@@ -170,14 +269,18 @@ Result<int> judge_repetition(Run& run, const ImportCommand& options, PositionFil
 
 Result<int> plan_import(Run& run, const ImportCommand& options, ImportSource source) {
   std::uint64_t count = 0, faults = 0;
+  StoredShapes shapes{run, options.source.collection, options.records};
   while (true) {
     TRY_ASSIGN(auto item, source.next());
     if (!item) break;
     if (item->is_skipped) continue;
+    TRY_ASSIGN(std::string why, fit_item(*item, source, shapes, options.restart));
     if (item->fault.empty())
       if (const auto fits = check_import_item(*item, options.source.declaration); !fits)
-        item->fault = "line " + std::to_string(item->line) + " (" + on_one_line(item->key) +
-                      "): " + fits.error().message;
+        why = fits.error().message;
+    if (!why.empty())
+      item->fault =
+          "line " + std::to_string(item->line) + " (" + on_one_line(item->key) + "): " + why;
     ++(item->fault.empty() ? count : faults);
     if (!item->fault.empty()) tell_problem(run, {Errc::invalid_argument, item->fault});
   }
@@ -230,6 +333,7 @@ Result<int> import_file(Run& run, ImportCommand options) {
       tell_notice(run,
                   "the rows are not checked against the declaration: " + parsed.error().message);
   }
+  options.records = number_at(collection, "records");
   options.source.time_column = entry_time_column(collection);
   PositionFile place{options.source.file, run.world.environment, options.source.sheet};
   TRY_ASSIGN(ImportPosition from, where_to_begin(run, options, place));
@@ -246,7 +350,10 @@ Result<int> import_file(Run& run, ImportCommand options) {
     if (!more) return judge_repetition(run, options, place, from, source.skipped());
   }
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
-  if (from.began == 0 || from.ended != 0) from.began = newest;
+  if (from.began == 0 || from.ended != 0) {
+    from.began = newest;
+    from.overwrites = options.restart;
+  }
   from.ended = 0;
   return Import{run, options, std::move(source), place, from, newest}.all();
 }

@@ -50,6 +50,25 @@ Result<void> check_imported(const record::Declaration& declaration, const json::
 
 }  // namespace
 
+ColumnKind kind_of_column(const ImportOptions& options, const std::string& column) {
+  if (options.ledger && column == "quantity") return ColumnKind::quantity;
+  if (options.ledger)
+    return column == "from" || column == "to" ? ColumnKind::typed : ColumnKind::text;
+  if (!options.declaration.schema) return ColumnKind::text;
+  const json::Value& schema = options.declaration.schema->source();
+  const json::Value* field = json::find(schema, "/properties" + json::step_to(column));
+  if (field != nullptr && text_of(*field, "$ref").starts_with("#/"))
+    field = json::find(schema, text_of(*field, "$ref").substr(1));
+  if (field == nullptr) return ColumnKind::text;
+  // The standard collections describe their decimal numbers in this way.
+  if (text_of(*field, "pattern").ends_with(R"((0|[1-9][0-9]*)(\.[0-9]+)?$)"))
+    return ColumnKind::quantity;
+  const json::Value* type = field->find("type");
+  return type == nullptr || json::to_text(*type).find("string") != std::string::npos
+             ? ColumnKind::text
+             : ColumnKind::typed;
+}
+
 json::Value content_of_row(json::Value row, const ImportOptions& options, bool is_table) {
   const record::Schema* schema = options.declaration.schema.get();
   if (!options.ledger && schema != nullptr)

@@ -58,7 +58,7 @@ bool is_page(std::string_view bytes) {
   return false;
 }
 
-bool is_table(const ImportOptions& options, std::string_view beginning) {
+bool contains_table(const ImportOptions& options, std::string_view beginning) {
   if (!options.format.empty()) return options.format == "csv";
   const std::string ending = lower(std::filesystem::path{options.file}.extension().string());
   if (ending == ".csv" || ending == ".tsv") return true;
@@ -115,8 +115,12 @@ bool is_date_as_text(std::string_view field) {
          shape == "99-aaa-9999";
 }
 
-std::string notice_about(const text::Table& table, const text::TableRow& row) {
-  const auto date = std::find_if(row.fields.begin(), row.fields.end(), is_date_as_text);
+std::string notice_about(const text::Table& table, const text::TableRow& row,
+                         const std::string& dropped) {
+  const auto date = std::ranges::find_if(row.fields, [&](const std::string& field) {
+    return is_date_as_text(field) &&
+           table.columns()[static_cast<std::size_t>(&field - row.fields.data())] != dropped;
+  });
   if (date == row.fields.end()) return {};
   return at_line(row.line) + "column '" +
          table.columns()[static_cast<std::size_t>(date - row.fields.begin())] + "' has '" + *date +
@@ -193,7 +197,7 @@ Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in)
         Errc::invalid_argument,
         options.file +
             " contains HTML or XML. Open it in a spreadsheet program and save it as CSV or .xlsx");
-  const bool has_table = is_table(options, beginning);
+  const bool has_table = contains_table(options, beginning);
   text::Source source{[read, beginning]() mutable -> Result<std::string> {
                         return beginning.empty() ? read() : std::exchange(beginning, {});
                       },
@@ -242,7 +246,10 @@ Result<ImportSource> ImportSource::of_table(ImportOptions options, Result<text::
     if (text::is_unused(name, form)) result.unused_columns_.push_back(name);
   if (!result.options_.keep_totals) result.report_.emplace(table.columns().size());
   const std::string key = as_written(result.options_.key);
-  result.has_text_cells_ = key.starts_with('\'') && !result.options_.key.starts_with('\'');
+  const std::string& first = table.columns().front();
+  result.has_text_cells_ =
+      (key.starts_with('\'') || (first.starts_with('\'') && !first.ends_with('\''))) &&
+      !result.options_.key.starts_with('\'');
   result.options_.key = result.text_of(key);
   for (std::string& name : result.options_.json_columns) name = result.text_of(as_written(name));
   return result;
@@ -262,6 +269,10 @@ Result<void> ImportSource::skip_to(const ImportPosition& from) {
     return fail(Errc::conflict, options_.file +
                                     " has changed in the part that was already imported. Use "
                                     "--restart to import it from the beginning");
+  if (!from.writes.empty() && from.writes != position_.writes)
+    return fail(Errc::conflict, options_.file +
+                                    " was imported before with other options or another "
+                                    "declaration. Use --restart to import it from the beginning");
   return {};
 }
 
@@ -304,16 +315,16 @@ Result<json::Value> ImportSource::typed(const std::string& column, const std::st
   if (value) return value;
   const bool has_mark = has_group || field.find(',') != std::string::npos;
   if (!has_mark || (!with_point && !with_comma))
-    return wrong(
-        "is not a valid number or JSON value. Correct the value, or remove the column from "
-        "--as-json");
+    return wrong(std::string{"is not a valid number or JSON value. Correct the value"} +
+                 (std::ranges::count(options_.json_columns, column) != 0
+                      ? ", or remove the column from --as-json"
+                      : ""));
   return json::Value::number(with_point ? *with_point : *with_comma);
 }
 
 Result<json::Value> ImportSource::object_of(text::TableRow row) const {
   const std::string place = at_line(row.line);
   const auto& table = std::get<text::Table>(reader_);
-  const std::vector<bool> is_number = std::move(row.is_number);
   TRY_ASSIGN(json::Value object, table.object_of(std::move(row)));
   for (auto& [name, field] : object.members()) {
     name = text_of(std::move(name));
@@ -333,10 +344,7 @@ Result<json::Value> ImportSource::object_of(text::TableRow row) const {
       object.erase(column);  // absent
       continue;
     }
-    // The number in a cell has no decimal mark that --decimal could be about.
-    const auto at = table.column(column);
-    const bool is_stored_as_number = at && *at < is_number.size() && is_number[*at];
-    auto value = is_stored_as_number ? json::parse(field->text()) : typed(column, field->text());
+    auto value = value_of_cell(column, field->text());
     if (!value) return fail(value.error().code, place + value.error().message);
     *field = std::move(*value);
   }
@@ -359,7 +367,12 @@ void ImportSource::judge(const text::TableRow& row, Line& line) {
 
 std::vector<std::string> ImportSource::notices() {
   std::vector<std::string> all;
-  if (!notice_.empty()) all.push_back(notice_);
+  for (const auto& [topic, notice] : notes_) all.push_back(notice);
+  for (const std::string& column : kept_types_)
+    if (has_new_rows_ || new_fields_.contains(column))
+      all.push_back("the column '" + column +
+                    "' kept its type where the field existed, but is text in other records. Name "
+                    "it in --as-json, and add --restart");
   if (!ignored_notice_.empty())
     all.push_back("notes beside the table were ignored, starting with " + ignored_notice_);
   if (skipped_ != 0)
@@ -377,8 +390,9 @@ std::vector<std::string> ImportSource::notices() {
   if (repeated != 0)
     all.push_back("the file has duplicate keys on " + count_text(repeated, "line") +
                   ", starting at line " + std::to_string(first) +
-                  ". For each duplicate key, only the last line was kept. Check that --key names "
-                  "the right column");
+                  ". For each duplicate key, only the " +
+                  (options_.ledger ? "first line is posted" : "last line was kept") +
+                  ". Check that --key names the right column");
   if (keys_.size() == keys_compared_max)
     all.push_back("only the first " + std::to_string(keys_compared_max) +
                   " keys were checked for duplicates");
@@ -397,14 +411,27 @@ Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
     auto& table = std::get<text::Table>(reader_);
     TRY_ASSIGN(auto row, table.next());
     if (!row) return std::optional<Line>{};
-    if (table.is_sheet() && notice_.empty()) notice_ = notice_about(table, *row);
-    if (options_.ledger && notice_.empty() && table.column(options_.time_column))
-      notice_ = "the column '" + options_.time_column +
-                "' is not imported, because an entry gets the time at which it is posted";
+    if (table.is_sheet() && !notes_.contains("date"))
+      if (std::string notice = notice_about(table, *row, options_.time_column); !notice.empty())
+        note("date", std::move(notice));
+    if (options_.ledger && table.column(options_.time_column))
+      note("time", "the column '" + options_.time_column +
+                       "' is not imported, because an entry gets the time at which it is posted. "
+                       "To date an entry, put the time into its `data`");
     line.number = row->line;
-    // Rows that share their ID too are one entry, which the ledger posts once.
-    line.repeats_quantity = options_.ledger && repeats_merged_cell(table, *row, "quantity") &&
-                            !repeats_merged_cell(table, *row, options_.key);
+    is_number_ = row->is_number;
+    // Rows that share their key too are one record.
+    if (!repeats_merged_cell(table, *row, options_.key)) {
+      line.repeats_quantity = repeats_merged_cell(table, *row, "quantity") &&
+                              kind_of_column(options_, "quantity") == ColumnKind::quantity;
+      for (const std::size_t at : row->merged)
+        if (!options_.ledger && !line.repeats_quantity && at < row->fields.size() &&
+            json::is_number(row->fields[at]))
+          note("merged " + table.columns()[at],
+               at_line(row->line) + "column '" + table.columns()[at] +
+                   "' is merged with the row above, so each row gets the whole number. If it is an "
+                   "amount, unmerge the cell");
+    }
     judge(*row, line);
     const auto object = object_of(std::move(*row));
     (object ? line.text : line.fault) = object ? json::to_text(*object) : object.error().message;
@@ -430,7 +457,7 @@ Result<bool> ImportSource::has_more() {
   return ahead_.has_value();
 }
 
-Result<void> ImportSource::fill(ImportItem& item, const Line& line) const {
+Result<void> ImportSource::fill(ImportItem& item, const Line& line) {
   const std::string& found = line.text;
   auto object = json::parse(found);
   if (!object) return fail(Errc::invalid_argument, object.error().message);
@@ -442,7 +469,7 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) const {
   if (item.key.empty() && line.verdict.doubt.empty())
     return fail(Errc::invalid_argument, "the key field '" + key_name + "' is missing or empty");
   // Release 0.5 imported such a row. Checked here, it keeps its hash in a saved position.
-  if (!options_.keep_totals && std::holds_alternative<text::Table>(reader_) &&
+  if (!options_.keep_totals && is_table() &&
       text::is_full_totals_row(labelled_fields(*object, key_name)))
     return fail(Errc::invalid_argument,
                 "this row contains totals and is not a record. To import it, use --keep-totals");
@@ -455,21 +482,33 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) const {
                 "of the merged rows posts the whole quantity. Delete this row, or unmerge the cell "
                 "and give this row its own quantity");
   std::string left_out;  // Another choice of columns is another operation.
-  for (const auto* columns : {&unused_columns_, &line.ignored_columns})
+  for (const auto* columns : {&std::as_const(unused_columns_), &line.ignored_columns})
     for (const std::string& column : *columns) {
       object->erase(text_of(column));
       left_out += column;
     }
+  if (is_table()) TRY(read_cells(*object));
   json::Value content;
   if (const json::Value* value = exported_value(*object, key_name, options_.ledger)) {
     content = *value;
+    if (const json::Value* revision = object->find("revision");
+        options_.ledger && revision != nullptr) {
+      item.revision = revision->is(json::Type::object) ? number_at(*revision, "number")
+                                                       : number_at(*object, "revision");
+      if (json::find(content, "/data/time") == nullptr)
+        note("time",
+             "the posting times are not imported, so new entries without `data.time` count from "
+             "now in past stock. The first is on line " +
+                 std::to_string(item.line) + ". To keep the times, restore a backup instead");
+    }
   } else {
-    content =
-        content_of_row(std::move(*object), options_, std::holds_alternative<text::Table>(reader_));
+    content = content_of_row(std::move(*object), options_, is_table());
   }
   add_missing_data(content, options_.declaration);
-  if (json::to_text(content).size() > limits::record_value_bytes_max)
+  const std::string written = json::to_text(content);
+  if (written.size() > limits::record_value_bytes_max)
     return fail(Errc::too_large, "the record's value exceeds the size limit of 1 MiB");
+  position_.writes = hex_of(xxh3_128(position_.writes + item.key + '\n' + written));
   json::Value target = json::Value::object({{"collection", text(options_.collection)}});
   target.set(options_.ledger ? "id" : "key", text(item.key));
   target.set(options_.ledger ? "entry" : "value", std::move(content));
@@ -496,7 +535,7 @@ Result<std::optional<ImportItem>> ImportSource::next() {
       item.fault += ". If you do not need this column, list the others with --columns";
   } else if (const auto filled = fill(item, *line); !filled) {
     item.fault = at_line(item.line) + filled.error().message;
-  } else if (!options_.ledger && keys_.size() < keys_compared_max) {
+  } else if (keys_.size() < keys_compared_max) {
     keys_.emplace_back(xxh3_128(item.key)[0], item.line);
   }
   return std::optional<ImportItem>{std::move(item)};

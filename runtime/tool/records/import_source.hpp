@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <deque>
 #include <istream>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -51,6 +53,7 @@ struct ImportItem {
   std::string operation;    // the same for the same line of the same file, wherever it is imported
   std::string fault;        // why it cannot be written, with its line; then the rest is empty
   bool is_skipped = false;  // A subtotal, a signature line or a note.
+  std::uint64_t revision = 0;  // Of an exported ledger entry, in the cluster that it came from.
 
   const json::Value& value() const;  // REQUIRES: a record's
 };
@@ -73,6 +76,14 @@ class ImportSource {
   // What the user should know about the lines that were read, such as duplicate keys.
   std::vector<std::string> notices();
   std::uint64_t skipped() const { return skipped_; }
+  bool is_table() const { return std::holds_alternative<text::Table>(reader_); }
+  // A table has no types, so this gives the item that next() returned last those of the record that
+  // it replaces. `stored` is null if there is none. Returns the stored fields that have no column.
+  std::vector<std::string> fit_to_stored(ImportItem& item, const json::Value* stored);
+  // Adds to notices(), unless the topic has a notice already.
+  void note(const std::string& topic, std::string notice) {
+    notes_.try_emplace(topic, std::move(notice));
+  }
 
  private:
   // A line, before anybody asks what it means.
@@ -85,7 +96,7 @@ class ImportSource {
     std::string ignored_fault = {};
     std::vector<std::string> ignored_columns = {};
     bool has_cell_fault = false;
-    bool repeats_quantity = false;  // Of another ledger entry, through a merged cell.
+    bool repeats_quantity = false;  // Of another row, through a merged cell.
   };
   using Reader = std::variant<text::Documents, text::Table>;
   ImportSource(ImportOptions options, Reader reader)
@@ -98,7 +109,14 @@ class ImportSource {
   std::string text_of(std::string cell) const;  // of a table
   Result<json::Value> typed(const std::string& column, const std::string& field) const;
   Result<json::Value> object_of(text::TableRow row) const;
-  Result<void> fill(ImportItem& item, const Line& line) const;
+  Result<void> fill(ImportItem& item, const Line& line);
+  bool is_number_cell(const std::string& column) const;
+  Result<json::Value> value_of_cell(const std::string& column, const std::string& field) const;
+  Result<void> read_cells(json::Value& row);
+  Result<void> read_quantity(const std::string& column, json::Value& cell) const;
+  Result<void> check_text(const std::string& column, const std::string& field);
+  bool keep_type(const std::string& column, json::Value& cell, const json::Value* stored);
+  void note_cell(const std::string& column, const std::string& field, const std::string& what);
   void judge(const text::TableRow& row, Line& line);
 
   ImportOptions options_;
@@ -108,7 +126,12 @@ class ImportSource {
   ImportPosition position_;
   std::string
       released_last_;  // The hash of release 0.6, which rejected rows with a note beside them.
-  std::string notice_, ignored_notice_;
+  std::map<std::string, std::string> notes_;  // By topic.
+  std::vector<bool> is_number_;               // By column, for the row that was read last.
+  // The columns that got the type of a stored field, and those that some stored record lacks.
+  std::set<std::string> kept_types_, new_fields_;
+  bool has_new_rows_ = false;
+  std::string ignored_notice_;
   std::optional<text::ReportRows> report_;
   std::vector<std::string> unused_columns_;
   std::uint64_t skipped_ = 0;

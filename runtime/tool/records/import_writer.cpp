@@ -4,12 +4,14 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {
 
 namespace {
 
 constexpr int attempts_max = 8;
+constexpr std::size_t left_lines_named_max = 20;
 constexpr Millis attempt_pause{100};
 constexpr Millis overload_pause{1000}, overload_wait_max{600'000};  // for one batch
 
@@ -60,7 +62,8 @@ bool is_busy(const json::Value& outcome) {
 std::string ImportWriter::operation_of(const ImportItem& item, Round round) const {
   if (round == Round::first) return item.operation;
   const std::uint64_t since = round == Round::again ? began_.first : began_.again;
-  return "import-" + hex_of(xxh3_128(item.operation + '\n' + std::to_string(since)));
+  return "import-" + hex_of(xxh3_128(item.operation + '\n' + std::to_string(since) +
+                                     (retries_ == 0 ? "" : "/" + std::to_string(retries_))));
 }
 
 Result<void> ImportWriter::write(const std::vector<ImportItem>& items) {
@@ -69,7 +72,53 @@ Result<void> ImportWriter::write(const std::vector<ImportItem>& items) {
   again_.clear();
   TRY(send(all, Round::first));
   TRY(send(std::exchange(again_, {}), Round::again));
-  return send(std::exchange(again_, {}), Round::anew);
+  TRY(send(std::exchange(again_, {}), Round::anew));
+  TRY(retry_exported());
+  if (refused_.empty()) return {};
+  std::ranges::sort(refused_, {}, [](const auto& one) { return one.first; });
+  const std::string others = fate_of_others(items);
+  for (const auto& [item, why] : std::exchange(refused_, {}))
+    TRY(refuse(item->line, item->key, why, others));
+  return {};
+}
+
+// An export does not tell the order of the entries within one transaction.
+Result<void> ImportWriter::retry_exported() {
+  for (std::size_t before = SIZE_MAX;
+       !refused_.empty() && refused_.size() < before && refused_.front().first->revision != 0;) {
+    before = refused_.size();
+    Items items;
+    for (const auto& one : std::exchange(refused_, {})) items.push_back(one.first);
+    ++retries_;
+    TRY(send(items, Round::anew));
+  }
+  return {};
+}
+
+std::string ImportWriter::fate_of_others(const std::vector<ImportItem>& items) const {
+  const ImportItem* first = refused_.front().first;
+  if (first->revision != 0) return "Only a part of the export was imported";
+  const std::size_t later = static_cast<std::size_t>(&items.back() - first) + 1 - refused_.size();
+  if (later == 0) return "All earlier lines were imported";
+  return "All earlier lines were imported, and also " + std::to_string(later) +
+         " of the later lines up to line " + std::to_string(items.back().line) +
+         ", so do not give those new keys";
+}
+
+void ImportWriter::leave(const std::string& key, std::uint64_t line, std::string why) {
+  left_[key] = {line, std::move(why)};
+}
+
+void ImportWriter::finish() {
+  if (left_.empty()) return;
+  std::size_t named = 0;
+  for (const auto& [key, left] : left_)
+    if (++named <= left_lines_named_max)
+      tell_problem(run_, {Errc::conflict, "line " + std::to_string(left.first) + " (" +
+                                              on_one_line(key) + "): " + left.second});
+  tell_notice(run_, "did not overwrite " + count_text(left_.size(), "record") +
+                        ". Use --restart to replace them with the file's contents");
+  tally_.refused += std::exchange(left_, {}).size();
 }
 
 Result<void> ImportWriter::send(const Items& items, Round round) {
@@ -80,7 +129,8 @@ Result<void> ImportWriter::send(const Items& items, Round round) {
     if (items.size() == 1) {
       Error why = std::move(outcomes).error();
       why.message.erase(0, behind(why.message, "/operations/0: "));  // the request's own place
-      return refuse(items[0]->line, items[0]->key, std::move(why));
+      refused_.emplace_back(items[0], std::move(why));
+      return {};
     }
     const auto middle = items.begin() + static_cast<std::ptrdiff_t>(items.size() / 2);
     TRY(send({items.begin(), middle}, round));
@@ -135,31 +185,44 @@ Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
 Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outcome, Round round) {
   if (number_at(outcome, "status") >= 400) {
     Error why = error_of(outcome);
-    if (!is_lines_fault(why.code))
+    const bool lacks_original =
+        why.code == Errc::not_found && json::find(item.write, "/post/entry/reverses") != nullptr;
+    if (!is_lines_fault(why.code) && !lacks_original)
       return fail(why.code, "line " + std::to_string(item.line) + " (" + item.key + "): " +
                                 why.message + ". Run the command again to resume at this line");
     // It may be what the node told earlier, before the cause was mended.
     const bool last =
         round == Round::anew || (round == Round::again && began_.first == began_.again);
-    if (last) return refuse(item.line, item.key, std::move(why));
-    again_.push_back(&item);
+    if (last)
+      refused_.emplace_back(&item, std::move(why));
+    else
+      again_.push_back(&item);
     return {};
   }
   const std::uint64_t revision = number_at(outcome, "revision");
-  if (round == Round::first && !options_.ledger && revision <= began_.first) {
+  const bool is_of_earlier_import = revision <= began_.first;
+  tally_.unchanged += left_.erase(item.key);
+  // The receipt of an earlier run says nothing about the record as it is now.
+  if (!options_.ledger && round != Round::anew && revision <= began_.again) {
     TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
-    if (undone)
-      again_.push_back(&item);
-    else
-      ++tally_.unchanged;
-    return {};
+    if (undone) {
+      if ((began_.overwrites && is_of_earlier_import) ||
+          changes_.is_gone_or_newer(item.key, began_.again))
+        again_.push_back(&item);
+      else
+        leave(item.key, item.line);
+      return {};
+    }
+  } else if (changes_.is_read()) {
+    changes_.add(item.key, revision, item.value());
   }
-  if (round != Round::first && !options_.ledger) changes_.add(item.key, revision, item.value());
-  ++(flag_at(outcome, "changed", true) ? tally_.written : tally_.unchanged);
+  ++(!is_of_earlier_import && flag_at(outcome, "changed", true) ? tally_.written
+                                                                : tally_.unchanged);
   return {};
 }
 
-Result<void> ImportWriter::refuse(std::uint64_t line, const std::string& key, Error why) {
+Result<void> ImportWriter::refuse(std::uint64_t line, const std::string& key, Error why,
+                                  const std::string& others) {
   const std::string place = "line " + std::to_string(line);
   const bool shown = !key.empty() && std::none_of(key.begin(), key.end(), [](char c) {
     return static_cast<unsigned char>(c) < ' ';
@@ -167,8 +230,8 @@ Result<void> ImportWriter::refuse(std::uint64_t line, const std::string& key, Er
   if (!why.message.starts_with(place))
     why.message = place + (shown ? " (" + key + ")" : "") + ": " + why.message;
   if (!keep_going_)
-    return fail(why.code, why.message +
-                              ". All earlier lines were imported. Fix this line and run the "
+    return fail(why.code, why.message + ". " + others +
+                              ". Fix this line and run the "
                               "command again, or use --keep-going to skip invalid lines");
   ++tally_.refused;
   tell_problem(run_, why);

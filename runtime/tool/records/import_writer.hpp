@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,7 @@ class ImportWriter {
   // The cluster's newest revision when the import began, and when it went on, if it did.
   struct Begin {
     std::uint64_t first = 0, again = 0;
+    bool overwrites = false;  // With --restart.
   };
   // `keep_going`: refused lines are told of and left out.
   ImportWriter(Run& run, const ImportOptions& options, Begin began, bool keep_going)
@@ -32,7 +34,13 @@ class ImportWriter {
   // a batch promises no order. Errors: a line is refused; the cluster cannot write for now.
   Result<void> write(const std::vector<ImportItem>& items);
   // Errors: as told, unless it keeps going.
-  Result<void> refuse(std::uint64_t line, const std::string& key, Error why);
+  Result<void> refuse(std::uint64_t line, const std::string& key, Error why,
+                      const std::string& others = "All earlier lines were imported");
+  // Keeps the stored record, unless a later line has the same key. finish() refuses these lines.
+  void leave(const std::string& key, std::uint64_t line,
+             std::string why = "the record has changed since this line was imported");
+  void finish();
+  bool has_left_lines() const { return !left_.empty(); }
   const Tally& tally() const { return tally_; }
 
  private:
@@ -43,6 +51,8 @@ class ImportWriter {
   };
   using Items = std::vector<const ImportItem*>;
   Result<void> send(const Items& items, Round round);
+  Result<void> retry_exported();
+  std::string fate_of_others(const std::vector<ImportItem>& items) const;
   Result<json::Array> deliver(const Items& items, Round round);
   Result<void> judge(const ImportItem& item, const json::Value& outcome, Round round);
   std::string operation_of(const ImportItem& item, Round round) const;
@@ -53,6 +63,10 @@ class ImportWriter {
   const bool keep_going_;
   Changes changes_;
   Items again_;
+  std::vector<std::pair<const ImportItem*, Error>> refused_;  // Of the batch.
+  std::uint64_t retries_ = 0;
+  std::map<std::string, std::pair<std::uint64_t, std::string>>
+      left_;  // The line and the reason, by key.
   Tally tally_;
 };
 

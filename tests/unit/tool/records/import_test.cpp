@@ -177,7 +177,9 @@ TEST_F(ImportTest, ARunThatGoesOnDoesNotUndoWhatOthersDidMeanwhile) {
   EXPECT_EQ(tool({"import", "strict", file}).code, 2) << "A is written, its place is not noted";
   ok({"put", "strict", "A", "{\"n\":5}"});
   write_file("a.ndjson", good + "{\"key\":\"B\",\"n\":2}\n");
-  EXPECT_THAT(ok({"import", "strict", file}), HasSubstr("imported 2"));
+  const Ran resumed = tool({"import", "strict", file});
+  EXPECT_EQ(resumed.code, 4);
+  EXPECT_THAT(resumed.err, HasSubstr("line 1 (A): the record has changed"));
   EXPECT_EQ(ok({"get", "strict", "A"}), "{\"n\":5}\n");
   EXPECT_EQ(ok({"get", "strict", "B"}), "{\"n\":2}\n");
 }
@@ -443,6 +445,95 @@ TEST_F(ImportTest, MeasurementsAndNamesThatLookLikeOtherThings) {
   const std::string cut = write_file("b.csv", "key,v\nA,1.23457E+11\n");
   EXPECT_THAT(tool({"import", "orders", cut, "--as-json", "v"}).err,
               HasSubstr("its last digits are lost"));
+}
+
+TEST_F(ImportTest, AResumedRunNamesEarlierLinesThatWereUndone) {
+  EXPECT_EQ(tool({"import", "orders", write_file("a.csv", "key,n\nA,1\n,2\n")}).code, 2);
+  ok({"delete", "orders", "A"});
+  const std::string file = write_file("a.csv", "key,n\nA,1\nB,2\n");
+  EXPECT_THAT(tool({"import", "orders", file}).err, HasSubstr("line 2 (A)"));
+  EXPECT_EQ(tool({"import", "orders", file}).code, 4);
+  ok({"import", "orders", file, "--restart"});
+  ok({"get", "orders", "A"});
+  EXPECT_THAT(tool({"import", "orders", file, "--key", "n"}).err, HasSubstr("other options"));
+}
+
+TEST_F(ImportTest, APipeOverwritesOnlyItsOwnWrites) {
+  const auto pipe = [this](const std::string& rows) {
+    return tool({"import", "orders", "-", "--batch", "1"}, "key,value\nK,k\n" + rows).code;
+  };
+  for (const char* rows : {"B,b\nA,last\n", "A,first\nA,last\n", "A,first\nA,last\n"}) {
+    EXPECT_EQ(pipe(rows), 0);
+    EXPECT_EQ(ok({"get", "orders", "A"}), "\"last\"\n");
+  }
+  ok({"put", "orders", "K", "\"hold\""});
+  EXPECT_EQ(pipe(""), 4);
+  EXPECT_EQ(ok({"get", "orders", "K"}), "\"hold\"\n");
+}
+
+TEST_F(ImportTest, ATableKeepsTheTypesAndFieldsOfStoredRecords) {
+  const std::string record = R"({"on":false,"n":12,"tags":["x"],"none":null,"code":"007"})";
+  ok({"put", "orders", "A", record});
+  ok({"put", "orders", "B", R"({"note":"x"})"});
+  EXPECT_THAT(tool({"export", "orders", path("a.csv"), "--spreadsheet"}).err,
+              HasSubstr("--as-json n,on,tags"));
+  ok({"import", "orders", path("a.csv")});
+  const std::string part = write_file("b.csv", "key,n\nA,13\n");
+  EXPECT_THAT(tool({"import", "orders", part}).err, HasSubstr("on, tags, none, code"));
+  EXPECT_EQ(ok({"get", "orders", "A"}), record + "\n");
+  EXPECT_THAT(tool({"import", "orders", part, "--restart"}).err, HasSubstr("'tags' has no"));
+  EXPECT_EQ(ok({"get", "orders", "A"}), "{\"n\":13}\n");
+}
+
+TEST_F(ImportTest, ACountSheetGivesPlainCodesAndQuantities) {
+  const std::string name = "stock_observations";
+  ok({"collection", "declare", name, "--standard"});
+  const std::string sheet =
+      "item;observation;location;quantity;unit\n'4711;C;R\u00A0\u3000;12,5;KGM\n";
+  const std::vector<std::string> words{"import", name, "-", "--key", "observation"};
+  EXPECT_THAT(tool(words, sheet).err, HasSubstr("apostrophe"));
+  EXPECT_EQ(tool(words, "'" + sheet).code, 0);
+  EXPECT_THAT(ok({"list", name, "--index", "item", "--value", "4711"}),
+              HasSubstr(R"("location":"R","quantity":"12.5")"));
+}
+
+struct LedgerImportTest : ToolTest {
+  void declare_guarded(const std::string& name) {
+    ok({"collection", "declare", name,
+        R"({"kind":"ledger","ledger":{"dimensions":["lot","at"],)"
+        R"("scale":3,"never_below":"0","except":[{"at":"S"}]}})"});
+  }
+  static std::string row(const std::string& cells, const std::string& from = "S",
+                         const std::string& to = "R") {
+    return cells + R"(;{"at":")" + from + R"("};{"at":")" + to + "\"};{\"n\":1}\n";
+  }
+  Ran load(const std::string& rows, std::vector<std::string> words = {}) {
+    words.insert(words.begin(), {"import", "a", "-"});
+    return tool(words, "id;lot;quantity;from;to;data\n" + rows);
+  }
+};
+
+TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
+  declare_guarded("a");
+  EXPECT_THAT(load(row("1;L;1.200")).err, HasSubstr("may be 1.200 or 1200"));
+  EXPECT_THAT(load(row("1;2.02611E+11;1")).err, HasSubstr("shortened"));
+  EXPECT_EQ(load(row("1;L;0") + row("2;L;1")).code, 2);
+  EXPECT_EQ(ok({"export", "a"}), "");
+  EXPECT_THAT(load(row("1;L;1.200") + row("1;L;1.200"), {"--decimal", "comma"}).err,
+              HasSubstr("duplicate"));
+  EXPECT_THAT(ok({"export", "a"}), AllOf(HasSubstr("1200.000"), HasSubstr(R"("data":{"n":1})")));
+  EXPECT_THAT(load(row("2;M;1", "R", "T") + row("3;L;1")).err,
+              HasSubstr("1 of the later lines up to line 3"));
+}
+
+TEST_F(LedgerImportTest, AnExportIsPostedInItsOriginalOrder) {
+  declare_guarded("a");
+  declare_guarded("b");
+  load(row("2;L;5") + row("4;L;5", "R", "T") + row("1;L;5", "T", "R") + row("3;L;5", "R", "U"),
+       {"--batch", "1"});
+  const Ran copied = tool({"import", "b", "-"}, ok({"export", "a"}));
+  EXPECT_THAT(copied.out, HasSubstr("imported 4"));
+  EXPECT_THAT(copied.err, HasSubstr("posting times"));
 }
 
 TEST(ImportPosition, ComesBack) {
