@@ -11,6 +11,7 @@
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
+#include "runtime/record/rows.hpp"
 
 namespace mainstay::adapter_host {
 
@@ -62,9 +63,6 @@ class AdapterService final : public service_host::Service {
       actions = integration::tend_doubt(view, *definition_, parts_.clock->wall());
     if (rarely && actions.empty())
       actions = integration::old_commands(view, name, parts_.clock->wall());
-    if (rarely && actions.empty() &&
-        parts_.cluster->standing().cluster_version >= integration::item_factors_version)
-      actions = integration::save_some_factors(view, item_cursor_);
     return actions;
   }
 
@@ -92,7 +90,6 @@ class AdapterService final : public service_host::Service {
   const Definition definition_;
   const Kinds kinds_;
   const AdapterParts parts_;
-  mutable std::string item_cursor_;  // Only the host's thread calls tend().
 };
 
 }  // namespace
@@ -121,6 +118,20 @@ std::vector<std::pair<std::string, std::string>> collections() {
     for (const integration::DeclaredCollection& collection : *list)
       all.emplace_back(collection.name, collection.declaration);
   return all;
+}
+
+std::vector<record::Command> save_factors(cluster::Cluster& cluster,
+                                          const record::StateReader& view, std::string& cursor) {
+  if (cluster.standing().cluster_version < integration::item_factors_version) return {};
+  record::Command save;
+  save.actions = integration::save_some_factors(view, cursor);
+  if (save.actions.empty()) return {};
+  std::vector<record::Command> commands;
+  for (const integration::DeclaredCollection& one : integration::hub_collections())
+    if (std::string_view{one.name} == integration::hub::states && !view.find_collection(one.name))
+      commands.push_back(record::declare_rows(one.name, one.declaration));
+  commands.push_back(std::move(save));
+  return commands;
 }
 
 }  // namespace mainstay::adapter_host

@@ -31,4 +31,9 @@ service_host::LookAtServices services_of(integration::LookAtDefinitions definiti
 // Name and declaration of every collection that the hub needs: its own, and the canonical records.
 std::vector<std::pair<std::string, std::string>> collections();
 
+// The commands that save the replaced factors of some items after `cursor`, also in a cluster
+// without adapters.
+std::vector<record::Command> save_factors(cluster::Cluster& cluster,
+                                          const record::StateReader& view, std::string& cursor);
+
 }  // namespace mainstay::adapter_host

@@ -115,6 +115,10 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
   host.crashes = parts.adapter_crashes;
   host.on_announced = [state = state] { state->announcing_adapters = false; };
   host.collections = adapter_host::collections();
+  host.upkeep = [cluster = host.cluster,
+                 cursor = std::string{}](const record::StateReader& view) mutable {
+    return adapter_host::save_factors(*cluster, view, cursor);
+  };
   if (parts.adapters)
     host.services = adapter_host::services_of(
         integration::with_name_clashes(parts.adapters,

@@ -214,6 +214,10 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
     tend(*view, writes);
     place(*view, standing, writes);
     if (standing.leads) share_pauses(*view, writes);
+    if (parts_.upkeep && standing.leads && may_act_ && parts_.clock->monotonic() >= next_upkeep_) {
+      next_upkeep_ = parts_.clock->monotonic() + trim_every;
+      for (record::Command& command : parts_.upkeep(*view)) writes.push_back(std::move(command));
+    }
   }
   for (Start& one : starts) {
     // A service may pause itself, so the next tick looks at its changed placement.

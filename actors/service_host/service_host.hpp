@@ -84,6 +84,8 @@ struct HostParts {
   bool threads = false;
   // Whoever sets this must also send LookSoon. If it is null, the host polls instead.
   cluster::Watches* watches = nullptr;
+  // Writes that belong to no service. The leader of the primary region asks for them once a minute.
+  std::function<std::vector<record::Command>(const record::StateReader&)> upkeep = {};
 };
 
 class ServiceHost final : public caf::event_based_actor {
@@ -205,6 +207,7 @@ class ServiceHost final : public caf::event_based_actor {
   MonotonicTime next_look_{};
   MonotonicTime next_show_{};
   MonotonicTime next_trim_{};
+  MonotonicTime next_upkeep_{};
   std::map<std::string, Running> running_;
   std::map<std::string, Failed> failed_;
   std::map<caf::actor_addr, Ending> ending_;  // stopped, not gone yet

@@ -4,6 +4,7 @@
 #include "runtime/api/flows.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
 
@@ -40,31 +41,51 @@ void drop_item_factor(const CallPtr& call) {
   const std::size_t equals = factor.find('=');
   if (equals == std::string::npos || !Decimal::parse(factor.substr(equals + 1)))
     return call->refuse({Errc::invalid_argument, "a factor has the form BX=120"});
-  change_rows(
-      call, "drop factor", *key + " " + factor,
-      [call, key = *key, factor, equals](const record::StateReader& view,
-                                         const std::string&) -> Result<Write> {
-        if (call->backend().cluster().cluster_version < integration::item_factors_version)
-          return fail(Errc::conflict,
+  change_rows(call, "drop factor", *key + " " + factor,
+              [call, key = *key, factor, equals](const record::StateReader& view,
+                                                 const std::string&) -> Result<Write> {
+                if (call->backend().cluster().cluster_version < integration::item_factors_version)
+                  return fail(
+                      Errc::conflict,
                       "dropping a factor needs cluster version 5. Run `mainstay upgrade finalize` "
                       "first");
-        if (!view.find_collection(integration::hub::states))
-          return fail(Errc::conflict,
-                      "no adapter keeps replaced factors in this cluster, so the factor expires "
-                      "with the item's history");
-        Write write;
-        TRY_ASSIGN(write.command,
-                   integration::drop_factor(view, key,
-                                            {factor.substr(0, equals), factor.substr(equals + 1)}));
-        return write;
-      });
+                Write write;
+                TRY_ASSIGN(write.command,
+                           integration::drop_factor(
+                               view, key, {factor.substr(0, equals), factor.substr(equals + 1)}));
+                return write;
+              });
+}
+
+// A cluster without adapters may lack the collection, and a declaration needs its own command.
+void provide_rows_and_drop_factor(const CallPtr& call) {
+  const bool lacks_rows = [&call] {
+    const auto view = call->backend().view();
+    return view && !(*view)->find_collection(integration::hub::states);
+  }();
+  if (!lacks_rows || !item_key_of(*call) || !call->request.query.empty() ||
+      call->backend().cluster().cluster_version < integration::item_factors_version)
+    return drop_item_factor(call);
+  record::Command command;
+  for (const integration::DeclaredCollection& one : integration::hub_collections())
+    if (std::string_view{one.name} == integration::hub::states)
+      command = record::declare_rows(one.name, one.declaration);
+  command.operation = call->backend().make_operation_id();
+  call->backend().submit(std::move(command), call->deadline,
+                         [call](Result<record::Outcome> outcome) {
+                           if (!outcome) return call->refuse(outcome.error());
+                           if (outcome->refused)
+                             return call->refuse({*outcome->refused, outcome->detail});
+                           call->responder.post([call] { drop_item_factor(call); });
+                         });
 }
 
 }  // namespace
 
 void add_item_factor_routes(Routes& routes) {
   routes.add(http::Method::get, "/v1/items/{item}/factors", show_item_factors);
-  routes.add(http::Method::remove, "/v1/items/{item}/factors/{factor}", drop_item_factor);
+  routes.add(http::Method::remove, "/v1/items/{item}/factors/{factor}",
+             provide_rows_and_drop_factor);
 }
 
 }  // namespace mainstay::api
