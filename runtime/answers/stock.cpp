@@ -93,6 +93,7 @@ class Stock final : public Question {
     bool has_periods = false;
     std::string undated;  // An entry without a time that was committed after the cut-off.
     bool lacks_opening = false;
+    bool is_loaded = false;  // It has opening stock, or entries that no adapter posted.
   };
   using Holdings = std::unordered_map<std::string, Holding>;
 
@@ -182,6 +183,10 @@ class Stock final : public Question {
     then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
       if (entry.revision > revision_) return;
       move_.read(entry.value.view());
+      const Raw reverses = move_.field("reverses");
+      original_ =
+          reverses.is_string() ? view().find_record(query_.ledger, reverses.text()) : std::nullopt;
+      if (converts_) note_commit(entry);
       if (query_.at.empty())
         recount_entry(entry);
       else
@@ -196,6 +201,13 @@ class Stock final : public Question {
     });
   }
 
+  void note_commit(const record::Record& entry) {
+    const WallTime time{Millis{times_.time_of(entry)}};
+    const auto [first, is_new] = first_commits_.try_emplace(move_.dimension("to", "item"), time);
+    if (is_new) keep(first->first.size());
+    first->second = std::min(first->second, time);
+  }
+
   void recount_entry(const record::Record& entry) {
     for (const char* end : {"from", "to"})
       if (recounted_.contains(move_.dimension(end, "item"))) add_end(end, entry);
@@ -206,16 +218,21 @@ class Stock final : public Question {
     Holding* holding = holding_at(position_at(end));
     if (holding == nullptr) return false;
     WallTime period = WallTime::max();
-    if (holding->has_periods)
-      period = units().period_of(holding->item,
-                                 integration::fact_time(move_.field("data")["time"].text(), entry));
+    if (holding->has_periods) {
+      // A reversal takes back as many pieces as its original moved.
+      const record::Record& fact = original_ ? *original_ : entry;
+      const Raw data = Raw{fact.value.view()}["data"];
+      period = units().period_of(holding->item, integration::fact_time(data["time"].text(), fact));
+      if (!data["origin"].is_object() || data["reason"].text() == "opening")
+        holding->is_loaded = true;
+    }
     add(*holding, end == "to" ? move_.quantity() : move_.quantity().negated(), period);
     return true;
   }
 
   // A day has no zone, so it begins in the plant's.
-  std::optional<TimeParts> time_of_entry(std::string_view id) {
-    const Raw data = query_.by_commit_time ? Raw{} : move_.field("data");
+  std::optional<TimeParts> time_of_entry(std::string_view id, Raw data) {
+    if (query_.by_commit_time) return std::nullopt;
     Raw given, day;
     data.fields([&](std::string_view name, Raw value) {
       if (name == "time") given = value;
@@ -244,7 +261,8 @@ class Stock final : public Question {
 
   void sum_entry(std::string_view id, const record::Record& entry) {
     const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
-    const auto time = time_of_entry(id);
+    auto time = time_of_entry(id, move_.field("data"));
+    if (!time && original_) time = time_of_entry(id, Raw{original_->value.view()}["data"]);
     if ((time ? cut_off_.moment_of(*time) : committed) >= cut_off_.until) {
       if (!time && !query_.by_commit_time) note_undated(id);
       return;
@@ -338,6 +356,17 @@ class Stock final : public Question {
       stocked_.insert(holding.item);
   }
 
+  // A factor that was replaced before the item's first entry arrived may be a corrected mistake.
+  void check_factors(const Holding& holding, const std::string& unit, const Decimal& total) {
+    integration::DatedAmounts corrected = holding.amounts;
+    for (auto& one : corrected) one.at = std::max(one.at, first_commits_[holding.item]);
+    if (units().total(holding.item, corrected, unit).value_or(total) != total)
+      add_gap({"doubtful_factors",
+               "These items use a factor that was replaced before their first entry was posted. If "
+               "it was a mistake, drop it with `mainstay flow factors`"},
+              holding.item);
+  }
+
   void convert(Holding& holding) {
     if (holding.has_periods) check_sizes(holding);
     if (std::ranges::all_of(holding.amounts, [](const auto& one) { return one.amount.is_zero(); }))
@@ -349,6 +378,7 @@ class Stock final : public Question {
             ? base
             : std::ranges::max(holding.amounts, {}, &integration::DatedAmount::amount).unit;
     const auto total = units().total(holding.item, holding.amounts, unit);
+    if (total && holding.is_loaded) check_factors(holding, unit, *total);
     if (total) holding.amounts = {{*total, unit}};
     if (total && !(base.empty() && query_.in_base_units)) return;
     may_read("items");
@@ -431,6 +461,7 @@ class Stock final : public Question {
   std::vector<Holdings::value_type*> order_;
   std::unordered_set<std::string> recounted_;  // Items whose current stock needs their entries.
   std::set<std::string> resized_, stocked_;    // Items. See check_sizes().
+  std::unordered_map<std::string, WallTime> first_commits_;  // By item.
   std::vector<Sum> sums_;
   std::string after_;
   record::Revision revision_ = 0;
@@ -438,6 +469,7 @@ class Stock final : public Question {
   std::size_t late_ = 0, undated_ = 0;
   // These buffers are reused for each entry.
   Move move_;
+  std::optional<record::Record> original_;  // The entry that `move_` reverses.
   std::string position_, group_;
   std::string_view item_, unit_;
 };

@@ -11,6 +11,8 @@ from tests.system.answers.answers_test import Plant, cells, gaps, table
 from tests.system.lab.cases import run_tests
 from tests.system.records.harness import OPTIONS
 
+from mainstay import Entry
+
 
 def part(answer, name, *fields):
     return [tuple(row[field] for field in fields) for row in answer.details[name]]
@@ -371,6 +373,20 @@ class Files(Plant):
         self.assertIn("and refuse 1", self.load("stock_moves", stock % -5, "--as-json=from,to", "--dry-run"))
         self.load("stock_moves", stock % 5, "--as-json=from,to")
         self.assertEqual(cells(self.client.stock(), "quantity"), [(5,)])
+
+    def test_corrections_reach_dated_opening_stock(self):
+        for size in ("120", "12"):
+            self.put("items", "B", item="B", unit="C62", conversions=[{"unit": "BX", "quantity": size}])
+        ledger, past = self.client.ledger("stock_moves"), "stock?at=2020-01&zone=UTC&units=base"
+        for quantity in (1000, 10):
+            ledger.post(Entry(str(quantity), quantity, {"item": "B", "lot": "-", "unit": "BX"}, {"location": "SUPPLIER"},
+                              {"location": "A"}, {"reason": "opening", "time": "2020-01-01T08:00:00Z"}))
+        ledger.post(ledger.find("1000").reversal("back", {}))
+        self.assertIn("doubtful_factors", str(self.send("GET", past)["gaps"]))
+        self.assertEqual(cells(self.client.stock(units="base"), "quantity"), [(1200,)])
+        self.cluster.run_tool("flow", "factors", "B", "--drop", "BX=120")
+        answer = self.client.stock(at="2020-01", zone="UTC", units="base")
+        self.assertEqual((cells(answer, "quantity"), gaps(answer)), ([(120,)], {}))
 
     def test_a_bare_collection_can_become_the_standard_one(self):
         self.assertRaisesRegex(RuntimeError, "declare parties --standard", self.load, "parties", "party\nC-1\n")

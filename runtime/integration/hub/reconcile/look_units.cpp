@@ -68,7 +68,13 @@ void Look::sum_entries(const record::StateReader& view, const std::set<std::stri
   view.scan_records(what_.collection, "", "", [&](std::string_view key, const auto& stored) {
     if (!may_name_item(stored.value.view(), items)) return true;
     if (const auto entry = record::parse_entry(*ledger_, key, stored.value.view())) {
-      const WallTime time = fact_time(entry->data, stored);
+      // A reversal takes back as many pieces as its original moved.
+      const auto original =
+          entry->reverses ? view.find_record(what_.collection, *entry->reverses) : std::nullopt;
+      const WallTime time =
+          original
+              ? fact_time(json::parse(original->value.view()).value_or(json::Value{}), *original)
+              : fact_time(entry->data, stored);
       add(entry->from, entry->quantity.negated(), time);
       add(entry->to, entry->quantity, time);
     }
