@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include <fmt/format.h>
 #include <toml++/toml.h>
 
 #include "runtime/base/utf8.hpp"
@@ -202,10 +203,15 @@ json::Value value_of(const toml::node& node) {
   if (const auto* text = node.as_string()) return Value::string(text->get());
   if (const auto* boolean = node.as_boolean()) return Value::boolean(boolean->get());
   if (const auto* number = node.as_integer()) return Value::number(number->get());
+  if (const auto* number = node.as_floating_point()) {
+    // The parser would print 0.1 as 0.10000000000000001, and readers take each digit as exact.
+    std::string digits = fmt::format("{}", number->get());
+    if (digits.find_first_of(".e") == std::string::npos) digits += ".0";
+    if (json::is_number(digits)) return Value::number(digits);
+  }
+  // Dates, times, inf and nan become texts.
   std::ostringstream text;
   text << toml::node_view<const toml::node>{node};
-  // inf and nan are no JSON numbers; dates and times are texts anyway.
-  if (node.is_floating_point() && json::is_number(text.str())) return Value::number(text.str());
   return Value::string(text.str());
 }
 

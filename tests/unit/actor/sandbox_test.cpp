@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/cluster/mail.hpp"
+#include "runtime/config/toml.hpp"
 
 namespace mainstay::actor {
 namespace {
@@ -233,6 +234,12 @@ TEST(ActorMail, SlotsAndNamesNeverChange) {
   EXPECT_EQ(cluster::mail::timer_queue("A-1", 5), "t/04/0000000000005");
   EXPECT_EQ(cluster::mail::timer_name("A/1", "ring/2"), "t/3/A/1/ring/2");
   EXPECT_EQ(cluster::mail::call_name("A/1", "op"), "c/2/op/A/1");
+}
+
+TEST_F(ActorSandboxTest, AFractionInTheSettingsKeepsItsDigits) {
+  const auto table = config::read_table("f", "values.a = [0.1, 1.1, -2.7, 3.0, inf]").value();
+  start([](Turn& turn) { turn.reply(turn.settings); }, json::to_text(table).c_str());
+  EXPECT_EQ(call(), R"({"a":[0.1,1.1,-2.7,3.0,"inf"]})");
 }
 
 }  // namespace
