@@ -1,6 +1,7 @@
 #include "runtime/actor/follow.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -72,7 +73,15 @@ class Following::Page {
   void load(const FollowRule& rule) {
     const std::string id = id_of(rule);
     const std::string after = position_.loading == id ? position_.after : "";
+    if (position_.loading != id && position_.retired.contains(id))
+      put(notice(
+          "returned", rule,
+          fmt::format("the rule for {} with the method '{}' was removed and is back. Its actors "
+                      "may have missed deletions and earlier versions, or may get records again. "
+                      "Compare their states with the records, and then discard this dead letter",
+                      rule.collection, rule.method)));
     position_.loading.clear();
+    position_.after = after;
     std::size_t visited = 0;
     view_.scan_records(rule.collection, "", after, [&](std::string_view key, const auto& stored) {
       if (is_full() || ++visited > page_records_max) {
@@ -86,7 +95,10 @@ class Following::Page {
     if (!position_.loading.empty()) return;
     position_.loaded.insert(id);
     position_.reloading.erase(id);
+    position_.retired.erase(id);
   }
+
+  bool is_current() const { return position_.done.revision >= view_.counters().revision; }
 
   // A dead letter reaches a person and stays until it is discarded. This one has no method.
   void report_gap(const std::vector<std::string>& collections) {
@@ -113,6 +125,19 @@ class Following::Page {
 
  private:
   bool is_full() const { return names_.size() >= page_messages_max || bytes_ >= page_bytes_max; }
+
+  // A rule has one such dead letter for each topic, so that they cannot fill the queue.
+  mail::Row notice(const char* topic, const FollowRule& rule, std::string text) const {
+    const std::uint64_t now = view_.counters().stamp.millis;
+    const std::string name =
+        mail::message_name("*", fmt::format("{}-{:x}", topic, crc32c(id_of(rule))));
+    mail::Row row = mail::find(view_, kind_, name)
+                        .value_or(mail::dead_letter_of(
+                            {.name = name, .body = "null", .sent_millis = now}, now));
+    row.error = Error{Errc::conflict, std::move(text)};
+    row.failed_millis = now;
+    return row;
+  }
 
   bool is_foreign(const record::Record& version) const {
     return version.origin_region != 0 && version.origin_region != pairing_.self;
@@ -152,6 +177,28 @@ class Following::Page {
     return commit_;
   }
 
+  std::uint64_t place_in_commit(const std::string& collection, const std::string& key,
+                                record::Revision revision) {
+    if (revision <= view_.counters().floor) return 0;
+    const auto& changes = commit_at(revision).changes;
+    const auto own = std::ranges::find_if(changes, [&](const record::Change& one) {
+      return one.key == key && one.collection == collection;
+    });
+    return static_cast<std::uint64_t>(own - changes.begin());
+  }
+
+  // Up to this revision, an earlier form of the rule has given the record to the same actor.
+  record::Revision delivered_up_to(const FollowRule& rule, const std::string& key,
+                                   const json::Value& value) const {
+    record::Revision newest = 0;
+    for (const auto& [id, revision] : position_.retired)
+      if (const FollowRule old = rule_of(id);
+          old.collection == rule.collection && old.method == rule.method &&
+          actor_key(old, key, value) == actor_key(rule, key, value))
+        newest = std::max(newest, revision);
+    return newest;
+  }
+
   // A record that has changed since the position is left to the feed.
   void load(const FollowRule& rule, const record::Record& stored, bool is_reload) {
     const record::Revision newest = position_.done.revision + (position_.done.changes != 0 ? 1 : 0);
@@ -162,16 +209,20 @@ class Following::Page {
       HlcStamp& last = position_.stamps[stored.origin_region];
       last = std::max(last, stored.stamp);
     }
-    if (stored.tombstone && (!is_reload || stored.revision <= view_.counters().floor)) return;
-    const Bytes value =
-        stored.tombstone ? version_at(rule.collection, position_.after, stored.revision - 1).value
-                         : stored.value;
+    if (stored.tombstone && stored.revision <= view_.counters().floor) return;
+    const Bytes text = stored.tombstone
+                           ? version_at(rule.collection, position_.after, stored.revision - 1).value
+                           : stored.value;
+    json::Value value = json::parse(text.view()).value_or(json::Value{});
+    const record::Revision delivered = delivered_up_to(rule, position_.after, value);
+    if (stored.revision <= delivered || (stored.tombstone && !is_reload && delivered == 0)) return;
     add(rule,
         {.collection = rule.collection,
          .key = position_.after,
          .removed = stored.tombstone,
-         .value = json::parse(value.view()).value_or(json::Value{}),
+         .value = std::move(value),
          .revision = stored.revision,
+         .position = place_in_commit(rule.collection, position_.after, stored.revision),
          .time = WallTime{Millis{times_.time_of(stored)}}},
         stored, !stored.tombstone);
   }
@@ -264,27 +315,44 @@ Result<Following::Step> Following::next(const record::StateReader& view, bool ro
                 0,
                 {}};
   FollowPosition position = read_follow_position(view, kind_, seen_);
-  const auto is_removed = [this](const std::string& id) {
-    return std::ranges::count(rules_, id, id_of) == 0;
-  };
-  std::erase_if(position.loaded, is_removed);
-  std::erase_if(position.reloading, is_removed);
-  for (const FollowRule& rule : rules_) {
-    if (position.loaded.contains(id_of(rule))) continue;
-    if (!routes) return Step{{}, 0, {}};
-    Page page{view, kind_, position};
-    if (position.gap_millis != 0 && !position.reloading.empty()) page.report_gap(collections_);
-    page.load(rule);
+  position.adopt(rules_);
+  if (version < record::serial_turns_version) position.retired.clear();
+  if (position.loaded.size() == rules_.size())
+    return follow_feed(view, routes, std::move(position));
+  Result<Step> step = Step{{}, 0, {}};
+  if (routes) step = load(view, position);
+  if (step) step->is_loading = true;
+  return step;
+}
+
+Result<Following::Step> Following::load(const record::StateReader& view,
+                                        const FollowPosition& position) const {
+  Page page{view, kind_, position};
+  if (position.gap_millis != 0 && !position.reloading.empty()) page.report_gap(collections_);
+  if (!position.loading.empty() || !position.reloading.empty()) {
+    const std::string& id =
+        position.loading.empty() ? *position.reloading.begin() : position.loading;
+    page.load(*std::ranges::find(rules_, id, id_of));
     return std::move(page).finish();
   }
-  return follow_feed(view, routes, std::move(position));
+  // A new rule begins now. The others catch up first, because all rules share the position.
+  std::vector<FollowRule> running, added;
+  for (const FollowRule& rule : rules_)
+    (position.loaded.contains(id_of(rule)) ? running : added).push_back(rule);
+  std::vector<std::string> collections(running.size());
+  std::ranges::transform(running, collections.begin(), &FollowRule::collection);
+  TRY_ASSIGN(const auto found,
+             cluster::changes_after(view, position.done, collections, page_messages_max));
+  if (!page.route(running, found)) return Step{{}, 0, {}};
+  if (page.is_current()) page.load(added.front());
+  return std::move(page).finish();
 }
 
 Result<Following::Step> Following::follow_feed(const record::StateReader& view, bool routes,
                                                FollowPosition position) {
   TRY_ASSIGN(const auto found, cluster::changes_after(view, position.done, collections_,
                                                       routes ? page_messages_max : 1));
-  if (found.changes.empty()) seen_ = found.up_to;
+  if (found.changes.empty() && !position.has_other_rules) seen_ = found.up_to;
   Step step;
   if (routes && (position.is_old || !found.changes.empty()))
     if (Page page{view, kind_, std::move(position)}; page.route(rules_, found))
@@ -292,7 +360,7 @@ Result<Following::Step> Following::follow_feed(const record::StateReader& view, 
   if (!found.changes.empty())
     step.routed_before = sys::millis_of(found.changes.front().time);
   else
-    step.routed_before = seen_.revision < view.counters().revision ? 0 : never_millis;
+    step.routed_before = found.up_to.revision < view.counters().revision ? 0 : never_millis;
   return step;
 }
 

@@ -28,6 +28,8 @@ class Following {
     // All changes before this time are routed. Later timers must wait.
     std::uint64_t routed_before = never_millis;
     std::vector<std::string> skipped;  // The records that name no valid actor.
+    // Existing records are stored in the order of their keys, so messages must wait for the last.
+    bool is_loading = false;
   };
 
   Following(std::string kind, std::vector<FollowRule> rules);
@@ -40,6 +42,7 @@ class Following {
  private:
   class Page;
 
+  Result<Step> load(const record::StateReader& view, const FollowPosition& position) const;
   Result<Step> follow_feed(const record::StateReader& view, bool routes, FollowPosition position);
 
   const std::string kind_;

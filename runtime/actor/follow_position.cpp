@@ -20,6 +20,7 @@ namespace {
 // reread much.
 constexpr std::uint64_t position_age_ms_max = 1'800'000;
 constexpr record::Revision position_revisions_max = 10'000, position_peer_revisions_max = 1'000;
+constexpr std::size_t retired_rules_max = 64;
 
 std::set<std::string> rules_at(const json::Value& row, const char* field) {
   std::set<std::string> rules;
@@ -49,6 +50,8 @@ FollowPosition position_in(const json::Value& row) {
   for (const json::Value& one : items_at(row, "stamps"))
     position.stamps[small_number_at(one, "region")] = {number_at(one, "millis"),
                                                        small_number_at(one, "counter")};
+  for (const json::Value& one : items_at(row, "retired"))
+    position.retired[text_of(one, "rule")] = number_at(one, "revision");
   return position;
 }
 
@@ -64,6 +67,7 @@ void translate(FollowPosition& position, const record::StateReader& view, const 
   if (resumed != position.done.revision) {
     position.done = {resumed, 0};
     position.reload_after = 0;
+    for (auto& [id, revision] : position.retired) revision = 0;
   }
   position.overlap = arrived;
   position.is_old = true;
@@ -82,6 +86,42 @@ bool FollowPosition::was_routed(const record::Record& version) const {
   const auto last = stamps.find(version.origin_region);
   return version.revision <= overlap && last != stamps.end() && version.stamp <= last->second &&
          !MUTANT(actor_overlap_routed_again);
+}
+
+FollowRule rule_of(const std::string& id) {
+  const std::size_t method = id.find(' ') + 1, key = id.find(' ', method) + 1;
+  return {id.substr(0, method - 1), id.substr(key), id.substr(method, key - method - 1), ""};
+}
+
+void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
+  std::set<std::string> known = loaded;
+  known.insert(reloading.begin(), reloading.end());
+  if (!loading.empty()) known.insert(loading);
+  std::vector<FollowRule> added = rules;
+  std::erase_if(added, [&known](const FollowRule& rule) { return known.erase(id_of(rule)) != 0; });
+  for (const std::string& id : known) {
+    is_old = has_other_rules = true;
+    const FollowRule old = rule_of(id);
+    const bool was_loaded = loaded.erase(id) != 0, was_reloading = reloading.erase(id) != 0;
+    const auto heir = std::ranges::find_if(added, [&old](const FollowRule& rule) {
+      return rule.collection == old.collection && rule.key == old.key;
+    });
+    if (loading == id) loading = heir == added.end() ? "" : id_of(*heir);
+    if (heir != added.end()) {
+      if (was_loaded) loaded.insert(id_of(*heir));
+      if (was_reloading) reloading.insert(id_of(*heir));
+      added.erase(heir);
+      continue;
+    }
+    const record::Revision routed = was_loaded ? done.revision : was_reloading ? reload_after : 0;
+    retired[id] = routed;
+    for (const FollowRule& rule : added)  // Its method and its key may have changed together.
+      if (rule.collection == old.collection)
+        retired[id_of({old.collection, old.key, rule.method, ""})] = routed;
+  }
+  while (retired.size() > retired_rules_max)
+    retired.erase(
+        std::ranges::min_element(retired, {}, [](const auto& one) { return one.second; }));
 }
 
 FollowPosition read_follow_position(const record::StateReader& view, const std::string& kind,
@@ -143,6 +183,11 @@ record::Command save_follow_position(const record::StateReader& view, const std:
     row.set("reloading", rules_value(position.reloading));
     row.set("reload_after", Value::number(position.reload_after));
   }
+  json::Array retired;
+  for (const auto& [id, revision] : position.retired)
+    retired.push_back(
+        Value::object({{"rule", Value::string(id)}, {"revision", Value::number(revision)}}));
+  if (!retired.empty()) row.set("retired", Value::array(std::move(retired)));
   record::Command command = record::guarded_put(view, follow_positions, kind, row);
   if (view.find_collection(replicated_follow_positions))
     record::append(command, record::guarded_put(view, replicated_follow_positions, kind, row));

@@ -7,7 +7,9 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
+#include "runtime/actor/settings.hpp"
 #include "runtime/cluster/changes.hpp"
 
 namespace mainstay::actor {
@@ -22,18 +24,26 @@ struct FollowPosition {
   // After a gap, these rules get only the records that changed after this revision.
   std::set<std::string> reloading = {};
   record::Revision reload_after = 0;
+  // The removed rules, each with the revision up to which it was routed, or 0 if that is unknown.
+  std::map<std::string, record::Revision> retired = {};
   // Regions number their commits differently, so the next region begins somewhat early. Up to the
   // revision `overlap`, it skips what is not newer than the last routed stamp of the same origin.
   std::map<std::uint32_t, HlcStamp> stamps = {};
   record::Revision overlap = 0;
 
   // The rest is not stored.
-  bool is_old = false;  // It should be saved even if there is nothing to route.
+  bool is_old = false;           // It should be saved even if there is nothing to route.
+  bool has_other_rules = false;  // The stored row still has a rule that was renamed or removed.
   // If the position has just left the feed, this is when it was saved. Otherwise, it is 0.
   std::uint64_t gap_millis = 0;
 
   bool was_routed(const record::Record& version) const;
+  // Passes the progress of a renamed rule on to its new name, and retires the removed rules.
+  void adopt(const std::vector<FollowRule>& rules);
 };
+
+// The inverse of id_of().
+FollowRule rule_of(const std::string& id);
 
 // No followed change lies between the stored position and `seen`.
 FollowPosition read_follow_position(const record::StateReader& view, const std::string& kind,

@@ -185,7 +185,7 @@ class Shard {
   std::vector<std::string> skipped_;  // By the command that routes.
 
   std::string rule_problem_;
-  bool is_set_up_ = false, is_behind_feed_ = false;
+  bool is_set_up_ = false, is_behind_feed_ = false, is_loading_ = false;
   std::uint32_t scans_ = 0;
   std::size_t dead_letters_ = 0;
   std::uint64_t last_letter_millis_ = 0;

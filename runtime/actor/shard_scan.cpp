@@ -77,6 +77,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   const bool routes = options_.shard == 0 && !route.is_in_flight;
   auto step = following_.next(view, routes, records_.version());
   is_behind_feed_ = step && step->routed_before != never_millis;
+  if (step) is_loading_ = step->is_loading;
   if (!step) {
     route.problem = "cannot follow the change feed: " + step.error().message;
   } else if (!route.is_in_flight) {
@@ -145,7 +146,7 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
       if (const auto stored = view.find_record(collection_, name))
         lag_ = std::max(lag_, Millis{now_millis()} - Millis{stored->stamp.millis});
     }
-    if (++rows > slot_rows_max || loaded_.size() >= window_messages_max) {
+    if (is_loading_ || ++rows > slot_rows_max || loaded_.size() >= window_messages_max) {
       timers_before = std::min(timers_before, millis);
       return false;
     }

@@ -25,14 +25,15 @@ class FollowTest : public record::TwoRegions {
 
   // Routes pages as a new runner would, and handles their messages.
   void follow(TestRegion& region, int pages = 20) {
-    Following following{"tally", {{"orders", "", "put", "deleted"}}};
+    Following following{"tally", {{"orders", "", method, "deleted"}}};
     for (; pages != 0; --pages) {
       const auto step = following.next(region.state, true, region.options.version).value();
       if (!step.command) return;
       region.must(*step.command);
       for (const record::Action& action : step.command->actions) {
         if (action.collection != "hub-mail-tally") continue;
-        const auto row = cluster::mail::row_of(action.key, action.value.view());
+        auto row = cluster::mail::row_of(action.key, action.value.view());
+        if (row.method == method) row.method = "put";
         names.insert(row.name);
         got.push_back(row.error ? row.error->message
                                 : (row.is_initial ? "initial" : row.method) + " " + row.body);
@@ -47,6 +48,7 @@ class FollowTest : public record::TwoRegions {
     exchange();
   }
 
+  std::string method = "put";
   std::vector<std::string> got;
   std::set<std::string> names;
 };
@@ -74,6 +76,7 @@ TEST_P(FollowSeedTest, EachChangeOfEitherRegionArrivesOnceThroughHandOvers) {
       writer.must(command);
       if (dice < 2 && !writer.refusal(deleting("orders", key))) written.insert("deleted " + key);
     }
+    if (dice == 4) method = "put" + std::to_string(step % 3);
     if (dice == 4 || dice == 5) follow(*primary, 1);
     if (dice == 6) pull(*primary, *standby, random.between(1, 9));
     if (dice == 7) pull(*standby, *primary, random.between(1, 9));

@@ -242,5 +242,60 @@ TEST_F(ActorSandboxTest, AFractionInTheSettingsKeepsItsDigits) {
   EXPECT_EQ(call(), R"({"a":[0.1,1.1,-2.7,3.0,"inf"]})");
 }
 
+class ActorRulesTest : public ActorSandboxTest {
+ protected:
+  ActorRulesTest() {
+    sandbox.declare("others");
+    for (const std::string method : {"put", "renamed", "gone"})
+      kind.on(method, [method](Turn& turn) {
+        turn.state.set("got", turn.state.text("got", "") + (turn.initial ? "initial" : method) +
+                                  " " + turn.sender.substr(7) + ";");
+      });
+  }
+  // The kind always follows `others`. With a method, it also follows `things`.
+  void follow(const std::string& method, const std::string& key = "/to") {
+    json::Array rules;
+    rules.push_back(Json{{"collection", "others"}, {"key", "/to"}, {"method", "put"}});
+    if (!method.empty())
+      rules.push_back(
+          Json{{"collection", "things"}, {"key", key}, {"method", method}, {"deleted", "gone"}});
+    sandbox.start(kind, Json(json::Value::object({{"follow", json::Value::array(rules)}})));
+  }
+  std::string got(const std::string& key = "A") {
+    sandbox.run();
+    return sandbox.get("probe", key).text("got", "");
+  }
+};
+
+TEST_F(ActorRulesTest, AChangedRuleGivesNoActorARecordAgain) {
+  sandbox.put("things", "1", {{"to", "A"}, {"for", "A"}});
+  follow("put");
+  sandbox.put("things", "2", {{"to", "A"}, {"for", "B"}});
+  follow("renamed");
+  follow("put", "/for");
+  EXPECT_EQ(got("B"), "initial 2;");
+  EXPECT_TRUE(sandbox.dead_letters("probe").empty());
+  follow("put");
+  follow("");
+  sandbox.remove("things", "1");
+  sandbox.put("things", "3", {{"to", "A"}});
+  follow("put");
+  EXPECT_EQ(got(), "initial 1;renamed 2;gone 1;initial 3;");
+  EXPECT_THAT(sandbox.dead_letters("probe").at(0).text("error"), HasSubstr("is back"));
+}
+
+TEST_F(ActorRulesTest, AnAddedRuleGetsHistoryAsExistingRecordsInTheOrderOfTheirWrites) {
+  follow("");
+  sandbox.put("things", "mistake", {{"to", "A"}});
+  sandbox.remove("things", "mistake");
+  std::string expected;
+  for (int key = 450; key > 0; --key) {
+    sandbox.put(key % 2 == 0 ? "things" : "others", std::to_string(key), {{"to", "A"}});
+    expected += (key % 2 == 0 ? "initial " : "put ") + std::to_string(key) + ";";
+  }
+  follow("put");
+  EXPECT_EQ(got(), expected);
+}
+
 }  // namespace
 }  // namespace mainstay::actor
