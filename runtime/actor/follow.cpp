@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "runtime/actor/follow_position.hpp"
+#include "runtime/base/decimal.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
@@ -31,13 +32,7 @@ constexpr std::size_t page_messages_max = 200;
 constexpr std::size_t page_bytes_max = 256 * limits::kib;
 constexpr std::size_t page_records_max = 2'000;
 constexpr std::string_view purge_marks = "hub-purged";  // A purge writes to it as it deletes.
-
-std::string actor_key(const FollowRule& rule, const std::string& record, const json::Value& value) {
-  if (rule.key.empty()) return record;
-  const json::Value* key = json::find(value, rule.key);
-  if (key == nullptr || !(key->is(json::Type::string) || key->is(json::Type::number))) return {};
-  return key->text();
-}
+constexpr std::size_t listed_records_max = 100;
 
 }  // namespace
 
@@ -119,6 +114,7 @@ class Following::Page {
   }
 
   Step finish() && {
+    for (const auto& [id, keys] : keyless_) report_keyless(rule_of(id), keys);
     record::append(command_, save_follow_position(view_, kind_, position_));
     return {std::move(command_), 0, std::move(skipped_)};
   }
@@ -137,6 +133,41 @@ class Following::Page {
     row.error = Error{Errc::conflict, std::move(text)};
     row.failed_millis = now;
     return row;
+  }
+
+  // The letter's attempts count the changes.
+  void report_keyless(const FollowRule& rule, const std::vector<std::string>& keys) {
+    mail::Row row = notice(
+        "keyless", rule,
+        fmt::format("the record {}/{} was not delivered, because '{}' holds no valid key of an "
+                    "actor. The body lists up to 100 such records. Correct them or the rule, and "
+                    "then discard this dead letter",
+                    rule.collection, keys.back(), rule.key.empty() ? keys.back() : rule.key));
+    json::Value listed = json::parse(row.body).value_or(json::Value{});
+    if (!listed.is(json::Type::array)) listed = json::Value::array({});
+    for (const std::string& key : keys)
+      if (listed.items().size() < listed_records_max &&
+          std::ranges::count(listed.items(), json::Value::string(key)) == 0)
+        listed.items().push_back(json::Value::string(key));
+    row.body = json::to_text(listed);
+    row.attempts += keys.size();
+    put(row);
+  }
+
+  // Equal numbers name one actor. An actor that already exists under a name such as 7.0 keeps it.
+  std::string actor_key(const FollowRule& rule, const std::string& record,
+                        const json::Value& value) const {
+    if (rule.key.empty()) return record;
+    const json::Value* key = json::find(value, rule.key);
+    if (key != nullptr && key->is(json::Type::string)) return key->text();
+    if (key == nullptr || !key->is(json::Type::number)) return {};
+    auto number = Decimal::parse(key->text());
+    if (!number || !mail::check_key(key->text())) return key->text();
+    while (number->scale() != 0 && number->units() % 10 == 0)
+      number = Decimal{number->units() / 10, number->scale() - 1};
+    const std::string shortest = number->to_string();
+    return shortest == key->text() || record::find_value(view_, kind_, key->text()) ? key->text()
+                                                                                    : shortest;
   }
 
   bool is_foreign(const record::Record& version) const {
@@ -237,18 +268,28 @@ class Following::Page {
     const json::Value& value = change.removed && change.previous ? *change.previous : change.value;
     const std::string sender = change.collection + "/" + change.key;
     const std::string key = actor_key(rule, change.key, value);
-    if (!mail::check_key(key)) return skipped_.push_back(sender);
     const std::uint64_t millis = sys::millis_of(change.time);
-    mail::Row row{.name = name_for(key, id_of(rule) + '\n' + change.key, version, is_initial),
-                  .queue = mail::message_queue(key, {millis, change.revision, change.position}),
-                  .method = change.removed ? rule.deleted : rule.method,
-                  .body = json::to_text(value),
-                  .sender = sender,
-                  .sent_millis = millis,
-                  .is_initial = is_initial,
-                  .caller = std::string{record::with_name(view_, version).author.view()}};
-    if (row.body.size() > mail::body_bytes_max) row.body = "null";
-    if (!row.name.empty()) put(row);
+    const auto send = [&](const std::string& to, const std::string& method,
+                          const json::Value& body) {
+      mail::Row row{.name = name_for(to, id_of(rule) + '\n' + change.key, version, is_initial),
+                    .queue = mail::message_queue(to, {millis, change.revision, change.position}),
+                    .method = method,
+                    .body = json::to_text(body),
+                    .sender = sender,
+                    .sent_millis = millis,
+                    .is_initial = is_initial,
+                    .caller = std::string{record::with_name(view_, version).author.view()}};
+      if (row.body.size() > mail::body_bytes_max) row.body = "null";
+      if (!row.name.empty()) put(row);
+    };
+    // A record that now names another actor is gone for the former one.
+    if (change.previous && !rule.deleted.empty())
+      if (const std::string former = actor_key(rule, change.key, *change.previous);
+          former != key && mail::check_key(former))
+        send(former, rule.deleted, *change.previous);
+    if (mail::check_key(key)) return send(key, change.removed ? rule.deleted : rule.method, value);
+    skipped_.push_back(sender);
+    if (!change.removed) keyless_[id_of(rule)].push_back(change.key);
   }
 
   // The name depends on the write's idempotency key, so it is the same in both regions, even if a
@@ -288,6 +329,7 @@ class Following::Page {
   record::Command command_;
   std::set<std::string> names_;
   std::vector<std::string> skipped_;
+  std::map<std::string, std::vector<std::string>> keyless_;  // The keys of records, by rule.
   std::size_t bytes_ = 0;
 };
 

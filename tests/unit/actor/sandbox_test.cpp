@@ -297,5 +297,24 @@ TEST_F(ActorRulesTest, AnAddedRuleGetsHistoryAsExistingRecordsInTheOrderOfTheirW
   EXPECT_EQ(got(), expected);
 }
 
+TEST_F(ActorRulesTest, ARecordLeavesItsActorOnlyIfItsKeyChanges) {
+  sandbox.declare("probe", {{"conflict", "home_region"}});
+  sandbox.put("probe", "8.0", {{"got", "old;"}});
+  follow("put");
+  for (const std::string key : {"70", "70.0", "7e1", "8.0"})
+    sandbox.put("things", "1", Json::parse("{\"to\":" + key + "}"));
+  EXPECT_EQ(got("70"), "put 1;put 1;put 1;gone 1;");
+  EXPECT_EQ(got("8.0"), "old;put 1;");
+}
+
+TEST_F(ActorRulesTest, RecordsWithoutAKeyShareOneDeadLetter) {
+  sandbox.put("things", "1", {{"To", "A"}});
+  follow("put");
+  for (const char* key : {"", "A\r", "A"}) sandbox.put("things", "2", {{"to", key}});
+  EXPECT_EQ(got(), "put 2;");
+  ASSERT_EQ(sandbox.dead_letters("probe").size(), 1U);
+  EXPECT_EQ(sandbox.dead_letters("probe")[0].text("body"), R"(["1","2"])");
+}
+
 }  // namespace
 }  // namespace mainstay::actor
