@@ -14,6 +14,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/mail.hpp"
+#include "runtime/record/author.hpp"
 #include "runtime/record/erasure.hpp"
 #include "runtime/record/ranges.hpp"
 #include "runtime/record/regions/pairing.hpp"
@@ -33,6 +34,7 @@ constexpr std::size_t page_bytes_max = 256 * limits::kib;
 constexpr std::size_t page_records_max = 2'000;
 constexpr std::string_view purge_marks = "hub-purged";  // A purge writes to it as it deletes.
 constexpr std::size_t listed_records_max = 100;
+constexpr record::Version loop_versions_min = 50;
 
 }  // namespace
 
@@ -230,6 +232,33 @@ class Following::Page {
     return newest;
   }
 
+  // Whether the turn with this revision has handled an actor's write to the same record.
+  bool is_echo(const std::string& sender, record::Revision revision) {
+    if (revision <= view_.counters().floor) return false;
+    return std::ranges::any_of(commit_at(revision).changes, [&](const record::Change& one) {
+      if (one.collection != collection_ || one.kind != record::ChangeKind::remove) return false;
+      const mail::Row row =
+          mail::row_of(one.key, version_at(collection_, one.key, one.previous).value.view());
+      const auto author = record::decode_author(row.caller);
+      return row.sender == sender && author && author->kind == record::AuthorKind::actor;
+    });
+  }
+
+  void report_loop(const FollowRule& rule, const cluster::Change& change,
+                   const std::string& sender) {
+    record::Revision revision = change.revision;
+    for (record::Version count = 0; count < loop_versions_min; ++count) {
+      if (!is_echo(sender, revision)) return;
+      revision = version_at(change.collection, change.key, revision - 1).revision;
+    }
+    const mail::Row row =
+        notice("loop", rule,
+               fmt::format("the method '{}' keeps changing the record {}, and each change calls it "
+                           "again. Correct the handler, and then discard this dead letter",
+                           rule.method, sender));
+    if (!names_.contains(row.name)) put(row);
+  }
+
   // A record that has changed since the position is left to the feed.
   void load(const FollowRule& rule, const record::Record& stored, bool is_reload) {
     const record::Revision newest = position_.done.revision + (position_.done.changes != 0 ? 1 : 0);
@@ -282,6 +311,7 @@ class Following::Page {
       if (row.body.size() > mail::body_bytes_max) row.body = "null";
       if (!row.name.empty()) put(row);
     };
+    if (!is_initial && change.version % loop_versions_min == 0) report_loop(rule, change, sender);
     // A record that now names another actor is gone for the former one.
     if (change.previous && !rule.deleted.empty())
       if (const std::string former = actor_key(rule, change.key, *change.previous);

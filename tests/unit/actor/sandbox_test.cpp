@@ -316,5 +316,15 @@ TEST_F(ActorRulesTest, RecordsWithoutAKeyShareOneDeadLetter) {
   EXPECT_EQ(sandbox.dead_letters("probe")[0].text("body"), R"(["1","2"])");
 }
 
+TEST_F(ActorRulesTest, MarkingAFollowedRecordComesToRest) {
+  kind.on("mark", [](Turn& turn) {
+    turn.state.set("count", turn.state.integer("count", 0) + 1);
+    turn.patch("things", "1", {{"seen", true}});
+  });
+  sandbox.put("things", "1", {{"to", "A"}});
+  follow("mark");
+  EXPECT_EQ(count("A"), 2);
+}
+
 }  // namespace
 }  // namespace mainstay::actor

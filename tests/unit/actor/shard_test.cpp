@@ -484,5 +484,23 @@ TEST_F(ActorShardTest, ALoadedTimerWaitsIfTheTimeStepsBack) {
   EXPECT_EQ(drain(shard), 1);
 }
 
+TEST_F(ActorShardTest, AHandlerThatKeepsChangingItsFollowedRecordIsReported) {
+  for (const char* name : {follow_positions, "signals"})
+    records.apply(record::declare_rows(name, "{}"), clock.millis).value();
+  records.apply(record::single(record::put_action("signals", "A", Json(1))), clock.millis).value();
+  Kind kind{"counter"};
+  kind.on("mark", [this](Turn& turn) { turn.put("signals", "A", ++calls + 1); });
+  LocalProgram marking{kind, {}};
+  Shard shard{{"counter", 0, 1, {{"signals", "", "mark", ""}}}, records, marking, clock};
+  for (int round = 0; round < 250; ++round) {
+    shard.scan(records.state(), clock.millis);
+    while (auto made = shard.next()) {
+      made->command.author = Bytes{mail::caller_for("counter")};
+      shard.finish(made->ticket, records.apply(made->command, clock.millis));
+    }
+  }
+  EXPECT_EQ(mail::count_dead(records.state(), "counter"), 1U);
+}
+
 }  // namespace
 }  // namespace mainstay::actor
