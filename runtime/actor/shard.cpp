@@ -152,6 +152,11 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
       own.items.erase(own.items.begin() + static_cast<std::ptrdiff_t>(own.submitted));
       continue;
     }
+    if (awaits_timer(box, draft)) {
+      if (own.submitted != 0) break;
+      hold_call(own);
+      continue;
+    }
     batch.is_closed = item.runs_alone || item.failures != 0 || !draft.has_steps();
     if (batch.is_closed && batch.turns != 0) return;
     item.has_run = false;
@@ -170,6 +175,7 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
       own.obstacle.clear();
       ++own.submitted;
       ++batch.turns;
+      first_timer_millis_ = std::min(first_timer_millis_, item.timer_millis);
       if (!MUTANT(actor_mail_overtakes_new_timer)) yield_to_timer(own, item.timer_millis);
     } else {
       batch.is_closed = true;
@@ -378,6 +384,8 @@ void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
         report_.timer_lateness =
             std::max(report_.timer_lateness, Millis{now_millis()} - Millis{item.millis});
     }
+    if (item.name.starts_with('t') && item.timer_millis <= item.millis)
+      for (Item& waiting : box.items) waiting.passes_timers = true;
     item.reply.revision = item.extent.revision(outcome);
     if (item.call && item.has_run) wake(item.call->key);
     if (item.call) item.respond(std::move(item.reply));
@@ -385,6 +393,7 @@ void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
     box.items.pop_front();
   }
   // A scan before the commit has not seen the timer.
+  first_timer_millis_ = std::min(first_timer_millis_, timer_millis);
   if (!MUTANT(actor_scan_overtakes_new_timer)) yield_to_timer(box, timer_millis);
 }
 
@@ -442,18 +451,6 @@ void Shard::forget(const Item& item) {
     call_bytes_ -= item.call->body.size();
   } else {
     loaded_.erase(item.name);
-  }
-}
-
-// Unloads the stored items that must follow an overdue timer which is not in the mailbox yet. A
-// later scan loads them together.
-void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
-  if (due == never_millis || due > now_millis()) return;
-  for (std::size_t at = box.items.size(); at-- > box.submitted;) {
-    const auto item = box.items.begin() + static_cast<std::ptrdiff_t>(at);
-    if (item->call || item->millis <= due) continue;
-    forget(*item);
-    box.items.erase(item);
   }
 }
 

@@ -2,9 +2,11 @@
 // its outcome. It holds only work that can run now, so an idle actor costs no memory, and it can be
 // destroyed at any moment. It does no I/O of its own. Use it from one thread.
 //
-// shard.cpp runs turns, shard_group.cpp runs several ahead, and shard_scan.cpp finds stored work.
+// shard.cpp runs turns, shard_group.cpp runs several ahead, and shard_scan.cpp finds stored work
+// and orders it around timers.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -67,8 +69,8 @@ class Shard {
   std::uint64_t next_timer_millis() const { return next_timer_millis_; }
   // When the next key ends its backoff.
   std::optional<MonotonicTime> next_retry() const;
-  // The age of the oldest stored message that could run.
-  Millis lag() const { return lag_; }
+  // The age of the oldest stored message or overdue timer that could run.
+  Millis lag() const { return std::max(lag_, timer_lag_); }
   // Why some work cannot proceed, or "".
   std::string stuck() const;
   Report take_report();
@@ -93,6 +95,7 @@ class Shard {
     std::uint64_t timer_millis = never_millis;
     bool has_run = false;
     Draft::Extent extent = {};
+    bool passes_timers = false;  // The call has waited for a timer whose due time does not advance.
   };
   // A mailbox is in exactly one of ready_, sleeping_ and batches_.
   struct Mailbox {
@@ -136,6 +139,10 @@ class Shard {
   void repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_alone);
   void obstruct(Mailbox& box, const Error& error);
   void forget(const Item& item);
+  bool awaits_timer(Box box, Draft& draft) const;
+  void hold_call(Mailbox& box);
+  std::uint64_t sent_millis(const std::string& name) const;
+  bool is_after(const Item& item, std::uint64_t due) const;
   void yield_to_timer(Mailbox& box, std::uint64_t due);
   void schedule(Box box);
   void wake(std::string_view key);
@@ -190,7 +197,8 @@ class Shard {
   std::size_t dead_letters_ = 0;
   std::uint64_t last_letter_millis_ = 0;
   std::uint64_t next_timer_millis_ = never_millis;
-  Millis lag_{0};
+  std::uint64_t first_timer_millis_ = never_millis;  // It includes the loaded timers.
+  Millis lag_{0}, timer_lag_{0};
   Report report_;
 };
 

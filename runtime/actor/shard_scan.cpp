@@ -1,4 +1,4 @@
-// The part of Shard that finds stored work.
+// The part of Shard that finds stored work and orders it around timers.
 #include <algorithm>
 #include <bitset>
 #include <utility>
@@ -21,6 +21,8 @@ constexpr std::size_t window_messages_max = 3'072, window_items_max = 4'096;
 constexpr std::size_t key_items_max = 512;
 constexpr std::size_t slot_rows_max = 20'000;
 constexpr std::size_t sweep_rows_max = 250, sweep_commands_max = 16;
+// A held call is rejected shortly before its deadline, so that the caller learns the reason.
+constexpr Millis held_call_pause{5}, held_call_margin{100};
 
 // Finds the shard's slots that have rows. A search in an empty slot would pass over all recently
 // erased rows up to the next stored one, so each search here settles all slots before its result.
@@ -93,8 +95,8 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   std::uint64_t timers_before = std::min(current_millis, now_millis()) + 1;
   if (!MUTANT(actor_timer_overtakes_change))
     timers_before = std::min(timers_before, step ? step->routed_before : 0);
-  next_timer_millis_ = never_millis;
-  lag_ = Millis{0};
+  next_timer_millis_ = first_timer_millis_ = never_millis;
+  lag_ = timer_lag_ = Millis{0};
   // Each scan begins with another slot, so that all get their turn when the window is full.
   const std::uint32_t own = mail::slots / options_.shards;
   scans_ = (scans_ + 1) % own;
@@ -137,6 +139,7 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
   std::map<std::string, std::uint64_t, std::less<>> left_out;  // Each key's first such item.
   std::size_t rows = 0;
   std::uint64_t newest_message = 0;
+  std::string newest_name;
   bool has_measured = false;
   const auto on_message = [&](std::string_view queue, std::string_view name) {
     const std::string_view key = mail::address_of(name).key;
@@ -151,16 +154,25 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
       return false;
     }
     newest_message = millis;
+    newest_name = name;
     if (!left_out.contains(key) && !add_message(key, name, millis)) left_out.emplace(key, millis);
     return true;
   };
   if (has_messages)
     mail::scan(view, options_.kind, queue_prefix(mail::Lane::message, slot), on_message);
 
+  if (!has_timers) return;
+  if (!newest_name.empty()) newest_message = std::max(newest_message, sent_millis(newest_name));
   rows = 0;
+  has_measured = false;
   const auto on_timer = [&](std::string_view queue, std::string_view name) {
     const std::string_view key = mail::address_of(name).key;
     const std::uint64_t due = mail::millis_of(queue);
+    first_timer_millis_ = std::min(first_timer_millis_, due);
+    if (due < now_millis() && !is_blocked(key) && !std::exchange(has_measured, true))
+      if (const auto stored = view.find_record(collection_, name))
+        timer_lag_ = std::max(timer_lag_,
+                              Millis{now_millis()} - Millis{std::max(due, stored->stamp.millis)});
     const bool must_wait = due >= timers_before || loaded_.size() >= window_items_max;
     if (must_wait) next_timer_millis_ = std::min(next_timer_millis_, due);
     if (++rows > slot_rows_max || (must_wait && due >= newest_message)) return false;
@@ -176,7 +188,7 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
       yield_to_timer(box->second, due);
     return true;
   };
-  if (has_timers) mail::scan(view, options_.kind, queue_prefix(mail::Lane::timer, slot), on_timer);
+  mail::scan(view, options_.kind, queue_prefix(mail::Lane::timer, slot), on_timer);
 }
 
 // Returns false if the key's later messages must wait for another scan.
@@ -198,9 +210,68 @@ void Shard::add_timer(std::string_view key, std::string_view name, std::uint64_t
   Mailbox& box = mailbox(key)->second;
   std::size_t at = box.items.size();
   while (at > box.submitted &&
-         (box.items[at - 1].millis > due || MUTANT(actor_timer_overtakes_mail)))
+         (is_after(box.items[at - 1], due) || MUTANT(actor_timer_overtakes_mail)))
     --at;
   box.items.insert(box.items.begin() + static_cast<std::ptrdiff_t>(at), {std::string{name}, due});
+}
+
+std::uint64_t Shard::sent_millis(const std::string& name) const {
+  const auto found = records_.look_up(collection_, name);
+  return found && found->record ? mail::row_of(name, found->record->value.view()).sent_millis : 0;
+}
+
+// A message is queued at the last commit before it, which is long ago in a quiet cluster.
+bool Shard::is_after(const Item& item, std::uint64_t due) const {
+  return item.millis > due || (!item.call && sent_millis(item.name) > due);
+}
+
+// Unloads the stored items that must follow an overdue timer which is not in the mailbox yet. A
+// later scan loads them together.
+void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
+  if (due == never_millis || due > now_millis()) return;
+  bool is_last = true;  // A sender's messages keep their order, whatever its clock says.
+  for (std::size_t at = box.items.size(); at-- > box.submitted;) {
+    const auto item = box.items.begin() + static_cast<std::ptrdiff_t>(at);
+    if (item->call) continue;
+    is_last = is_last && is_after(*item, due);
+    if (!is_last && item->millis <= due) continue;
+    forget(*item);
+    box.items.erase(item);
+  }
+}
+
+// Whether the next item is a new call that arrived after a timer of its actor was due.
+bool Shard::awaits_timer(Box box, Draft& draft) const {
+  const Mailbox& own = box->second;
+  const Item& item = own.items[own.submitted];
+  if (!item.call || item.millis < first_timer_millis_ || item.call->key != box->first ||
+      item.passes_timers || item.failures != 0)
+    return false;
+  const std::uint64_t arrived = std::min(item.millis, now_millis());
+  bool is_overdue = false;
+  for (std::size_t at = 0; at < own.submitted; ++at)
+    is_overdue |= own.items[at].timer_millis <= arrived;
+  std::size_t rows = 0;
+  if (const auto view = records_.view())
+    mail::scan(**view, options_.kind, queue_prefix(mail::Lane::timer, mail::slot_of(box->first)),
+               [&](std::string_view queue, std::string_view name) {
+                 if (mail::millis_of(queue) > arrived) return false;
+                 is_overdue |= mail::address_of(name).key == box->first;
+                 return !is_overdue && ++rows < slot_rows_max;
+               });
+  return is_overdue && !draft.peek(collection_, item.name).value_or(false);
+}
+
+// Stored items pass the call at the front, because the timer is among them or waits for them.
+void Shard::hold_call(Mailbox& box) {
+  const auto stored = std::ranges::find_if(box.items, [](const Item& one) { return !one.call; });
+  if (clock_.monotonic() + held_call_margin > box.items.front().deadline)
+    obstruct(box, {Errc::not_ready,
+                   "the actor is still catching up on its overdue timers. Retry later"});
+  else if (stored != box.items.end())
+    std::rotate(box.items.begin(), stored, stored + 1);
+  else
+    box.pause = held_call_pause;
 }
 
 // A receipt lasts as long as the store keeps the idempotency keys of its time. A jump of the clocks

@@ -358,6 +358,11 @@ class ActorShardTest : public testing::Test {
     });
     kind.on("silence",
             [](Turn& turn) { turn.state.set("events", turn.state.text("events") + "-"); });
+    kind.on("tick", [](Turn& turn) {
+      turn.reply(turn.state.integer("total", 0));
+      turn.state.set("total", turn.state.integer("total", 0) + 1);
+      turn.set_timer("tick", turn.sent_at + Millis{1'000});
+    });
     return kind;
   }
 
@@ -500,6 +505,37 @@ TEST_F(ActorShardTest, AHandlerThatKeepsChangingItsFollowedRecordIsReported) {
     }
   }
   EXPECT_EQ(mail::count_dead(records.state(), "counter"), 1U);
+}
+
+TEST_F(ActorShardTest, OverdueTimersCountAsLagAndCatchUpBeforeACall) {
+  Shard shard{{"counter"}, records, program, clock};
+  shard.call({"counter", "A", "tick", "1", "null", false, 1'000}, [](const auto&) {});
+  drain(shard);
+  clock.millis += 9'500;
+  shard.scan(records.state(), 0);
+  EXPECT_EQ(shard.lag(), Millis{8'500});
+  std::string seen;
+  shard.call({"counter", "A", "tick", "2", "null", false, 1'000},
+             [&seen](const wire::ActorReply& reply) { seen = reply.text; });
+  EXPECT_FALSE(shard.next());
+  for (int round = 0; round < 20; ++round, clock.millis += 10) drain(shard);
+  EXPECT_EQ(seen, "10");
+  EXPECT_EQ(shard.lag(), Millis{0});
+}
+
+TEST_F(ActorShardTest, ALateMessageInAQuietClusterFollowsTheTimer) {
+  Shard shard{{"counter"}, records, program, clock};
+  shard.call({"counter", "A", "signal", "1", "null", false, 1'000}, [](const auto&) {});
+  drain(shard);
+  clock.millis += 100;
+  shard.call({"counter", "A", "signal", "2", "null", true, 1'000}, [](const auto&) {});
+  for (int round = 0; round < 3; ++round) {
+    shard.scan(records.state(), 0);
+    if (const auto made = shard.next())
+      shard.finish(made->ticket, records.apply(made->command, clock.millis));
+  }
+  drain(shard);
+  EXPECT_EQ(text_of(record::find_value(records.state(), "counter", "A").value(), "events"), "s-s");
 }
 
 }  // namespace
