@@ -90,6 +90,11 @@ Result<bool> Draft::peek(const std::string& collection, const std::string& key) 
   return !seen.value.empty();
 }
 
+Result<Bytes> Draft::peek_before(const std::string& collection, const std::string& key) {
+  TRY_ASSIGN(const Read seen, read_stored({collection, key}));
+  return seen.value;
+}
+
 Result<record::LedgerDeclaration> Draft::ledger_of(const std::string& name) {
   TRY_ASSIGN(const auto* declared, records_.declaration(name));
   if (declared->ledger) return *declared->ledger;

@@ -77,6 +77,8 @@ class Draft {
   Result<Bytes> get(const std::string& collection, const std::string& key);
   // Whether the record exists. Unlike get(), this adds no condition.
   Result<bool> peek(const std::string& collection, const std::string& key);
+  // The value before this turn. This adds no condition either.
+  Result<Bytes> peek_before(const std::string& collection, const std::string& key);
   Result<Page> list(const std::string& collection, const std::string& prefix,
                     const std::string& after, std::size_t limit);
   // All records that have this value in an index.

@@ -274,6 +274,20 @@ class Execution {
     row.queue = mail::timer_queue(key_, row.sent_millis);
     result_.timer_millis = std::min(result_.timer_millis.value_or(due_millis_max), row.sent_millis);
     draft_.put(collection, mail::timer_name(key_, name), to_text(row));
+    return keep_failure(collection, name);
+  }
+
+  // The work of a failed timer stays undone. Without a method, its dead letter cannot be retried.
+  Result<void> keep_failure(const std::string& collection, const std::string& timer) {
+    TRY_ASSIGN(const Bytes stored, draft_.peek_before(collection, mail::timer_name(key_, timer)));
+    if (stored.empty()) return {};
+    mail::Row letter = mail::row_of({}, stored.view());
+    if (!letter.is(mail::Lane::dead) || !letter.error) return {};
+    letter.method.clear();
+    letter.error->message =
+        fmt::format("the timer '{}' was set again, so you can only discard this failure: {}", timer,
+                    letter.error->message);
+    draft_.put(collection, mail::message_name(key_, mail::letter_id(letter)), to_text(letter));
     return {};
   }
 

@@ -383,7 +383,8 @@ json::Value letter_value(const std::string& kind, const Row& letter) {
 }
 
 record::Command retry(const record::StateReader& view, std::string_view kind, Row letter) {
-  // The report of a gap in the change feed has nothing to run, and stays until it is discarded.
+  // A report, such as that of a gap in the feed, has nothing to run, and stays until it is
+  // discarded.
   if (letter.method.empty()) return replacement(kind, letter, letter);
   const HlcStamp stamp = view.counters().stamp;
   std::swap(letter.queue, letter.former_queue);

@@ -86,6 +86,7 @@ class Sandbox:
         self._indexes: dict[str, Mapping[str, str]] = {}
         self._now = 1_893_456_000_000
         self._count = 0
+        self._failed: dict[tuple[str, str, str], Message] = {}  # The dead letters before the current turn.
 
     @property
     def waiting(self) -> list[Message]:
@@ -212,6 +213,7 @@ class Sandbox:
         """Returns the reply. After an exception, nothing has changed."""
         kind, key = message["kind"], message["key"]
         before, letters, self._data = self._data, list(self.dead_letters), deepcopy(self._data)
+        self._failed = {(one["kind"], one["key"], one["id"]): one for one in letters}
         errors: list[Refused | LookupError] = []
 
         def ask(asked: Message) -> Message:
@@ -299,11 +301,13 @@ class Sandbox:
         self._data.messages.append(message)
 
     def _change_timer(self, kind: str, key: str, effect: Message) -> None:
-        """A timer that has become a dead letter is replaced or cancelled too."""
+        """A timer that has become a dead letter is cancelled too. If it is replaced, its dead letter stays without a method."""
         address, method = (kind, key, effect["name"]), effect["name"].partition("/")[0]
         self._data.timers.pop(address, None)
         self.dead_letters[:] = [one for one in self.dead_letters if (one["kind"], one["key"], one["id"]) != address]
         if effect["do"] == "set_timer":
             self._check_method(kind, method)
+            if address in self._failed:
+                self.dead_letters.append(self._failed.pop(address) | {"id": "", "method": ""})
             timer = self._message(kind, key, method, effect["value"], "", {"kind": "actor", "name": kind})
             self._data.timers[address] = timer | {"id": effect["name"], "sent": effect["due"]}

@@ -232,5 +232,16 @@ TEST_F(ActorMailTest, AFenceStopsOnlyItsOwnCallOfABatch) {
   EXPECT_EQ(rows(mail::Lane::receipt).size(), 3U);
 }
 
+TEST_F(ActorMailTest, AReplacedTimerLeavesItsFailureButDoesNotRunAgain) {
+  on("report", crash);
+  on_effect("plan", R"({"do":"set_timer","name":"report","due":1,"value":"1"})");
+  call("plan", "1");
+  on("report");
+  call("plan", "2");
+  retry_all();
+  EXPECT_EQ(seen("method"), (Texts{"plan", "plan", "report"}));
+  EXPECT_THAT(rows(mail::Lane::dead).at(0).error.value().message, testing::HasSubstr("bug"));
+}
+
 }  // namespace
 }  // namespace mainstay::actor
