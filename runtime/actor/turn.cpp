@@ -99,6 +99,11 @@ class Execution {
     TRY(apply_effects(asked));
     TRY_ASSIGN(const std::string collection, collection_in(asked));
     const std::string what = text_of(asked, "read");
+    for (const char* name : {"key", "prefix", "after"})
+      if (const Value* given = asked.find(name);
+          given != nullptr && !given->is(json::Type::string) && !given->is(json::Type::null))
+        return fail(Errc::invalid_argument,
+                    fmt::format("the argument '{}' must be a string", name));
     if (what == "list") return list(collection, asked);
     if (what == "find") return find(collection, asked);
     if (what == "balance") return balance(collection, asked);

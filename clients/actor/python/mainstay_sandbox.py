@@ -30,6 +30,11 @@ def _require(condition: object, reason: str, code: str = "invalid_argument") -> 
         raise Refused(reason, code)
 
 
+def _check_key(key: str) -> None:
+    _require(key, "the key is empty")
+    _require(not any(one < " " or "\x7f" <= one <= "\x9f" for one in key), "the key contains a control character")
+
+
 def _has_value(document: Any, pointer: str, value: Any) -> bool:
     for step in pointer.split("/")[1:]:
         if isinstance(document, list):
@@ -148,7 +153,7 @@ class Sandbox:
         end = self._now + round(1000 * (time.total_seconds() if isinstance(time, timedelta) else time))
         blocked: set[tuple[str, str]] = set()
         while True:
-            mail = self._data.messages + list(self._data.timers.values())
+            mail = self._data.messages + [timer for _, timer in sorted(self._data.timers.items())]
             due = [one for one in mail if one["sent"] <= end and (one["kind"], one["key"]) not in blocked]
             if not due:
                 break
@@ -250,7 +255,10 @@ class Sandbox:
     def _read(self, asked: Message) -> Message:
         verb, collection = asked["read"], asked["collection"]
         records = self._records(collection)
+        for name in ("key", "prefix", "after"):
+            _require(isinstance(asked.get(name), (str, type(None))), f"the argument '{name}' must be a string")
         if verb == "get":
+            _check_key(asked["key"])
             return {"value": records.get(asked["key"], "null")}
         if verb == "balance":
             return {"value": str(self.balance(collection, asked["at"]))}
@@ -263,7 +271,7 @@ class Sandbox:
             pointer = indexes[asked["index"]]
             return {"value": {key: text for key, text in sorted(records.items()) if _has_value(loads(text), pointer, value)}}
         _require(1 <= asked["limit"] <= 200, "the limit of a list must be from 1 to 200")
-        keys = sorted(one for one in records if one.startswith(asked["prefix"]) and one > asked["after"])
+        keys = sorted(one for one in records if one.startswith(asked["prefix"] or "") and one > (asked["after"] or ""))
         return {"value": {one: records[one] for one in keys[:asked["limit"]]}, "more": len(keys) > asked["limit"]}
 
     def _apply(self, kind: str, key: str, effects: list[Message]) -> None:
@@ -280,7 +288,7 @@ class Sandbox:
                 self._change_timer(kind, key, effect)
 
     def _write(self, collection: str, key: str, effect: Message) -> None:
-        _require(key, "a record's key cannot be empty")
+        _check_key(key)
         records = self._documents(collection)
         if effect["do"] == "remove":
             records.pop(key, None)
@@ -291,7 +299,7 @@ class Sandbox:
             records[key] = dumps(_merged(loads(records[key]), loads(effect["value"])))
 
     def _send(self, kind: str, key: str, effect: Message) -> None:
-        _require(effect["key"], "an actor's key cannot be empty")
+        _check_key(effect["key"])
         _require(effect["kind"] in self._kinds, f"the sandbox has no kind '{effect['kind']}'", "not_ready")
         caller = {"kind": "actor", "name": kind}
         message = self._message(effect["kind"], effect["key"], effect["method"], effect["value"], f"{kind}/{key}", caller)

@@ -31,7 +31,8 @@ MISTAKES = (
     ["post", "stock", "0.25", OUT, IN], ["post", "stock", "-1", OUT, IN], ["post", "stock", "1", OUT, {"at": "A"}],
     ["post", "stock", "1", OUT, IN | {"bin": "1"}], ["post", "stock", "1", OUT, IN | {"at": ""}], ["post", "stock", "1", IN, IN],
     ["balance", "stock", {"bin": "1"}], ["balances", "things", {}], ["find", "things", "by-age", 1], ["list", "things", "", "", 201],
-    ["set_timer", "missing", 0, []], ["send", "script", "k1", "run", [], "missing"], ["send", "script", "", "run", []])
+    ["set_timer", "missing", 0, []], ["send", "script", "k1", "run", [], "missing"], ["send", "script", "", "run", []],
+    ["get", "things", ""], ["put", "things", "a\r", 1], ["send", "script", "k\r", "run", []])
 
 
 def random_step(dice):
@@ -64,6 +65,8 @@ def script_of(seed, length):
     calls = [["k1", [mistake]] for mistake in MISTAKES]
     # The unknown method holds up the message after it, but no call.
     calls += [["k1", [["send", "script", "k-held", method, []] for method in ("missing", "run")]], ["k-held", []]]
+    # Timers with one due time fire in the order of their names.
+    calls += [["k1", [["set_timer", f"run/{name}", 0, [["put", "things", "a", {"tag": name}]]] for name in "ba"]], AUDIT]
     for _ in range(length):
         calls += [[dice.choice(ACTORS), random_steps(dice, 2)], AUDIT]
     for replayed in range(4 * seed + 1, 4 * seed + 5):  # These are the scripts of the serial replay.

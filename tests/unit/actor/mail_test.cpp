@@ -17,8 +17,9 @@ struct ScriptedEnds final : Program {
   bool is_ready() const override { return true; }
   const std::set<std::string>& methods() const override { return names; }
   std::string code_hash() const override { return code; }
-  Result<json::Value> run(const json::Value& turn, const Reader&) override {
+  Result<json::Value> run(const json::Value& turn, const Reader& read) override {
     json::Value end = json::parse(ends.at(text_of(turn, "method"))).value();
+    if (end.find("read") != nullptr) read(end);
     if (text_of(end, "end") == "done") done.push_back(turn);
     return end;
   }
@@ -241,6 +242,11 @@ TEST_F(ActorMailTest, AReplacedTimerLeavesItsFailureButDoesNotRunAgain) {
   retry_all();
   EXPECT_EQ(seen("method"), (Texts{"plan", "plan", "report"}));
   EXPECT_THAT(rows(mail::Lane::dead).at(0).error.value().message, testing::HasSubstr("bug"));
+}
+
+TEST_F(ActorMailTest, ANumberIsNoPrefix) {
+  on("cards", R"({"end":"done","read":"list","collection":"sale","prefix":4711,"limit":9})");
+  EXPECT_EQ(call("cards", "1").text, "the argument 'prefix' must be a string");
 }
 
 }  // namespace
