@@ -7,6 +7,7 @@ rejects is written as str(key).
 """
 from __future__ import annotations
 
+import builtins
 import json
 import os
 import re
@@ -14,9 +15,11 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Coroutine, Mapping, Set
+from copy import deepcopy
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
+from functools import cached_property
 from typing import Any, NamedTuple, NoReturn
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
@@ -88,8 +91,9 @@ class _Ended(BaseException):
 
 
 def _end_in(error: BaseException) -> _Ended | None:
-    if isinstance(error, BaseExceptionGroup):  # A task group of asyncio wraps the exceptions of its tasks.
-        return next(filter(None, map(_end_in, error.exceptions)), None)
+    # From Python 3.11 on, a task group of asyncio wraps the exceptions of its tasks.
+    if isinstance(error, getattr(builtins, "BaseExceptionGroup", ())):
+        return next(filter(None, map(_end_in, getattr(error, "exceptions"))), None)
     return error if isinstance(error, _Ended) else None
 
 
@@ -114,7 +118,7 @@ class Turn:
         self.now: datetime = _EPOCH + request["now"] * _MILLISECOND  # The cluster time.
         self.sent_at: datetime = _EPOCH + request["sent"] * _MILLISECOND  # For a timer, this is when it was due.
         self.initial: bool = request["initial"]  # The followed record existed before the following began.
-        self.settings: Any = settings  # The table [settings.values] of the definition.
+        self._settings = settings
         self.body: Any = loads(request["body"])
         state = self._loads(request["state"])
         self.state: Any = {} if state is None else state  # None deletes the actor's record.
@@ -122,6 +126,11 @@ class Turn:
         self._lock = threading.Lock()  # A handler may use threads.
         self._effects: list[Message] = []
         self._ended: _Ended | None = None
+
+    @cached_property
+    def settings(self) -> Any:
+        """This turn's own copy of the table [settings.values] of the definition."""
+        return deepcopy(self._settings)
 
     def refuse(self, reason: str) -> NoReturn:
         """Discards all effects, even if the handler catches the exception. A caller, or a sender with `reply_to`, gets the error conflict.

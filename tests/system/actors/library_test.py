@@ -1,5 +1,6 @@
 """The values that Python handlers read and write."""
 import asyncio
+import builtins
 import contextlib
 import dataclasses
 import enum
@@ -9,6 +10,7 @@ import unittest
 import uuid
 from datetime import date, datetime
 from decimal import Decimal
+from unittest import mock
 
 sys.path.insert(0, "clients/actor/python")
 from mainstay_actor import Kind, dumps  # noqa: E402
@@ -37,6 +39,17 @@ class LibraryTest(unittest.TestCase):
             self.assertEqual(replies(double, {"q": 2}, {"q": 1.5}, {"q": "-1.25"}), [4, 3, Decimal("-2.5")])
             for wrong in (True, None, "NaN", "1,5"):
                 self.assertRaisesRegex(Refused, "the field 'q'", replies, double, {"q": wrong})
+
+    def test_a_turn_cannot_change_the_settings_of_another(self):
+        kind = Kind("probe")
+        kind.on(lambda turn: turn.settings["rates"].pop() * 2.0, "do")
+        sandbox = Sandbox(kind, settings={"rates": [0.5, 1.5]})
+        self.assertEqual([sandbox.call("probe", key, "do") for key in "AB"], [3, 3])
+
+    def test_errors_need_no_exception_groups(self):
+        with mock.patch.dict(vars(builtins)):
+            del builtins.BaseExceptionGroup
+            self.assertRaisesRegex(Refused, "the field 'q'", replies, lambda turn: turn.field("q", int), {})
 
     def test_dates_and_local_times_are_accepted(self):
         def plan(turn):
