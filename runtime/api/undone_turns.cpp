@@ -15,12 +15,16 @@ namespace {
 
 namespace mail = cluster::mail;
 
-// A commit of release 0.7 can hold the turns of several actors. Its postings count for all of them.
+// A commit of release 0.7 can hold the turns of several actors. Its writes count for all of them.
 void add_turn_effects(const record::StateReader& view, const record::Commit& commit,
                       const std::string& actor, std::set<std::string>& effects) {
   for (const record::Change& change : commit.changes) {
     if (!change.collection.starts_with(mail::collection_of(""))) {
-      if (ledger_in(view, change.collection)) effects.insert("ledger entries");
+      if (ledger_in(view, change.collection))
+        effects.insert("ledger entries");
+      else if (!change.collection.starts_with("hub-") && !change.collection.starts_with('_') &&
+               change.collection + "/" + change.key != actor)
+        effects.insert("writes to other records");
     } else if (change.kind == record::ChangeKind::put && change.key.starts_with('m')) {
       const auto row = record::record_at(view, change.collection, change.key, commit.revision);
       if (row && *row && mail::row_of(change.key, (*row)->value.view()).sender == actor)
@@ -64,7 +68,7 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
                        actor, fmt::join(effects, " and "));
   if (!is_unknown) return {};
   return "the cluster no longer knows whether the later turns of the actor " + actor +
-         " had timers, messages or ledger entries";
+         " had timers, messages or other writes";
 }
 
 }  // namespace mainstay::api

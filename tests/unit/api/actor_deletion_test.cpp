@@ -110,14 +110,15 @@ TEST_F(ActorDeletionTest, APurgeLeavesNothingThatRevivesAnActor) {
   EXPECT_EQ(live("hub-mail-order"), 0);
 }
 
-TEST_F(ActorDeletionTest, ARestoreIsRefusedOnlyForTimersMessagesAndPostings) {
+TEST_F(ActorDeletionTest, ARestoreIsRefusedOnlyForTimersMessagesAndOtherWrites) {
   const auto entry = json::parse(R"({"quantity":"1","from":{"at":"X"},"to":{"at":"Y"}})").value();
   for (const auto& [effect, name] :
        {std::pair{timer("A"), "had timers,"},
         {request("credit", "C", "order/A"), "had messages,"},
+        {record::put_action("notes", "n", entry), "had writes to other records,"},
         {record::post_action("stock", "E", entry), "had ledger entries,"}}) {
     const record::Revision before = turn("A");
-    turn("A", {receipt("1"), record::put_action("notes", "n", entry)});
+    turn("A", {receipt("1")});
     turn("B", {timer("B")});
     EXPECT_EQ(objection(before), "");
     turn("A", {effect});
