@@ -8,6 +8,7 @@
 #include "runtime/cluster/mail.hpp"
 #include "runtime/doctor/survey.hpp"
 #include "runtime/placement/quarantine.hpp"
+#include "runtime/placement/region_role.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -49,12 +50,25 @@ placement::Health with_orphaned_mail(const record::StateReader& view, const std:
   return health;
 }
 
+// A pair of regions keeps the mail collection of a deleted kind, so turns can still send to it.
+void add_deleted_kinds(const record::StateReader& view,
+                       std::map<std::string, placement::Health>& all) {
+  if (placement::region_role(view).is_standby) return;
+  placement::Health deleted;
+  deleted.state = placement::Health::State::stopped;
+  deleted.cause = "not defined";
+  for (const std::string& kind : cluster::mail::stored_kinds(view))
+    if (!all.contains(kind) && !with_orphaned_mail(view, kind, deleted).detail.empty())
+      all[kind] = deleted;
+}
+
 void list_services(const CallPtr& call) {
   read_asked(call, placed_list_of(*call, services),
              [context = call->context](const record::StateReader& view, const ListRequest& list) {
                Page page{"services", list.limit};
                std::string last;
-               const auto all = services_in(view, freshness_of(*context, list.need.level));
+               auto all = services_in(view, freshness_of(*context, list.need.level));
+               add_deleted_kinds(view, all);
                for (auto at = all.upper_bound(list.after); at != all.end() && page.take_row();
                     ++at) {
                  last = at->first;

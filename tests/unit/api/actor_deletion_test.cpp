@@ -139,5 +139,13 @@ TEST_F(ActorDeletionTest, AnErasedReceiptStillStandsForItsCall) {
   EXPECT_EQ(row.hash, "h");
 }
 
+TEST_F(ActorDeletionTest, AKindWithoutAPlacementIsListedWhileItsMailWaits) {
+  turn("A", {request("credit", "C", "order/A")});
+  const auto listed = items_of(ask(Method::get, "/v1/services"), "services");
+  ASSERT_EQ(listed.size(), 1U);
+  EXPECT_EQ(listed[0].at("service"), "credit");
+  EXPECT_EQ(listed[0].at("state"), "not defined");
+}
+
 }  // namespace
 }  // namespace mainstay::api
