@@ -232,8 +232,10 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
   if (stop.stop_requested()) return;
   const bool has_copy = !next.content.cannot_start;
   if (has_copy) next.content.hash = next.launch.hash;
-  // A running worker has loaded the file that fails, but it could still import another new one.
-  if (has_copy && changed_files(accepted_, seen_).size() > 1 &&
+  // A running worker has loaded the file that fails, but it could still import another new one, or
+  // read new data.
+  const bool has_new_data = std::ranges::count(next.launch.command, "-C") != 0;
+  if (has_copy && (has_new_data || changed_files(accepted_, seen_).size() > 1) &&
       !std::exchange(has_switched_to_copy_, true))
     ++next.launch.serial;
   if (next.content != before->content)

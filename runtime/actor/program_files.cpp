@@ -131,6 +131,27 @@ void link_other_files(const sys::Path& directory, const ProgramFiles& installed,
   }
 }
 
+// Whether a relative path would give the copy other data than it was checked with. Files that a
+// worker creates in the copy would be lost, so this holds only for a directory where it creates
+// none.
+bool needs_own_data(const sys::Path& directory, const sys::Path& copy,
+                    const std::vector<std::string>& command) {
+  std::error_code error;
+  for (fs::recursive_directory_iterator at{copy, error}, end; !error && at != end;
+       at.increment(error)) {
+    const std::string name = at->path().lexically_relative(copy).string();
+    if (!fs::is_regular_file(at->symlink_status(error)) || is_code_file(name) ||
+        std::ranges::count(command, at->path().string()) != 0 ||
+        (at.depth() != 0 && !sys::is_protected(directory)))
+      continue;
+    const auto installed = hash_program_file(directory / name),
+               kept = hash_program_file(at->path());
+    if (installed && kept && *installed != *kept) return true;
+    if (!installed && sys::is_protected(directory)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 ProgramFiles list_program(const sys::Path& directory, const std::vector<std::string>& command) {
@@ -204,11 +225,15 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
   const bool is_python = std::ranges::any_of(command, [](const sys::Path& word) {
     return word.filename().string().starts_with("python") || word.extension() == ".py";
   });
+  const bool moves = needs_own_data(directory, copy, command);
+  for (std::string& word : command)
+    if (moves && word.starts_with("../")) word = (directory / word).string();
   const sys::Path hook = copy / ".python/sitecustomize.py";
   std::error_code ignored;
   if (is_python) fs::create_directory(hook.parent_path(), ignored);
   if (is_python && (fs::exists(hook, ignored) || sys::write_file_durably(hook, import_redirection)))
     command.insert(command.begin(), {"env", "PYTHONPATH=" + hook.parent_path().string()});
+  if (moves) command.insert(command.begin(), {"env", "-C", copy.string()});
   return command;
 }
 

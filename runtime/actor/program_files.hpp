@@ -35,7 +35,8 @@ std::string hash_program(const ProgramFiles& files);
 // Copies the files that are within the directory. Errors: io_error.
 Result<void> copy_program(const ProgramFiles& files, const sys::Path& copy);
 // Returns the command that runs the copy. A program may look for data beside its code, so the copy
-// gets links to everything in `directory` that is not among the `installed` files.
+// gets links to everything in `directory` that is not among the `installed` files. If installed
+// data has changed, the copy is also the working directory.
 std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramFiles& installed,
                                       const sys::Path& copy, std::vector<std::string> command);
 

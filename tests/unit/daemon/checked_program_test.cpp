@@ -138,5 +138,14 @@ TEST_F(CheckedProgramTest, TheModulesOfAScriptElsewhereAreWatched) {
   EXPECT_NE(settle().launch.serial, before.launch.serial);
 }
 
+TEST_F(CheckedProgramTest, TheCopyIsTheWorkingDirectoryOnceItsDataIsReplaced) {
+  const sys::Path copy = root / "copy";
+  for (const char* name : {"../copy/limits.json", "limits.json"}) write(name, "80000");
+  EXPECT_THAT(prepare_copy(root / "actors", {}, copy, {"run"}), ElementsAre("run"));
+  write("limits.json", "80");
+  EXPECT_THAT(prepare_copy(root / "actors", {}, copy, {"run"}),
+              ElementsAre("env", "-C", copy.string(), "run"));
+}
+
 }  // namespace
 }  // namespace mainstay::actor
