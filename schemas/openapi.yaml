@@ -4665,6 +4665,7 @@ components:
         method: {type: string, description: "For a durable actor, the message's method. The version, revision and position are then 0."}
         caller: {$ref: "#/components/schemas/Author"}
         sender: {type: string, description: "For a durable actor, the message's sender."}
+        superseded: {type: boolean, description: "True if an actor's followed record has changed since, so a retry may undo a correction."}
     ServiceLetterPage:
       type: object
       additionalProperties: false

@@ -132,6 +132,12 @@ Result<int> change_service_letters(Run& run, const ServiceOptions& options, cons
   TRY_ASSIGN(const json::Array found, service_letters(run, options));
   if (found.empty()) tell_notice(run, "service " + options.service + " has no dead letters");
   for (const json::Value& letter : found) {
+    if (verb == "retry" && flag_at(letter, "superseded")) {
+      tell_notice(run, fmt::format("dead letter {} stays, because {} has changed since. Discard "
+                                   "it, or retry it by its ID",
+                                   text_of(letter, "id"), text_of(letter, "sender")));
+      continue;
+    }
     // The service may have processed a letter of an earlier retry meanwhile.
     auto changed = change_one(text_of(letter, "id"));
     if (!changed && changed.error().code != Errc::not_found) return changed;

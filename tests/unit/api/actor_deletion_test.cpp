@@ -147,5 +147,22 @@ TEST_F(ActorDeletionTest, AKindWithoutAPlacementIsListedWhileItsMailWaits) {
   EXPECT_EQ(listed[0].at("state"), "not defined");
 }
 
+TEST_F(ActorDeletionTest, ALetterIsSupersededUnlessTheNewestChangeHasFailedToo) {
+  backend.declare("hub-services");
+  turn("A", {record::put_action("hub-services", "order", json::Value::object()),
+             record::put_action("notes", "n", json::Value::number(2))});
+  const auto fail_at = [this](std::uint64_t millis, const char* body) {
+    turn("A", {stored("order", mail::dead_letter_of({.name = mail::message_name("A", body),
+                                                     .body = body,
+                                                     .sender = "notes/n",
+                                                     .sent_millis = millis},
+                                                    millis))});
+    return std::string{ask(Method::get, "/v1/services/order/letters").body.view()};
+  };
+  const std::uint64_t written = backend.state->find_record("notes", "n").value().stamp.millis;
+  EXPECT_THAT(fail_at(written - 1, "1"), HasSubstr("superseded"));
+  EXPECT_THAT(fail_at(written, "2"), testing::Not(HasSubstr("superseded")));
+}
+
 }  // namespace
 }  // namespace mainstay::api

@@ -17,6 +17,7 @@ export interface ServiceLetter {
   version: number;
   method?: string;
   sender?: string;
+  superseded?: boolean;
   body?: string;
   failed_at: string;
   attempts: number;
@@ -56,7 +57,7 @@ function AllLettersAction({ service, verb }: { service: string; verb: Verb }) {
   const retries = verb === 'retry';
   const plan = async () => {
     const pages = await allPages<LetterPage>((path, filter) => get(path + query(filter)), url`v1/services/${service}/letters`);
-    ids.current = pages.flatMap(({ letters }) => letters.map(({ id }) => id));
+    ids.current = pages.flatMap(({ letters }) => letters.filter(({ superseded }) => !(retries && superseded)).map(({ id }) => id));
     return { content: <p>{(retries ? t.retryPlan : t.discardPlan)(ids.current.length)}</p>, blocked: ids.current.length === 0 };
   };
   const run = async (key: string, cancelled: AbortSignal) => {
