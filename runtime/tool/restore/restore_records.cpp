@@ -157,7 +157,7 @@ Result<void> check_undone_turns(Run& run, const std::string& kind, const std::st
   return fail(
       Errc::conflict,
       "the cluster cannot tell whether the later turns of the actor " + kind + "/" + key +
-          " had timers, messages or ledger entries. To restore the state alone, add --state-only");
+          " had timers, messages or other writes. To restore the state alone, add --state-only");
 }
 
 // --- one record ---
@@ -408,7 +408,7 @@ void add_records_source(CLI::App* command, RecordsOptions& options) {
   add_accept_loss(command, options.source);
   command->add_flag("--state-only", options.is_state_only,
                     "Restore an actor's state even if its later turns had timers, messages or "
-                    "ledger entries. Those stay as they are.");
+                    "other writes. Those stay as they are.");
   command->get_option("--from")->needs("--identity");
   for (const char* option : {"--identity", "--backup", "--cluster", "--history"})
     command->get_option(option)->needs("--from");
