@@ -12,6 +12,7 @@ namespace Mainstay
     /// <summary>Encodes .NET values as JSON, independently of the current culture.</summary>
     internal sealed class JsonWriter
     {
+        private static readonly Regex SerializerAttribute = new Regex("^(Json|(Ignore)?DataMember)");
         private readonly StringBuilder _text = new StringBuilder();
         private int _depth;
 
@@ -35,7 +36,7 @@ namespace Mainstay
             else if (IsExactNumber(value))
                 _text.Append(Format(value, null));
             else if (IsTime(value))
-                WriteString(Format(value, "o"));
+                WriteString(TimeText(value));
             else if (value is string || value is char || value is Uri || value is Enum || value is Guid || value is TimeSpan)
                 WriteString(value.ToString());
             else if (value is byte[])
@@ -78,7 +79,7 @@ namespace Mainstay
 
         private void WriteField(object name, object value)
         {
-            WriteString(IsTime(name) ? Format(name, "o") : Convert.ToString(name, CultureInfo.InvariantCulture));
+            WriteString(IsTime(name) ? TimeText(name) : Convert.ToString(name, CultureInfo.InvariantCulture));
             _text.Append(':');
             WriteValue(value);
         }
@@ -102,6 +103,9 @@ namespace Mainstay
             var members = new Dictionary<string, object>();
             foreach (var member in value.GetType().GetMembers(BindingFlags.Public | BindingFlags.Instance).OrderBy(m => m.MetadataToken))
             {
+                if (member.CustomAttributes.Any(one => SerializerAttribute.IsMatch(one.AttributeType.Name)))
+                    throw new ArgumentException(
+                        $"{value.GetType()}.{member.Name} has a serializer attribute. Serialize it yourself, and pass Json.Parse(text).");
                 if (member is PropertyInfo property && property.GetGetMethod()?.GetParameters().Length == 0)
                     members.Add(member.Name, property.GetValue(value));
                 else if (member is FieldInfo field)
@@ -115,6 +119,18 @@ namespace Mainstay
         private static bool IsTime(object value) =>
             value is DateTime || value is DateTimeOffset ||
             value.GetType().FullName == "System.DateOnly" || value.GetType().FullName == "System.TimeOnly";
+
+        // An index compares text, so moments need one zone. A DateTime without a zone is written as an import writes it.
+        private static string TimeText(object value)
+        {
+            if (value is DateTimeOffset moment)
+                return Format(moment.UtcDateTime, "o");
+            if (!(value is DateTime time))
+                return Format(value, "o");
+            if (time.Kind != DateTimeKind.Unspecified)
+                return Format(time.ToUniversalTime(), "o");
+            return Format(time, time == time.Date ? "yyyy-MM-dd" : "yyyy-MM-ddTHH:mm:ss.FFFFFFF");
+        }
 
         private static string Format(object value, string format) => ((IFormattable)value).ToString(format, CultureInfo.InvariantCulture);
 

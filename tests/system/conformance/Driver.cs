@@ -92,6 +92,8 @@ internal static class Driver
         {
             case "nan": return double.NaN;
             case "surrogate": return "\ud800";
+            case "times": return Row(new DateTimeOffset(2030, 1, 2, 8, 0, 0, TimeSpan.FromHours(8)), new DateTime(2030, 1, 2));
+            case "attribute": return new Annotated();
             case "others": return Row(new DateTime(2030, 1, 2, 3, 4, 5, DateTimeKind.Utc), DayOfWeek.Friday, new byte[] { 1 }, 'c');
             default: return Row(-1234.50m, -0.1, long.MinValue, new { I = (string)null });
         }
@@ -102,4 +104,11 @@ internal static class Driver
     private static object Show(Written result) => Row(result.Version, result.Created);
     private static object Show(Document found) => found == null ? null : Row(found.Key, found.Version, found.Value);
     private static object Show(FeedPosition position) => Row(position.Revision, position.History);
+}
+
+internal sealed class JsonIgnoreAttribute : Attribute { }
+
+internal sealed class Annotated
+{
+    [JsonIgnore] public int Secret { get; set; }
 }

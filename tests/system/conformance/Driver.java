@@ -109,6 +109,8 @@ public final class Driver {
             case "encode": return use.collection(name).put(key, sample(key)).isCreated();
             case "decode": return use.collection(name).find(key).get().getValue(LocalDate.class).getDayOfYear();
             case "instant": return use.collection(name).find(key).get().getValue(Instant.class).toEpochMilli();
+            case "date": return use.collection(name).find(key).get().getValue(java.util.Date.class).getTime();
+            case "strict": return Arrays.asList(rejects(use, name, key, boolean.class), rejects(use, name, key, Thread.State.class));
             case "time": return use.collection(name).find(key).get().getValue(Time.class).equals(sample(key));
             default: throw new UnsupportedOperationException(command.toString());
         }
@@ -131,6 +133,8 @@ public final class Driver {
             case "nan": return Double.NaN;
             case "surrogate": return "\ud800";
             case "anonymous": return Json.object("map", new TreeMap<String, String>() { });
+            case "field": return new Holder();
+            case "day": return java.sql.Date.valueOf("2030-01-02");
             case "duration": return Json.object("cycle", Duration.ZERO);
             case "optional": return Optional.of(1);
             case "afternoon": return new Time(Time.valueOf("15:04:05").getTime() + 250);
@@ -150,4 +154,17 @@ public final class Driver {
     private static Object document(Document found) { return Arrays.asList(found.getKey(), found.getVersion(), found.getValue()); }
 
     private static Object position(FeedPosition position) { return Arrays.asList(position.getRevision(), position.getHistory()); }
+
+    private static boolean rejects(MainstayClient use, String name, String key, Class<?> type) {
+        try {
+            use.collection(name).find(key).get().getValue(type);
+            return false;
+        } catch (com.google.gson.JsonParseException expected) {
+            return true;
+        }
+    }
+
+    private static final class Holder {
+        private final Object part = new Object() { };
+    }
 }

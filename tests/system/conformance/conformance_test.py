@@ -125,13 +125,20 @@ class ConformanceTest(SiteTest):
             for nodes in (self.cluster.endpoint(1), f"http://{self.cluster.endpoint(1)}"):
                 self.fails("invalid", self.connect, driver, nodes=nodes)
         self.start()
-        for sample in ("anonymous", "duration", "optional"):
+        for sample in ("anonymous", "field", "duration", "optional"):
             self.fails("invalid", self.java, "encode", sample)
         for text in ("1970-01-01T00:00:01.5Z", "1970-01-01T08:00:01.5000000+08:00"):
             self.python("put", "instant", text)
             self.assertEqual(1500, self.java("instant", "instant", name="python"))
+            self.assertEqual(1500, self.java("date", "instant", name="python"))
+        self.assertEqual([True, True], self.java("strict", "instant", name="python"))
+        self.java("encode", "day", name="python")
+        self.assertEqual("2030-01-02", self.python("find", "day")[2])
+        self.fails("invalid", self.dotnet, "encode", "attribute")
+        self.dotnet("encode", "times", name="python")
+        self.assertEqual(["2030-01-02T00:00:00.0000000Z", "2030-01-02"], self.python("find", "times")[2])
         self.java("encode", "times", name="python")
-        self.assertEqual(["1970-01-01T00:00:00Z", "2030-01-02T03:04:00", "2030-01-02"], self.python("find", "times")[2])
+        self.assertEqual(["1970-01-01T00:00:00.000000000Z", "2030-01-02T03:04:00", "2030-01-02"], self.python("find", "times")[2])
         self.java("encode", "afternoon", name="python")
         self.assertEqual("15:04:05.25", self.python("find", "afternoon")[2])
         self.assertTrue(self.java("time", "afternoon", name="python"))

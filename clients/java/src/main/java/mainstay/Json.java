@@ -2,28 +2,25 @@ package mainstay;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.JsonSerializer;
 import com.google.gson.ReflectionAccessFilter.FilterResult;
 import com.google.gson.ToNumberPolicy;
 import com.google.gson.stream.JsonReader;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.Temporal;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Creates JSON values. Numbers keep all their digits. */
@@ -56,7 +53,7 @@ public final class Json {
     }
 
     static String text(Object value) {
-        rejectAnonymousClasses(value);
+        rejectAnonymousClasses(value, Collections.newSetFromMap(new IdentityHashMap<>()));
         try {
             return GSON.toJson(value);
         } catch (JsonParseException error) {
@@ -77,38 +74,52 @@ public final class Json {
     }
 
     /** Gson silently writes null for them, also for a map that is initialized with double braces. */
-    private static void rejectAnonymousClasses(Object value) {
-        if (value != null && !(value instanceof Enum) && (value.getClass().isAnonymousClass() || value.getClass().isLocalClass())) {
+    private static void rejectAnonymousClasses(Object value, Set<Object> seen) {
+        if (value == null || value instanceof Enum || value instanceof JsonElement || value instanceof String || !seen.add(value)) {
+            return;
+        }
+        if (value.getClass().isAnonymousClass() || value.getClass().isLocalClass()) {
             throw new IllegalArgumentException(value.getClass() + " is anonymous or local. Use a member class, or Json.object()");
-        } else if (value instanceof Map) {
-            ((Map<?, ?>) value).values().forEach(Json::rejectAnonymousClasses);
+        }
+        partsOf(value).forEach(part -> rejectAnonymousClasses(part, seen));
+    }
+
+    private static Collection<?> partsOf(Object value) {
+        if (value instanceof Map) {
+            return ((Map<?, ?>) value).values();
         } else if (value instanceof Object[]) {
-            rejectAnonymousClasses(Arrays.asList((Object[]) value));
+            return Arrays.asList((Object[]) value);
         } else if (value instanceof Collection) {
-            ((Collection<?>) value).forEach(Json::rejectAnonymousClasses);
+            return (Collection<?>) value;
+        }
+        List<Object> parts = new ArrayList<>();
+        for (Class<?> type = value.getClass(); !type.getName().startsWith("java."); type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (!field.isSynthetic() && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0) {
+                    parts.add(valueOf(field, value));
+                }
+            }
+        }
+        return parts;
+    }
+
+    private static Object valueOf(Field field, Object owner) {
+        try {
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (IllegalAccessException | RuntimeException closed) {
+            return null; // A module may open its classes only to Gson.
         }
     }
 
     private static Gson newGson() {
-        GsonBuilder builder = new GsonBuilder().serializeNulls().disableHtmlEscaping().setDateFormat("yyyy-MM-dd'T'HH:mm:ss.SSSXXX")
-            .setObjectToNumberStrategy(ToNumberPolicy.BIG_DECIMAL).addReflectionAccessFilter(Json::hideInternals);
-        // Before Java 12, Instant.parse rejects an offset, even the +00:00 that .NET and Python write.
-        addTime(builder, Instant.class, DateTimeFormatter.ISO_INSTANT,
-            text -> text.endsWith("Z") ? Instant.parse(text) : OffsetDateTime.parse(text).toInstant());
-        addTime(builder, LocalDate.class, DateTimeFormatter.ISO_DATE, LocalDate::parse);
-        addTime(builder, LocalDateTime.class, DateTimeFormatter.ISO_DATE_TIME, LocalDateTime::parse);
-        addTime(builder, OffsetDateTime.class, DateTimeFormatter.ISO_DATE_TIME, OffsetDateTime::parse);
-        return builder.registerTypeAdapterFactory(new SqlTimeAdapter.Factory()).create();
+        return new GsonBuilder().serializeNulls().disableHtmlEscaping().setObjectToNumberStrategy(ToNumberPolicy.BIG_DECIMAL)
+            .addReflectionAccessFilter(Json::hideInternals).registerTypeAdapterFactory(new Scalars()).create();
     }
 
     /** On Java 8, Gson would store the private fields of these classes. On Java 17, it can neither write nor read them. */
     private static FilterResult hideInternals(Class<?> type) {
         boolean isOpaque = type.getName().startsWith("java.time.") || type.getName().startsWith("java.util.Optional");
         return isOpaque ? FilterResult.BLOCK_ALL : FilterResult.INDECISIVE;
-    }
-
-    private static <T extends Temporal> void addTime(GsonBuilder builder, Class<T> type, DateTimeFormatter iso, Function<String, T> read) {
-        builder.registerTypeAdapter(type, (JsonSerializer<T>) (value, declared, context) -> new JsonPrimitive(iso.format(value)));
-        builder.registerTypeAdapter(type, (JsonDeserializer<T>) (json, declared, context) -> read.apply(json.getAsString()));
     }
 }
