@@ -126,6 +126,21 @@ class Deployment:
         page = {"balances": [{"bin": "B", "quantity": digits, "revision": 1}], "next": None}
         with self.make(self.node(lambda _: answer(200, page)).address) as client:
             self.assertEqual(digits, str(client.ledger("stock").balance({"bin": "B"})))
+            self.assertRaises(ValueError, client.ledger("stock").balance, {"bin": "B", "lot": None})
+
+    def test_an_invalid_item_of_a_batch_fails_alone(self):
+        node = self.node(lambda asked: problem(400, "invalid_argument", pointer="/operations/1") if b'"?"' in asked.body
+                         else batch(None)(asked))
+        with self.make(node.address) as client:
+            outcomes = client.batch([Transaction().put("scans", key, 1) for key in "A?B"])
+        self.assertEqual([True, False, True], [one.error is None for one in outcomes])
+
+    def test_declaring_a_ledger_keeps_its_minimum(self):
+        ledger = {"dimensions": ["bin"], "scale": 0, "never_below": "0", "except": [{"bin": "S"}]}
+        node = self.node(lambda asked: written() if asked.body else answer(200, {"version": 2, "declaration": {"ledger": ledger}}))
+        with self.make(node.address) as client:
+            client.ledger("stock").declare(["bin"])
+        self.assertEqual(ledger, json.loads(node.asked[-1].body)["ledger"])
 
     def test_a_declaration_is_patched(self):
         node = self.node(lambda _: written())

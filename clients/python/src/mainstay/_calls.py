@@ -193,6 +193,9 @@ def balances(ledger: str, where: Mapping[str, str], *, by: Iterable[str] | None,
     def read(response: Response) -> Page[model.Balance]:
         said = _object(response)
         return Page(tuple(map(_balance, said["balances"])), said["next"])
+    for name, value in where.items():
+        if value is None:
+            raise ValueError(f"the dimension {name!r} is None. Give it a value, or leave it out to include all values")
     own = {"by": ",".join(by) if by is not None else None, "after": after, "limit": limit,
            "level": _level(level)}
     # Nodes before release 0.6.0 know only plain names, so the long form is used only where needed.
@@ -283,6 +286,12 @@ def _unknown(operation: str) -> model.BatchOutcome:
         f"operation {operation}", operation=operation))
 
 
+def invalid_item(error: errors.MainstayError, count: int) -> int | None:
+    """The place of the item for which the node rejected a whole request of `count` items."""
+    place = (error.pointer or "").removeprefix("/operations/").partition("/")[0]
+    return int(place) if isinstance(error, errors.InvalidArgument) and place.isdecimal() and int(place) < count else None
+
+
 def unanswered(item: Mapping[str, JSON], error: errors.MainstayError) -> model.BatchOutcome:
     """Of an item whose request ended with `error`, which names the id of the request."""
     operation = str(item["operation"])
@@ -331,6 +340,18 @@ def declare(name: str, declaration: Mapping[str, JSON],
     headers = _conditions(version or None, False if version == 0 else None)
     return Call(Request("PUT", path("collections", name), _json.dumps(dict(declaration)), headers,
                         operation=checked_operation(operation)), _written)
+
+
+def with_indexes(declaration: dict[str, JSON], stored: dict[str, JSON]) -> dict[str, JSON]:
+    indexes = {one["name"]: one for part in (stored, declaration) for one in part.get("indexes", ())}
+    return {**declaration, "indexes": list(indexes.values())} if indexes else declaration
+
+
+def with_minimum(declaration: dict[str, JSON], stored: dict[str, JSON]) -> dict[str, JSON]:
+    before = stored.get("ledger") or {}
+    if "never_below" not in before:
+        return declaration
+    return {**declaration, "ledger": {"never_below": before["never_below"], "except": before["except"], **declaration["ledger"]}}
 
 
 def patch_declaration(name: str, patch: Mapping[str, JSON], version: int | None,

@@ -122,6 +122,10 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
                 answer = await self._run(_calls.batch(sent), until - time.monotonic())
             except errors.MainstayError as error:
                 of_one_item = isinstance(error, errors.TooLarge) and count == 1 < len(items)
+                wrong = _calls.invalid_item(error, count)
+                if wrong is not None and len(items) > 1:
+                    pending = places[:wrong] + places[wrong + 1:] + pending
+                    places, sent, of_one_item = [places[wrong]], [sent[wrong]], True
                 if not outcomes and isinstance(error, errors.Refused) and not of_one_item:
                     raise
                 answer = [_calls.unanswered(item, error) for item in sent]
@@ -399,7 +403,7 @@ class AsyncCollection:
         if description is not None:
             declaration["description"] = description
         if keep_indexes:
-            return await self.client._declare_keeping_indexes(self.name, declaration, operation, timeout)
+            return await self.client._declare_keeping(self.name, declaration, operation, timeout, _calls.with_indexes)
         return await self.client._run(_calls.declare(self.name, declaration, operation), timeout)
 
     async def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
@@ -515,7 +519,7 @@ class AsyncLedger:
                       operation: str | None = None, timeout: float | None = None,
                       **more: JSON) -> Written:
         """`never_below`: no entry may bring a balance below this, but for those with all the values
-        of one of `unguarded`."""
+        of one of `unguarded`. Without it, a stored minimum stays. To remove that, use patch_declaration()."""
         ledger: dict[str, JSON] = {"dimensions": list(dimensions), "scale": scale}
         if never_below is not None:
             ledger["never_below"] = decimal_text(never_below)
@@ -523,6 +527,8 @@ class AsyncLedger:
         if excepted:
             ledger["except"] = excepted
         declaration: dict[str, JSON] = {"kind": "ledger", "ledger": ledger, **more}
+        if never_below is None:
+            return await self.client._declare_keeping(self.name, declaration, operation, timeout, _calls.with_minimum)
         return await self.client._run(_calls.declare(self.name, declaration, operation), timeout)
 
     async def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
