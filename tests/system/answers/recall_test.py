@@ -9,9 +9,7 @@ import time
 
 from tests.system.answers.answers_test import Plant, cells, gaps, table
 from tests.system.lab.cases import run_tests
-from tests.system.records.harness import OPTIONS
-
-from mainstay import Entry
+from tests.system.records.harness import OPTIONS, mainstay
 
 
 def part(answer, name, *fields):
@@ -379,8 +377,8 @@ class Files(Plant):
             self.put("items", "B", item="B", unit="C62", conversions=[{"unit": "BX", "quantity": size}])
         ledger, past = self.client.ledger("stock_moves"), "stock?at=2020-01&zone=UTC&units=base"
         for quantity in (1000, 10):
-            ledger.post(Entry(str(quantity), quantity, {"item": "B", "lot": "-", "unit": "BX"}, {"location": "SUPPLIER"},
-                              {"location": "A"}, {"reason": "opening", "time": "2020-01-01T08:00:00Z"}))
+            ledger.post(mainstay.Entry(str(quantity), quantity, {"item": "B", "lot": "-", "unit": "BX"}, {"location": "SUPPLIER"},
+                                       {"location": "A"}, {"reason": "opening", "time": "2020-01-01T08:00:00Z"}))
         ledger.post(ledger.find("1000").reversal("back", {}))
         self.assertIn("doubtful_factors", str(self.send("GET", past)["gaps"]))
         self.assertEqual(cells(self.client.stock(units="base"), "quantity"), [(1200,)])

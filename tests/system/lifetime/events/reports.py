@@ -7,7 +7,7 @@ from ..sequence import event
 def import_report(world, dice):
     collection, first, second = f"report-{next(world.numbers)}", dice.randint(1, 99), dice.randint(1, 99)
     path, file = f"/v1/collections/{collection}", world.directory / f"{collection}.csv"
-    file.write_text(f"sku,期初,,期末,\n,数量,金额,数量,金额\nA-1,1,1,{first},1\nA-2,1,1,{second},1\n"
+    file.write_text(f"sku,期初,,期末,\n,数量,金额,数量,金额\nA-1,1,1,{first},1\nA-2\u3000,1,1,{second},1\n"
                     f"A 汇总,2,2,{first + second},2\n制表人：仓库,,,,\n", encoding="utf-8")
     world.request("PUT", path, {})
     for _ in range(2):
