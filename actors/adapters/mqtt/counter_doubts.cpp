@@ -22,6 +22,13 @@ Decimal sum_of_readings(const CounterReadings& readings) {
   return sum;
 }
 
+// Whether a reset began in the last eighth of a small counter's range.
+bool may_be_overflow(const CounterJump& jump, DataType type) {
+  return jump.kind == CounterJump::Kind::reset &&
+         ((type == DataType::uint8 && jump.from >= Decimal{0xE0, 0}) ||
+          (type == DataType::uint16 && jump.from >= Decimal{0xE000, 0}));
+}
+
 // The hub drops further messages about the machine as duplicates.
 integration::RawMessage doubt_message(const CounterStep& step) {
   integration::RawMessage message{
@@ -51,7 +58,7 @@ void CounterDoubts::judge_corrections(const CounterStep& step, std::vector<Notic
   for (const CounterJump& jump : step.jumps) {
     if (jump.kind != CounterJump::Kind::correction) continue;
     fall = jump.from.plus(jump.to.negated()).value_or(fall);
-    if (!step.is_declared && jump.from >= letter_count_min &&
+    if (!step.is_final && jump.from >= letter_count_min &&
         jump.to < jump.from.times(correction_share_min).value_or(jump.from))
       notices.push_back({"counter_fell", step.label,
                          fmt::format("the counter '{}' fell from {} to {}, which the adapter took "
@@ -64,6 +71,22 @@ void CounterDoubts::judge_corrections(const CounterStep& step, std::vector<Notic
   notices.push_back({"counter_corrected", step.label,
                      "the machine has lowered its count, but the mapping keeps the highest one. "
                      "Add \"/corrected\" to the sum in the mapping's 'sequence'"});
+}
+
+// Pieces that are made without an order go to the next order, unless the counter is cleared first.
+void CounterDoubts::judge_unassigned(const CounterStep& step, const CounterSeries& series,
+                                     std::vector<Notice>& notices) {
+  if (!last_ || last_->order != no_order) return;
+  const Decimal sum = sum_of_readings(step.readings), before = sum_of_readings(last_->readings);
+  if (sum < before) {
+    unassigned_.clear();
+  } else if (step.order != no_order) {
+    if (!unassigned_.empty()) notices.push_back({"uncounted", std::exchange(unassigned_, "")});
+  } else if (sum > before && unassigned_.empty()) {
+    unassigned_ = fmt::format("{} (time_ms {})", step.machine, series.time);
+    notices.push_back({"uncounted", unassigned_,
+                       "the machine has made pieces without an order, so they count for none"});
+  }
 }
 
 // A count that a new order inherits may be its final count, unless the counter is seen to run.
@@ -101,8 +124,14 @@ std::optional<integration::RawMessage> CounterDoubts::judge(const CounterStep& s
     const Decimal falls = series.corrected().times(Decimal{5, 1}).value_or(series.corrected());
     if (const auto peak = sum_of_readings(step.readings).plus(falls)) peak_ = *peak;
   }
+  judge_unassigned(step, series, notices);
   if (step.order != no_order) judge_corrections(step, notices);
   for (const CounterJump& jump : step.jumps) {
+    if (may_be_overflow(jump, step.readings.at(jump.counter).type))
+      notices.push_back({"counter_overflow", step.label,
+                         fmt::format("the counter '{}' fell from {} to {}, which the adapter took "
+                                     "for a reset. If it overflowed, the total is too low",
+                                     jump.counter, jump.from.to_string(), jump.to.to_string())});
     if (jump.kind != CounterJump::Kind::doubtful) continue;
     needs_kind = needs_kind || (!step.is_declared && jump.from >= letter_count_min);
     notices.push_back(

@@ -26,6 +26,7 @@ struct CounterStep {
   std::vector<CounterJump> jumps = {};
   bool is_declared = false;        // The kind of counter is set.
   bool loses_corrections = false;  // The mapping keeps the highest count.
+  bool is_final = false;
 };
 
 class CounterDoubts {
@@ -36,10 +37,13 @@ class CounterDoubts {
 
  private:
   void judge_corrections(const CounterStep& step, std::vector<integration::Notice>& notices);
+  void judge_unassigned(const CounterStep& step, const CounterSeries& series,
+                        std::vector<integration::Notice>& notices);
   bool may_be_final(const CounterStep& step, const CounterSeries& series,
                     std::vector<integration::Notice>& notices);
 
   std::optional<CounterStep> last_;
+  std::string unassigned_;    // Names the notice about pieces that the next order may still get.
   bool has_stepped_ = false;  // A counter has moved within the current order.
   bool is_running_ = false;   // The counters are known not to hold final counts.
   bool is_withheld_ = false;  // The current order's first count was taken for the previous order's.

@@ -36,13 +36,16 @@ unsigned bits_of(DataType type) {
 }
 
 // Returns the size of the type's range if a small step past its end explains the reading. A reset
-// from a high value looks the same, so the step must be small.
+// from a high value looks the same, so the step must be small unless the sign changes.
 std::optional<Decimal> wrapped_range(const Decimal& before, const CounterReading& reading) {
   const unsigned bits = bits_of(reading.type);
   if (bits == 0 || reading.value >= before) return std::nullopt;
   const Decimal range{Decimal::Units{1} << bits, 0};
   const Decimal step = decimal_sum(decimal_sum(reading.value, range), before.negated());
-  const Decimal step_max{Decimal::Units{1} << (bits / 2), 0};
+  // Some gateways send the lowest number when they have no reading.
+  const bool changes_sign =
+      reading.value.is_negative() && decimal_sum(reading.value, reading.value) != range.negated();
+  const Decimal step_max{Decimal::Units{1} << (changes_sign ? bits - 2 : bits / 2), 0};
   return step > Decimal{} && step <= step_max ? std::optional{range} : std::nullopt;
 }
 
@@ -115,6 +118,15 @@ bool CounterSeries::rises(const CounterReadings& readings) const {
     const auto count = counts_.find(one.first);
     return count != counts_.end() && one.second.value > count->second.value;
   });
+}
+
+bool CounterSeries::keeps_highest(const CounterReadings& readings) const {
+  const auto highest = std::max_element(
+      counts_.begin(), counts_.end(),
+      [](const auto& a, const auto& b) { return a.second.value < b.second.value; });
+  if (highest == counts_.end() || highest->second.value < dropout_value_min) return false;
+  const auto reading = readings.find(highest->first);
+  return reading != readings.end() && !falls({*reading});
 }
 
 bool CounterSeries::has_counted() const {
@@ -217,10 +229,8 @@ void CounterSeries::forget_oldest_context() {
       std::adjacent_find(earlier_.begin(), earlier_.end(), [this](const auto& a, const auto& b) {
         return orders_.contains(a.first) && order_in(a.first) == order_in(b.first);
       });
-  if (oldest == earlier_.end())
-    oldest = earlier_.begin();
-  else
-    ++returns_;  // A return to that context can no longer be recognized.
+  if (oldest == earlier_.end()) oldest = earlier_.begin();
+  ++returns_;  // A return to that context can no longer be recognized.
   if (oldest->first != context_) orders_.erase(oldest->first);
   earlier_.erase(oldest);
 }

@@ -72,6 +72,9 @@ class CounterSeries {
   // Whether a counter is lower than it was, and has not wrapped.
   bool falls(const CounterReadings& readings) const;
   bool rises(const CounterReadings& readings) const;
+  // Whether the highest counter has not fallen, and is too high to have got there by chance.
+  bool keeps_highest(const CounterReadings& readings) const;
+  std::string order() const { return order_in(context_); }
   bool has_counted() const;
   bool is_in(const std::string& context) const { return context == context_; }
   // Whether a total is higher than its counter, after a reset or an overflow.

@@ -323,8 +323,22 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
     step.jumps = series.replace(context, readings);
     return false;
   }
+  const auto is_order = [](const std::string& order) {
+    return !order.empty() && order != no_order;
+  };
+  if (is_birth && is_order(series.order()) && is_order(step.order) && series.order() != step.order)
+    counted.notices.push_back(
+        {"counter_changeover", step.label,
+         "the machine changed to this order while the adapter got no readings. Check the total of "
+         "its previous order, which may lack the last pieces"});
   if (series.connection != event.session && !event.metrics.contains(rule.session)) {
-    const bool restarted = rule.resets == CounterResets::on_connect || series.falls(readings);
+    const bool continues = series.is_in(context) && series.keeps_highest(readings);
+    const bool restarted =
+        rule.resets == CounterResets::on_connect || (series.falls(readings) && !continues);
+    if (!restarted && series.falls(readings))
+      counted.notices.push_back({"counter_partly_reset", step.label,
+                                 "only some counters were lower after a reconnection. If all were "
+                                 "reset, the total is too low"});
     if (!series.has_counted() || (restarted && !event.resumes)) {
       CounterSeries next = series.next_session(event.session, context, readings);
       if (rule.resets != CounterResets::on_connect) next.expect_return_to(series);
@@ -359,6 +373,7 @@ SeriesChange Counters::add_up(const std::string& name, SparkplugEvent& event,
   CounterStep step{event.path, label_of(event, rule), order_of(name, event, rule),
                    readings_of(event, rule)};
   step.is_declared = rule.kind != CounterKind::detect;
+  step.is_final = rule.kind == CounterKind::final;
   step.loses_corrections = !step.order.empty() && !correcting_.contains(rule.type);
   const bool begins = follow(name, event, rule, step, counted);
   CounterSeries& series = series_.at(name);

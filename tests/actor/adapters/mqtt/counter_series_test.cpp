@@ -34,6 +34,7 @@ TEST(CounterSeries, AnOverflowContinuesTheTotal) {
   EXPECT_EQ(last_total({65'530, 65'535, 0, 20}, DataType::uint16), 65'556);
   EXPECT_EQ(last_total({65'530, 4}, DataType::uint16), 65'540);
   EXPECT_EQ(last_total({32'767, -32'768, -1, 3}, DataType::int16), 65'539);
+  EXPECT_EQ(last_total({32'000, -32'000}, DataType::int16), 33'536);
   EXPECT_EQ(last_total({250, 2, 255, 1}, DataType::uint8), 513);
 }
 

@@ -520,5 +520,35 @@ TEST_F(CountersTest, ANullCounterIsReportedUntilItHasAValue) {
   EXPECT_THAT(board.all, IsEmpty());
 }
 
+TEST_F(OrderChangeTest, OneClearedCounterDoesNotDoubleTheOther) {
+  play("g900,s40");
+  reconnect({metric_from("g1000"), metric_from("s3"), metric_from("oA"), metric_from("mrun")});
+  EXPECT_EQ(total(), 1000);
+  EXPECT_EQ(credited(), "A1043");
+}
+
+TEST_F(OrderChangeTest, PiecesThatMayBeMissingAreReported) {
+  rules[0].kind = CounterKind::running;
+  play("g500 g300");
+  EXPECT_THAT(board.all, Contains("counter_fell p/e/d A"));
+  play("o g40 oA,g0 o g5 oB");
+  EXPECT_THAT(board.all, testing::ElementsAre(HasSubstr("uncounted p/e/d")));
+  play("g500");
+  restart();
+  birth({metric_from("g7"), metric_from("s0"), metric_from("oB"), metric_from("mrun")});
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_changeover p/e/d B"));
+}
+
+TEST_F(CountersTest, AResetThatMayBeAnOverflowIsReported) {
+  birth({count_metric("Count/Good", 64'000, DataType::uint16)});
+  say("DDATA", {count_metric("Count/Good", 90, DataType::uint16)});
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_overflow p/e/d"));
+}
+
+TEST_F(OrderChangeTest, AReturnToAForgottenOrderIsNoDuplicate) {
+  play("g1 g50 oB,g0 oC oD oE oF oA g1");
+  EXPECT_NE(messages.back().id + messages.back().version, messages.at(1).id + messages[1].version);
+}
+
 }  // namespace
 }  // namespace mainstay::adapters::mqtt
