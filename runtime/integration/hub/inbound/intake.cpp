@@ -16,6 +16,7 @@
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
+#include "runtime/integration/hub/inbound/later_changes.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/inbound/rejections.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
@@ -372,6 +373,9 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   Value row = to_value(plan.inbox);
   if (incoming.recovers || incoming.is_new)
     row.set(read_again_member, Value::boolean(incoming.recovers));
+  // A replayed message is still newer than all that a resync has recovered.
+  if (incoming.letter && was_recovered(view, key) == false)
+    row.set(read_again_member, Value::boolean(false));
   plan.add(put_action(hub::inbox, key, row));
   return plan;
 }

@@ -10,6 +10,7 @@
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
 
 namespace mainstay::integration {
 
@@ -91,6 +92,11 @@ class LaterChanges {
 
  private:
   bool is_later(const Value& message) const {
+    const InboxRow& own = update_.message;
+    const auto is_lost = was_recovered(view_, inbox_key(own.adapter, own.id, own.version));
+    const auto is_other_lost = was_recovered(
+        view_, inbox_key(own.adapter, text_of(message, "id"), text_of(message, "version")));
+    if (is_lost && is_other_lost && *is_lost != *is_other_lost) return *is_lost;
     const auto arrival = arrival_of(view_, update_.message.adapter, message);
     return !arrival || *arrival > own_;
   }
@@ -119,12 +125,24 @@ class LaterChanges {
 
 }  // namespace
 
+std::optional<bool> was_recovered(const record::StateReader& view, const std::string& key) {
+  const auto stored = view.find_record(hub::inbox, key);
+  if (!stored || stored->tombstone) return std::nullopt;
+  const Value row = json::parse(stored->value.view()).value_or(Value{});
+  if (row.find(read_again_member) == nullptr || precedes_loss(view, *stored)) return std::nullopt;
+  return json::flag_at(row, read_again_member);
+}
+
 bool overwrites_later_change(const record::StateReader& view, const RereadUpdate& update) {
   using Operation = MappedRecord::Operation;
-  // A blocked message is in order, and the class `sequence` has already asked the operator.
+  // A blocked message is in order unless it was recovered, and the class `sequence` has already
+  // asked the operator.
   const std::string& kind = update.incoming.letter->kind;
-  if (kind == to_string(LetterClass::behind) || kind == to_string(LetterClass::sequence) ||
-      update.mapped.operation == Operation::post)
+  const InboxRow& own = update.message;
+  const bool is_lost =
+      was_recovered(view, inbox_key(own.adapter, own.id, own.version)).value_or(false);
+  if ((kind == to_string(LetterClass::behind) && !is_lost) ||
+      kind == to_string(LetterClass::sequence) || update.mapped.operation == Operation::post)
     return false;
   const auto letter = view.find_record(hub::letters, update.incoming.letter_key);
   const auto current = version_at(view, update.mapped.collection, update.mapped.key);

@@ -29,12 +29,13 @@ void leave_type(CommandRow& sweep, const std::string& type, const std::string& w
   sweep.progress.set("left_types", Value::array(std::move(types)));
 }
 
-Range range_to_read(const CommandRow& command, const SourceDefinition& source) {
+// The types of a folder are read in one pass, because an order and its changes must stay in order.
+Range range_to_read(const CommandRow& command, const SourceDefinition& source, bool is_folder) {
   Range range{text_of(command.arguments, "type"), text_of(command.arguments, "from"),
               text_of(command.arguments, "to")};
   if (command.command == "sweep" && range.type.empty()) {
     range.type = text_of(command.progress, "type");
-    if (range.type.empty()) range.type = source.types.begin()->first;
+    if (range.type.empty() && !is_folder) range.type = source.types.begin()->first;
   }
   return range;
 }
@@ -70,8 +71,10 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
   CommandRow& command = *backfill_;
   const auto& types = definition_.source->types;
   const bool only_one = !text_of(command.arguments, "type").empty();
-  const auto next = only_one ? types.end() : types.upper_bound(type);
-  if (failed != nullptr) leave_type(command, type, failed->message);
+  const auto next = only_one || type.empty() ? types.end() : types.upper_bound(type);
+  if (failed != nullptr && !type.empty()) leave_type(command, type, failed->message);
+  if (failed != nullptr && type.empty())
+    for (const auto& [name, mapping] : types) leave_type(command, name, failed->message);
   if (next == types.end()) {
     const std::string left = text_of(command.progress, "left");
     const bool nothing = !left.empty() && command.progress.find("read") == nullptr;
@@ -96,7 +99,8 @@ Result<Page> Source::read_past(const CommandRow& command, const Range& range) {
   const SourceDefinition& source = *definition_.source;
   TRY_ASSIGN(Page page,
              adapter_.backfill(range, text_of(command.progress, "position"), source.messages_max));
-  const bool is_last = !page.more && source.types.upper_bound(range.type) == source.types.end();
+  const bool is_last = !page.more && (range.type.empty() ||
+                                      source.types.upper_bound(range.type) == source.types.end());
   if (files_ == nullptr || !is_recovery(command) || !is_last) return page;
   auto unreadable = files_->quarantined();
   // Any other error would end the recovery without this page.
@@ -128,7 +132,7 @@ Result<Step> Source::backfill() {
     return Step::idle;
   const bool sweeps = command.command == "sweep";
   if (command.progress.is(Type::null)) command.progress = Value::object();
-  const Range range = range_to_read(command, *definition_.source);
+  const Range range = range_to_read(command, *definition_.source, files_ != nullptr);
   auto page = read_past(command, range);
   // An outage can have any error, such as that of a lost mount or an expired password. Nobody
   // repeats a recovery, so it gives up on the past only while the present can be read.
@@ -166,6 +170,11 @@ Result<Step> Source::backfill() {
   command.progress.set("messages", Value::number(messages));
   const bool more = page->more;
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), &command));
+  if (sweeps && range.type.empty())
+    std::erase_if(incoming, [this](const Incoming& one) {
+      return one.message.type != "unreadable" &&
+             !definition_.source->types.contains(one.message.type);
+    });
   TRY_ASSIGN(const Step step,
              intake_.take(std::move(incoming),
                           {put_action(hub::commands, command_key(command), to_value(command))}));
