@@ -11,6 +11,7 @@
 #include "runtime/integration/hub/inbound/removals.hpp"
 #include "runtime/integration/hub/inbound/rereading.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/hub/inbound/update_doubts.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/list_merge.hpp"
@@ -55,6 +56,35 @@ void revive_lines(const Value& stored, Value& merged) {
         text_of(line, "status") == "cancelled" && text_of(line, "quantity") != "0")
       line.erase("status");
   }
+}
+
+Value merged_record(const std::optional<Value>& stored, MappedRecord& mapped) {
+  Value value = stored.value_or(mapped.initial.is(Type::object) ? mapped.initial : Value::object());
+  merge_lists(value, mapped);
+  json::merge(value, mapped.value);
+  if (stored && !mapped.lists.empty() && mapped.collection == "orders")
+    revive_lines(*stored, value);
+  return value;
+}
+
+struct UpdateReview {
+  std::string doubt;  // The reason for a dead letter.
+  std::vector<Notice> notices;
+  std::optional<Value> kept;  // It takes the place of the mapped value.
+};
+
+UpdateReview review_of(const RecordUpdate& update, const Incoming& incoming) {
+  UpdateReview review{doubt_of_quantity(update), notices_of_update(update), {}};
+  if (incoming.letter && incoming.letter->kind == to_string(LetterClass::conflict)) return review;
+  if (const std::string doubt = doubt_of_identity(update); !doubt.empty())
+    review.doubt = fmt::format("{}. To apply the message, replay the dead letter", doubt);
+  if (!incoming.letter && reads_files(update.definition))
+    review.kept = edited_since_same_content(update);
+  if (review.kept)
+    review.notices = {Notice{"kept_edit", update.mapped.key,
+                             "a file repeats this document unchanged, so the hub has kept the "
+                             "later edits of the record"}};
+  return review;
 }
 
 }  // namespace
@@ -197,6 +227,12 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
                              : !incoming.repairs && is_older_than_removal(view, mapped) &&
                                    !MUTANT(removed_record_comes_back));
   const WallTime stored_at{Millis{live ? static_cast<Millis::rep>(before->stamp.millis) : 0}};
+  const Value none;
+  const RecordUpdate update{view, definition_, incoming.message.id, mapped,
+                            stored ? *stored : none};
+  const bool is_news = may_be_news(incoming) && !plan.was_read && !incoming.is_of_read_file;
+  if (const auto notice = is_late && is_news ? notice_of_skipped_count(update) : std::nullopt)
+    plan.notice(*notice);
   if (is_late && !admits_late(view,
                               {tenure_.adapter, incoming, mapped, stored, stored_at, port_.wall(),
                                stored && is_current_state(definition_, incoming, mapping, *stored)},
@@ -222,6 +258,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
     ++plan.records;
     return true;
   }
+  UpdateReview review = is_news || incoming.letter ? review_of(update, incoming) : UpdateReview{};
   Value value;
   if (mapped.operation == Operation::merge) {
     if (!stored && !mapped.lists.empty()) {
@@ -231,13 +268,13 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
            plan);
       return false;
     }
-    value = stored.value_or(mapped.initial.is(Type::object) ? mapped.initial : Value::object());
-    merge_lists(value, mapped);
-    json::merge(value, mapped.value);
-    if (stored && !mapped.lists.empty() && mapped.collection == "orders")
-      revive_lines(*stored, value);
+    value = merged_record(stored, mapped);
   } else {
     value = std::move(mapped.value);
+  }
+  if (!review.doubt.empty()) {
+    park(incoming, LetterClass::conflict, std::move(review.doubt), plan);
+    return false;
   }
   if (mapped.operation != Operation::post) fill_if_kept(view, mapped.collection, mapped.key, value);
   const bool changes = !stored || is_late || without_origin(value) != without_origin(*stored) ||
@@ -251,6 +288,9 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
          plan);
     return false;
   }
+  for (Notice& notice : review.notices) plan.notice(std::move(notice));
+  if (review.kept && review.kept == stored) return true;
+  if (review.kept) value = *std::move(review.kept);
   set_origin(value, {tenure_.adapter, incoming.message.id, source_version(incoming.message.version),
                      mapped.sequence, mapping.label()});
   if (!declaration.ledger && !fits_schema(incoming, declaration, value, plan)) return false;

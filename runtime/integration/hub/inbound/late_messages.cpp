@@ -197,6 +197,9 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
     return {LateOutcome::apply, lateness_of(update) +
                                     ". The hub applied the update, because this hour repeats when "
                                     "daylight saving time ends"};
+  if (update.stored && !update.mapped.lists.empty() && (!incoming.asked_for || incoming.recovers))
+    return park_late(update,
+                     "The message changes single lines, which the later message may not include.");
   // A backfill and a replay are expected to bring old data.
   LateDecision decision =
       incoming.asked_for || incoming.letter

@@ -1,0 +1,180 @@
+#include "runtime/integration/hub/inbound/update_doubts.hpp"
+
+#include <map>
+
+#include <fmt/format.h>
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/authors.hpp"
+#include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/inbound/late_messages.hpp"
+#include "runtime/integration/hub/rows.hpp"
+
+namespace mainstay::integration {
+
+using json::Value;
+
+namespace {
+
+Decimal amount_or_zero(const Value& object, const char* name) {
+  return Decimal::parse(text_of(object, name)).value_or(Decimal{});
+}
+
+// The ID of an EDI message begins with its sender.
+std::string foreign_sender(const RecordUpdate& update) {
+  if (update.definition.kind != "edi") return "";
+  const Value* envelope = update.definition.settings.find("envelope");
+  const std::string partner = envelope != nullptr ? text_of(*envelope, "partner_id") : "";
+  if (partner.empty() || update.message_id.starts_with(partner + "/")) return "";
+  return update.message_id.substr(0, update.message_id.find('/'));
+}
+
+std::string moved_shipment(const RecordUpdate& update) {
+  if (update.mapped.collection != "shipments" || !has_left(update.stored)) return "";
+  const std::string before = text_of(update.stored, "order"),
+                    now = text_of(update.mapped.value, "order");
+  if (before.empty() || now.empty() || before == now) return "";
+  return fmt::format(
+      "the shipment '{}' has left for the order '{}', but now names '{}'. If the sender reuses its "
+      "IDs, add the order to the key in the mapping",
+      update.mapped.key, before, now);
+}
+
+// Each stored line that an order change names, with its change.
+std::vector<std::pair<const Value*, const Value*>> amended_lines(const RecordUpdate& update) {
+  if (update.mapped.lists.empty() || !update.mapped.collection.ends_with("orders")) return {};
+  std::map<std::string, const Value*> stored;
+  for (const Value& line : items_at(update.stored, "lines"))
+    stored.emplace(text_of(line, "line"), &line);
+  std::vector<std::pair<const Value*, const Value*>> pairs;
+  for (const Value& change : items_at(update.mapped.value, "lines"))
+    if (const auto line = stored.find(text_of(change, "line")); line != stored.end())
+      pairs.emplace_back(line->second, &change);
+  return pairs;
+}
+
+// A plant may keep no production orders in the hub at all.
+bool is_unknown_job(const record::StateReader& view, const std::string& number) {
+  bool has_jobs = false, is_known = false;
+  scan_by(view, "production_orders", "order", number, "", [&is_known](const auto&...) {
+    is_known = true;
+    return false;
+  });
+  if (is_known) return false;
+  view.scan_records("production_orders", "", "", [&has_jobs](const auto&...) {
+    has_jobs = true;
+    return false;
+  });
+  return has_jobs;
+}
+
+}  // namespace
+
+std::string doubt_of_identity(const RecordUpdate& update) {
+  if (update.definition.kind == "odbc") return moved_shipment(update);
+  const std::string sender = foreign_sender(update);
+  if (sender.empty()) return "";
+  const std::string earlier = text_of(origin_in(update.stored), "id");
+  if (earlier.empty() || earlier.starts_with(sender + "/")) return "";
+  return fmt::format(
+      "the sender '{}' is not partner_id, and the record '{}' came from another sender", sender,
+      update.mapped.key);
+}
+
+std::string doubt_of_quantity(const RecordUpdate& update) {
+  for (const auto& [line, change] : amended_lines(update))
+    if (json::find(*change, "/extension/new_quantity") != nullptr &&
+        (change->find("quantity") == nullptr ||
+         amount_or_zero(*change, "quantity") == amount_or_zero(*line, "quantity")))
+      return fmt::format(
+          "the message announces a new quantity for line '{}' of '{}', but the mapping finds none. "
+          "Check in which element this partner sends it",
+          text_of(*line, "line"), update.mapped.key);
+  return "";
+}
+
+std::vector<Notice> notices_of_update(const RecordUpdate& update) {
+  const MappedRecord& mapped = update.mapped;
+  std::vector<Notice> notices;
+  if (const std::string sender = foreign_sender(update); !sender.empty())
+    notices.push_back(
+        {"other_sender", sender,
+         "this sender is not partner_id. Check that its documents belong to this partner"});
+  if (const std::string moved = moved_shipment(update); !moved.empty())
+    notices.push_back({"moved_shipment", mapped.key, moved});
+  for (const auto& [line, change] : amended_lines(update))
+    if (change->find("item") != nullptr && text_of(*change, "item") != text_of(*line, "item"))
+      notices.push_back({"replaced_item", mapped.key,
+                         fmt::format("a change has replaced the item '{}' of line '{}'. Check that "
+                                     "the sender meant this line",
+                                     text_of(*line, "item"), text_of(*line, "line"))});
+  const std::string order = text_of(mapped.value, "order");
+  if (order.empty()) return notices;
+  if (mapped.collection == "order_responses") {
+    notices.push_back({"refused_order", order});
+    if (text_of(mapped.value, "answer") == "refused")
+      notices.back().detail = fmt::format(
+          "the external system has refused this order or its change. The reason is in "
+          "order_responses/{}",
+          mapped.key);
+  }
+  if (mapped.collection == "production_reports" &&
+      !amount_or_zero(mapped.value, "good").is_zero()) {
+    notices.push_back({"unknown_order", order});
+    if (is_unknown_job(update.view, order))
+      notices.back().detail = fmt::format(
+          "output was reported for '{}', but no production order had this number. Create the "
+          "order, or correct the reports",
+          order);
+  }
+  return notices;
+}
+
+std::optional<Notice> notice_of_skipped_count(const RecordUpdate& update) {
+  const Value& report = update.mapped.value;
+  if (update.mapped.collection != "production_reports" || !flag_at(report, "cumulative"))
+    return std::nullopt;
+  constexpr Decimal correction_max{11, 1};  // A smaller fall is a correction.
+  const Decimal good = amount_or_zero(report, "good");
+  if (good <= Decimal{} ||
+      good.times(correction_max).value_or(good) > amount_or_zero(update.stored, "good") ||
+      time_of(text_of(report, "time")).value_or(WallTime{}) <=
+          time_of(text_of(update.stored, "time")).value_or(WallTime{}))
+    return std::nullopt;
+  return Notice{
+      "counter_restarted", update.mapped.key,
+      fmt::format("the machine counts this order from the start again, after {} good pieces. Only "
+                  "the higher count is kept, so report the other pieces separately",
+                  text_of(update.stored, "good"))};
+}
+
+std::optional<Value> edited_since_same_content(const RecordUpdate& update) {
+  const MappedRecord& mapped = update.mapped;
+  Value origin = origin_in(update.stored);
+  if (mapped.operation != MappedRecord::Operation::put || !origin.is(json::Type::object) ||
+      moves_on(mapped, update.stored))
+    return std::nullopt;
+  const auto hash_of = [&mapped](const Value& value) {
+    return hex_of(xxh3_128(without_origin(without_derived(mapped.collection, value))));
+  };
+  const std::string hash = hash_of(mapped.value);
+  if (hash == hash_of(update.stored)) return std::nullopt;
+  if (hash == text_of(origin, "hash")) return update.stored;
+  Value said;
+  for (auto version = version_at(update.view, mapped.collection, mapped.key);
+       version && origin_in(version->value()) == origin;
+       version = version_before(update.view, *version))
+    said = version->value();
+  if (hash != hash_of(said)) return std::nullopt;
+  Value kept = update.stored;
+  origin.set("hash", Value::string(hash));
+  kept.set(origin_member, std::move(origin));
+  return kept;
+}
+
+}  // namespace mainstay::integration

@@ -1,0 +1,33 @@
+// Compares a new message with the stored records, which its mapping cannot see. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
+
+namespace mainstay::integration {
+
+struct RecordUpdate {
+  const record::StateReader& view;
+  const AdapterDefinition& definition;
+  const std::string& message_id;
+  const MappedRecord& mapped;
+  const json::Value& stored;  // Null for a new record.
+};
+
+// Why the update may belong to another document than the stored one, or "". A replay overrides it.
+std::string doubt_of_identity(const RecordUpdate& update);
+// Why a line that is marked with `extension.new_quantity` cannot be right, or "".
+std::string doubt_of_quantity(const RecordUpdate& update);
+// What people should know about an update that is applied.
+std::vector<Notice> notices_of_update(const RecordUpdate& update);
+// The notice for a counter reading that is newer than the stored one, but far lower.
+std::optional<Notice> notice_of_skipped_count(const RecordUpdate& update);
+// If the update only repeats what the sender said before a client edited the record, returns the
+// stored record. Its `origin.hash` then remembers that content for longer than the history does.
+std::optional<json::Value> edited_since_same_content(const RecordUpdate& update);
+
+}  // namespace mainstay::integration
