@@ -1,4 +1,5 @@
 // The part of Lane that calls the external system for one effect and records the result.
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
@@ -57,6 +58,26 @@ bool may_hide_other_content(const record::StateReader& view, const EffectRow& ro
   return novelty_of(view, row) == (row.content.empty() ? Novelty::fresh : Novelty::unknown);
 }
 
+// Whether an HTTP lookup asks only for the object, which an earlier revision has already created.
+bool may_find_earlier_revision(const AdapterDefinition& definition, const EffectRow& row) {
+  const std::string number = row.key.substr(row.key.rfind('/') + 1);
+  if (definition.kind != "http" || row.content.empty() || number == "1") return false;
+  std::string asked;
+  for (const json::Value& out : json::items_at(definition.settings, "out")) {
+    if (text_of(out, "type") != row.type || out.find("lookup_done") != nullptr) continue;
+    for (const char* name : {"lookup", "lookup_body", "lookup_match"})
+      if (const json::Value* part = out.find(name)) json::append_text(asked, *part);
+  }
+  for (auto at = asked.find("{/"); at != std::string::npos; at = asked.find("{/", at + 1)) {
+    const json::Value* field =
+        json::find(row.document, asked.substr(at + 1, asked.find('}', at) - at - 1));
+    if (field != nullptr &&
+        (*field == json::Value::string(number) || json::to_text(*field) == number))
+      return false;
+  }
+  return !asked.empty() && asked.find("{key}") == std::string::npos;
+}
+
 }  // namespace
 
 Result<void> Lane::call_or_look(Waiting& waiting, ActionGroups& after) {
@@ -109,6 +130,10 @@ void Lane::look_first(Waiting& waiting, std::vector<Action>& after) {
   const Effect effect{waiting.row.key, waiting.row.type, waiting.row.subject, waiting.row.document,
                       waiting.row.attempt};
   auto found = adapter_.lookup(effect);
+  if (found && *found && may_find_earlier_revision(definition_, waiting.row))
+    found = fail(Errc::outcome_unknown,
+                 "the lookup cannot tell this revision from an earlier one. If the external system "
+                 "lacks it, replay the dead letter. Otherwise, discard it");
   const bool was_called = waiting.row.attempt > 0 && waiting.row.state != EffectState::intent;
   // Asking again cannot help, so an operator decides about an operation that may have been sent.
   if (!found && found.error().code == Errc::outcome_unknown && definition_.kind == "http") {
