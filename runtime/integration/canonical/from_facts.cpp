@@ -331,7 +331,7 @@ LineMatcher::LineMatcher(const Value& order, const Value& document, const ItemUn
   shares_codes_ = std::ranges::any_of(list_in(document, "lines"), [&](const Value& line) {
     const std::string item = text_of(line, "item");
     return !item.empty() &&
-           (std::ranges::find(items_, item) != items_.end() || units.is_own_item(item));
+           (std::ranges::find(items_, item) != items_.end() || units.is_own_item(item, items_));
   });
 }
 

@@ -82,12 +82,18 @@ void ItemUnits::look_at(const record::StateReader& view, std::string_view key) {
   system_ = system_prefix(key);
 }
 
-bool ItemUnits::is_own_item(const std::string& item) const {
-  const auto exists_in = [&](const std::string& system) {
-    const auto found = view_->find_record(item_records, item_key_in(system, item));
+bool ItemUnits::is_own_item(const std::string& item,
+                            const std::vector<std::string>& ordered) const {
+  const auto exists_in = [&](const std::string& system, const std::string& code) {
+    const auto found = view_->find_record(item_records, item_key_in(system, code));
     return found && !found->tombstone;
   };
-  return !item.empty() && (exists_in(system_) || exists_in(""));
+  if (exists_in(system_, item) || exists_in("", item)) return true;
+  return std::ranges::any_of(systems_with_items(*view_), [&](const std::string& system) {
+    return exists_in(system, item) && std::ranges::any_of(ordered, [&](const std::string& one) {
+             return exists_in(system, one);
+           });
+  });
 }
 
 const ItemFactors& ItemUnits::factors_of(const std::string& item) {

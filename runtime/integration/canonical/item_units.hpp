@@ -46,8 +46,9 @@ class ItemUnits {
   // Continues with another view or record, and keeps the items that it has read.
   void look_at(const record::StateReader& view, std::string_view key = {});
 
-  // Whether the record's own system has this item.
-  bool is_own_item(const std::string& item) const;
+  // Whether the record's own system has this item, or another system that also has one of
+  // `ordered`.
+  bool is_own_item(const std::string& item, const std::vector<std::string>& ordered) const;
   // The unit in which the item is counted, or "" if that is unknown.
   const std::string& base_unit(const std::string& item);
   // Whether a factor has been replaced, so that a balance cannot be converted as a whole.
