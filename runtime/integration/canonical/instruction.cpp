@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -243,6 +244,7 @@ class InstructionBuilder {
     address(offered, share);
     share.is_wanted = receiver_.wants(offered.value, offered.unknown);
     share.lists.clear_lines();
+    share.lists.value.set("ordered_lines", Value::array());
     return share;
   }
 
@@ -255,6 +257,14 @@ class InstructionBuilder {
     address(whole_, share);
     const bool is_refused = text_of(record_.value, "answer") == "refused";
     whole_.set("outcome", is_refused ? "refused" : "accepted");
+    if (is_refused && json::number_at(record_.value, "revision") > 1)
+      whole_.lack(
+          "outcome", "refused",
+          "it refuses a change or a cancellation, so the order may still ship. Tell the customer, "
+          "and discard the dead letter. To reject the whole order, remove the field 'revision'",
+          Need::by_name);
+    if (const Fact* order = share.related.order())
+      whole_.set("ordered", text_of(order->value, "ordered"));
     if (record_.value.find("lines") != nullptr) whole_.value.set("lines", Value::array());
     for (const Value& stated : items_at(record_.value, "lines")) {
       if (!stated.is(Type::object)) continue;
@@ -289,6 +299,12 @@ class InstructionBuilder {
                               Need::without_unit});
   }
 
+  static bool has_item_of(const Fact& order, const Value& line) {
+    return std::ranges::any_of(items_at(order.value, "lines"), [&line](const Value& one) {
+      return text_of(one, "item") == text_of(line, "item");
+    });
+  }
+
   void leave_unrelated(Assembly& line, const Share& share, const std::string& reason) const {
     const Fact* order = share.related.order();
     if (order != nullptr) line.value.erase("order_line");
@@ -297,11 +313,7 @@ class InstructionBuilder {
     line.lack("order_unit", text_of(line.value, "unit"), reason, need);
     line.lack("order_quantity", text_of(line.value, "quantity"), reason, need);
     // Without a line, the receiver would have to choose among those with this item.
-    const auto has_item = [&line](const Value& one) {
-      return text_of(one, "item") == text_of(line.value, "item");
-    };
-    if (order != nullptr && collection_ == "shipments" &&
-        std::ranges::any_of(items_at(order->value, "lines"), has_item))
+    if (order != nullptr && collection_ == "shipments" && has_item_of(*order, line.value))
       line.lack("order_line", "0", reason);
   }
 
@@ -347,6 +359,12 @@ class InstructionBuilder {
       add_base(line, item, amounts);
       if (!quantity->is_zero()) add_to_total(share, stated, ordered, amounts.front());
     }
+    const Fact* order = share.related.order();
+    const bool is_extra = order != nullptr && line.value.find("order_line") == nullptr &&
+                          !has_item_of(*order, stated);
+    if (is_extra && share.lists.value.find("extra_lines") == nullptr)
+      share.lists.value.set("extra_lines", Value::array());
+    share.lists.append(is_extra ? "extra_lines" : "ordered_lines", line);
     share.lists.append("lines", line);
     whole_.append("lines", std::move(line));
   }
@@ -390,11 +408,17 @@ class InstructionBuilder {
     if (is_empty) defect_ = fmt::format("a line has no field '{}'", moved_);
     for (auto& [suffix, share] : shares)
       if (is_empty || !share.totals.empty()) add_share(share, suffix);
-    if (collection_ == "shipments") describe_departure();
+    if (collection_ == "shipments") describe_departure(shares);
     return true;
   }
 
-  void describe_departure() {
+  void describe_departure(const std::map<std::string, Share>& shares) {
+    std::set<std::string> places;
+    for (const auto& [suffix, share] : shares)
+      if (const Fact* order = share.related.order())
+        places.insert(text_of(order->value, "ship_to"));
+    if (whole_.value.find("ship_to") == nullptr && places.size() == 1)
+      whole_.set("ship_to", *places.begin());
     if (record_.value.find("shipped_at") == nullptr)
       whole_.set("shipped_at", text_of(record_.value, "delivered_at"));
     const std::string number = delivery_number(whole_.value);

@@ -7,8 +7,11 @@
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/reads.hpp"
 
@@ -84,6 +87,39 @@ bool ExportChange::was_sent(const MappedEffect& effect) const {
   const auto row = operation_of(effect);
   return row && (row->state != EffectState::refused ||
                  (effect.revisions && row->key != effect.key + "/1"));
+}
+
+bool ExportChange::is_held(const Mapped& mapped) const {
+  return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
+    return was_sent(one) && (!one.revisions || has_content_of(*operation_of(one), one));
+  });
+}
+
+std::string ExportChange::number_clash(const Mapped& mapped) const {
+  const std::string& collection = plan.version.collection;
+  if (!collection.ends_with("orders") && moved_field(collection) == nullptr) return "";
+  const char* field = collection == "shipments"  ? "shipment"
+                      : collection == "receipts" ? "receipt"
+                                                 : "order";
+  for (const MappedEffect& effect : mapped.effects) {
+    const auto sent = effect.revisions ? newest_operation(plan, effect.key) : std::nullopt;
+    if (!sent || sent->source_collection != collection || sent->source_key == plan.version.key)
+      continue;
+    const auto other = find_value(plan.view, collection, sent->source_key);
+    // After the other's withdrawal, this older version would count as delivered.
+    const bool is_overtaken = is_waiting() && covers(plan.view, *sent, plan.version.record);
+    if (is_overtaken || (other && !is_called_off(*other) && other->find(field) != nullptr &&
+                         text_of(*other, field) == text_of(plan.version.value(), field)))
+      return fmt::format(
+          "the receiver already has {} under the same number. Give one of them another number",
+          sent->source_key);
+  }
+  return "";
+}
+
+bool ExportChange::is_derived() const {
+  return follows_before() && before->value() != plan.version.value() &&
+         only_derives(plan.version.collection, before->value(), plan.version.value());
 }
 
 ExportReport ExportChange::unsent_withdrawal(bool is_new) const {

@@ -45,6 +45,8 @@ class ExportChange {
   bool follows_before() const;
   // Whether the version comes from the same message as `before`, through another mapping.
   bool is_remapped() const;
+  // Whether only the hub's own progress tells the version from `before`.
+  bool is_derived() const;
   bool has_open_letter() const;
   bool is_waiting() const;
   // Whether an operator has replayed the report's dead letter.
@@ -57,6 +59,10 @@ class ExportChange {
   std::optional<EffectRow> operation_of(const MappedEffect& effect) const;
   // The same, unless an operator has discarded the only one.
   bool was_sent(const MappedEffect& effect) const;
+  // Whether the receiver was last told this, and not a change or a withdrawal of it.
+  bool is_held(const Mapped& mapped) const;
+  // Why a revision would replace another document that has the same number, or "".
+  std::string number_clash(const Mapped& mapped) const;
 
   std::string record_name() const;
   ExportReport unsent_withdrawal(bool is_new) const;

@@ -195,7 +195,12 @@ bool Instructed::wants(const ExportDefinition& exported, const Value& offered,
   for (const UnknownField& field : unknown)
     if (drop(where, field.name) + drop(except, field.name) != 0) undecided = field.reason;
   const bool is_anonymous = offered.find("party") == nullptr && drop(where, "party") != 0;
-  if (!takes_part(offered, where, except)) return false;
+  if (!takes_part(offered, where, except)) {
+    if (flag_at(offered, "own_order") && drop(where, "party") != 0 &&
+        takes_part(offered, where, except))
+      skips_own_order_ = true;
+    return false;
+  }
   lacks_party_ = lacks_party_ || is_anonymous;
   if (!is_anonymous && !undecided.empty()) obstacle_ = undecided;
   return !is_anonymous;

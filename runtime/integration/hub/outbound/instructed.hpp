@@ -36,6 +36,8 @@ class Instructed final : public Mapping {
   bool is_selected() const { return !instruction_->document.is(json::Type::null); }
   // Whether the filter selects by party, and only the lack of one has excluded something.
   bool lacks_party() const { return lacks_party_; }
+  // Whether only its party has excluded an order that came from the receiver.
+  bool skips_own_order() const { return skips_own_order_; }
   Due due() const { return instruction_->due; }
   const json::Value& document() const { return instruction_->document; }
   // Why the result would be a guess, or "".
@@ -49,7 +51,7 @@ class Instructed final : public Mapping {
   std::shared_ptr<const Instruction> instruction_;
   const char* action_ = nullptr;
   std::string obstacle_;
-  bool lacks_party_ = false;
+  bool lacks_party_ = false, skips_own_order_ = false;
 };
 
 // The operations that an export can have made of a version, as this revision.

@@ -53,8 +53,9 @@ class InstructionExport {
   }
   Result<Mapped> map(const Mapping& mapping) const { return plan_with(mapping).map(plan_.version); }
 
-  Draft draft_of(const RecordVersion& version) const {
-    Draft draft{{plan_.view, change_.definition, change_.exported, version}, {}, {}};
+  Draft draft_of(const RecordVersion& version) const { return draft_of(version, change_.exported); }
+  Draft draft_of(const RecordVersion& version, const ExportDefinition& exported) const {
+    Draft draft{{plan_.view, change_.definition, exported, version}, {}, {}};
     auto mapped = map(draft.mapping);
     // A mapping that does not want the record needs nothing.
     if (!mapped || !mapped->effects.empty()) draft.obstacle = draft.mapping.obstacle();
@@ -133,8 +134,53 @@ class InstructionExport {
     return withdraw(*last, kept);
   }
 
+  bool has_line_with(const char* quantity) const {
+    const json::Value order = plan_.version.value();
+    return std::ranges::any_of(items_at(order, "lines"), [quantity](const json::Value& line) {
+      return Decimal::parse(text_of(line, quantity)).value_or(Decimal{}) > Decimal{};
+    });
+  }
+
+  // Only an ERP changes the status of an order when its work begins.
+  bool has_begun() const {
+    return plan_.version.collection.ends_with("orders") &&
+           (has_line_with("shipped") || (change_.is_derived() && is_repetition()));
+  }
+
+  // The receiver may have got the order under an earlier filter. The write that sends the order to
+  // its new receiver also withdraws it here.
+  std::optional<ExportReport> leave_earlier_filter() const {
+    if (!plan_.version.collection.ends_with("orders") || !previous_ ||
+        previous_->mapping.is_selected() || change_.is_derived())
+      return std::nullopt;
+    ExportDefinition unfiltered = change_.exported;
+    unfiltered.where.clear();
+    unfiltered.except.clear();
+    Draft held = draft_of(*change_.before, unfiltered);
+    if (!held.is_active() || held.status() == "closed" || !has_operations(held.mapped))
+      return std::nullopt;
+    const auto is_held = [&](const RecordVersion& version) {
+      held = draft_of(version, unfiltered);
+      return change_.is_held(held.mapped);
+    };
+    if (!change_.last_version(is_held, true)) return std::nullopt;
+    const Draft now = draft_of(plan_.version, unfiltered);
+    if (plan_.version.record.tombstone || now.mapping.due() == Due::withdrawal ||
+        (now.mapping.due() == Due::start && !has_begun()))
+      return withdraw(held);
+    if (!now.is_active() || change_.is_held(now.mapped)) return std::nullopt;
+    return change_.unsent_withdrawal(true);
+  }
+
   ExportReport leave() const {
     if (auto report = withdraw_earlier()) return *std::move(report);
+    if (auto report = leave_earlier_filter()) return *std::move(report);
+    if (now_.mapping.skips_own_order() && change_.definition.kind == "edi" &&
+        due_of(plan_.version.collection, plan_.version.value()) == Due::start)
+      return {Kind::letter,
+              fmt::format("{} was not sent, although its order came from this partner. Add the "
+                          "order's customer to 'where' in the export, and replay the dead letter",
+                          change_.record_name())};
     if (!now_.mapping.lacks_party() || (change_.has_open_letter() && !change_.is_waiting()) ||
         due_of(plan_.version.collection, plan_.version.value()) != Due::start)
       return {Kind::unchanged};
@@ -248,10 +294,18 @@ class InstructionExport {
     if (now_.mapping.due() == Due::change && !is_known && !now_.mapped.effects.empty() &&
         !may_be_lost(now_.mapped.effects.front()))
       return now_.status() == "closed" ? ExportReport{} : change_.unsent_rest();
-    if (!now_.obstacle.empty())
+    const std::string obstacle =
+        now_.obstacle.empty() ? change_.number_clash(now_.mapped) : now_.obstacle;
+    // A resync can bring a shipment before its order, whose operation must still be recovered.
+    if (!is_known && !now_.mapped.effects.empty() && has_begun() &&
+        !doubt_of(plan_.view, plan_.adapter))
+      return change_.cause == ExportCause::catch_up && !has_line_with("open")
+                 ? ExportReport{}
+                 : change_.unsent_rest();
+    if (!obstacle.empty())
       return {Kind::waiting, fmt::format("{} cannot be sent yet: {}. The hub tries again when the "
                                          "record, an order, an item or the definition changes",
-                                         change_.record_name(), now_.obstacle)};
+                                         change_.record_name(), obstacle)};
     if (is_delivery_ && has_shifted_keys())
       return {Kind::letter,
               fmt::format("{} names another first order since it was sent, so the change was "

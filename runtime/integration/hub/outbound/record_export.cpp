@@ -207,6 +207,9 @@ class RecordExport {
     if (mapped.effects.empty() && collection_ == "shipments" && status == "delivered")
       return check_arrival();
     if (is_called_off(value_) || is_taken_back()) return cancel(mapped);
+    if (starts_by_progress(mapped)) return change_.unsent_rest();
+    if (const std::string clash = change_.number_clash(mapped); !clash.empty())
+      plan_.note({"same_number", change_.record_name(), suspect(clash).reason});
     if (moved_field(collection_) != nullptr && !mapped.effects.empty())
       return send_lines(plan_, mapped);
     send(plan_, mapped);
@@ -251,6 +254,16 @@ class RecordExport {
     return std::ranges::all_of(mapped.effects, [&earlier](const MappedEffect& one) {
       return has_effect_like(earlier, one);
     });
+  }
+
+  // Whether the hub's own write would send an order that `since` or an earlier filter has skipped.
+  bool starts_by_progress(const Mapped& mapped) const {
+    const ExportDefinition& exported = change_.exported;
+    if ((exported.since <= WallTime{} && exported.where.empty() && exported.except.empty()) ||
+        !collection_.ends_with("orders") || mapped.effects.empty() || !change_.is_derived())
+      return false;
+    return !has_operations(mapped) && is_selected(earlier_value()) &&
+           has_effect_like(map_variant(plan_, earlier_value()), mapped.effects.front());
   }
 
   // Returns whether a reused key has become a dead letter.
@@ -378,6 +391,10 @@ class RecordExport {
     const auto last =
         change_.last_version([this](const RecordVersion& one) { return is_selected(one.value()); });
     const bool has_filter = !change_.exported.where.empty() || !change_.exported.except.empty();
+    // It was sent under an earlier filter.
+    if (has_filter && !last && is_called_off(value_) && change_.follows_before() &&
+        !is_called_off(earlier_value()) && change_.is_held(map_variant(plan_, earlier_value())))
+      return change_.unsent_withdrawal(true);
     if (has_filter && !last && (!is_deleted || version_before(plan_.view, plan_.version)))
       return ExportReport{Kind::unchanged};
     const Value earlier = last ? last->value() : Value{};

@@ -163,6 +163,7 @@ bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                     "\"revisions\": true in the mapping and replay this dead letter. If the "
                     "external system does not need the change, discard the dead letter",
                     unsent.members().front().first));
+    letter.trace = mapped.trace;
     if (was_open) {
       letter.first = text_of(row, "first");
       letter.attempts += json::number_at(row, "attempts");

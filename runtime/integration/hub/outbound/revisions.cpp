@@ -176,6 +176,10 @@ std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::
 
 }  // namespace
 
+bool has_content_of(const EffectRow& sent, const MappedEffect& effect) {
+  return sent.content == content_of(effect.type, effect.document);
+}
+
 std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::string& key) {
   const auto series = plan.row(hub::states, revision_series_key(plan, key));
   const std::uint64_t start = series ? json::number_at(*series, "start") : 1;

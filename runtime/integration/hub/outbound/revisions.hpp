@@ -15,6 +15,9 @@ namespace mainstay::integration {
 // system needs no new revision.
 bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row);
 
+// Whether the operation was made of this content, whatever its number is.
+bool has_content_of(const EffectRow& sent, const MappedEffect& effect);
+
 // The newest revision under this key, planned or committed.
 std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::string& key);
 

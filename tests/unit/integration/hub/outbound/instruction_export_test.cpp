@@ -304,5 +304,70 @@ TEST_F(InstructionExportTest, WrongDefinitionsAreRejected) {
       std::runtime_error);
 }
 
+TEST_F(InstructionExportTest, AnOrderThatHasShippedIsNotNewToAnotherWarehouse) {
+  start_own("orders", "", "where={'/ship_from'='SOUTH'}");
+  put_order("shop", "A");
+  ship({bolts});
+  patch("orders", "shop/A", R"({"ship_from":"SOUTH"})");
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(notices(), ElementsAre(HasSubstr("shop/A was not sent")));
+}
+
+TEST_F(InstructionExportTest, AnOrderOfAnEarlierFilterIsWithdrawnOnce) {
+  start_own("orders", "");
+  put_order("erp", "A");
+  EXPECT_THAT(sent(), SizeIs(1));
+  start_own("orders", "", "where={'/ship_from'='SOUTH'}");
+  ship({bolts});
+  EXPECT_THAT(sent(), IsEmpty());
+  patch("orders", "erp/A", R"({"status":"cancelled"})");
+  remove("orders", "erp/A");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+}
+
+TEST_F(InstructionExportTest, AnotherOrderWithTheSameNumberIsNoRevision) {
+  start_own("orders", example_file("postgres/wms_order.json"), "input='instruction'");
+  put_order("shop", "A", R"("status":"confirmed","ship_to":"STORE")");
+  put_order("kiosk", "A");
+  EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr("STORE"), HasSubstr("shop/A"))));
+  EXPECT_THAT(letters(), ElementsAre(AllOf(HasSubstr("kiosk/A"), HasSubstr("shop/A"))));
+  patch("orders", "shop/A", R"({"status":"cancelled"})");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("cancel")));
+  EXPECT_THAT(letters(), SizeIs(1));
+  patch("orders", "kiosk/A", R"({"order":"K-A"})");
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("order/K-A/1")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, ARefusedChangeDoesNotRejectTheOrder) {
+  start_example("partner", "edi/partner.toml");
+  put_order("partner", "A", R"("status":"confirmed","customer":"PARTNER")");
+  put("order_responses", "R",
+      R"({"order":"A","revision":2,"answer":"refused","time":"2024-02-02T09:00:00Z"})");
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("may still ship")));
+  patch("order_responses", "R", R"({"revision":null})");
+  EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr("RJ"), HasSubstr("20240101"))));
+}
+
+TEST_F(InstructionExportTest, AShipNoticeFollowsThePartnersOrder) {
+  start_example("partner", "edi/partner-sftp.toml");
+  put_order("partner", "A", R"("status":"confirmed","customer":"BRANCH","ship_to":"STORE")");
+  ship({bolts});
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("came from this partner")));
+  patch("orders", "partner/A", R"({"customer":"5412345000013"})");
+  replay();
+  EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr("STORE"), HasSubstr(R"("line":"10")"))));
+}
+
+TEST_F(InstructionExportTest, AnItemThatWasNotOrderedFillsNoLineAndHoldsNothingBack) {
+  start_example("shop", "file/shop.toml");
+  put_box();
+  put("items", "erp/NUT", R"({"item":"NUT","unit":"C62"})");
+  put_order("shop", "A");
+  ship({line("NUT", "2", "C62", R"(,"order_line":"10")")});
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("lines":[],"extra":[{"sku":"NUT")")));
+}
+
 }  // namespace
 }  // namespace mainstay::integration
