@@ -76,7 +76,7 @@ TEST_F(EdiExamplesTest, WhatPartnersSendBecomesItsRecords) {
        {R"(orders/edi/PO-77 {"order":"PO-77","status":"cancelled"})"}},
       {"partner-sftp",
        "ORDCHG.edi",
-       {"orders/edi/PO-77", R"({"line":"1","quantity":"50","item":"4000862141404","unit":"C62"})",
+       {"orders/edi/PO-77", R"({"line":"1","quantity":"50","item":"4000862141404","unit":"C62",)",
         R"({"line":"2","status":"cancelled","quantity":"0")"}},
       {"partner-sftp",
        "CONTRL.edi",

@@ -151,8 +151,10 @@ TEST_F(EdiFormsTest, Edifact) {
         "NAD+BY+1::9'CUX+2:EUR:9'LIN+1++4000862141404:SRV'QTY+21:48'LIN+2++5:EN+1:1'QTY+21:96'"
         "LIN+3++RM:IN'QTY+21:7:PCE'PRI+AAA:3:::1:KGM'UNS+S'",
         {R"("ordered":"2026-11-28","requested":"2026-12-03","currency":"EUR","note":"Gate 3")",
-         R"([{"line":"1","item":"4000862141404","quantity":"48","unit":"C62"},{"line":"3",)",
-         R"("extension":{"price":"3","price_basis":"1","price_unit":"KGM"}}])"}}},
+         R"([{"line":"1","item":"4000862141404","quantity":"48","unit":"C62",)"
+         R"("extension":{"item":{"id":"4000862141404","type":"SRV"}}},{"line":"3",)",
+         R"("extension":{"price":"3","price_basis":"1","price_unit":"KGM",)"
+         R"("item":{"id":"RM","type":"IN"}}}])"}}},
       {"partner-sftp",
        {"ORDERS",
         "BGM+221+1+9'DTM+137:20261128:102'LIN+1++A:IN'QTY+21:48'UNS+S'",
@@ -161,6 +163,11 @@ TEST_F(EdiFormsTest, Edifact) {
        {"ORDERS",
         "BGM+220+PO-1+9'DTM+137:20261128:102'LIN+1++A:EN'QTY+21:5'LOC+7+S1'QTY+11:5'UNS+S'",
         {R"("locations":[)", "S1", R"("quantity":"5")"}}},
+      {"partner-sftp",
+       {"ORDCHG",
+        "BGM+230+C+9'DTM+137:20261128:102'RFF+ON:1'LIN+1+1+A:SA'QTY+21:5'QTY+192:2'"
+        "DTM+2:20261203:102'RFF+ON:1:4'UNS+S'",
+        {R"("line":"4")", R"("unit":"C62")", R"("free":{"quantity":"2"})", "2026-12-03"}}},
       {"partner-sftp", {"CONTRL", "UCI+7+1:14+2:14+7'UCF+7+1+2+4+18'", {R"("result":"rejected")"}}},
       {"supplier-edifact",
        {"DESADV",

@@ -14,17 +14,18 @@ from tests.system.lab.process import wait_until
 OPTIONS = argparse.Namespace(build="build/check")
 SCHEMA = """
 create table dbo.Items (ItemNo varchar(20) primary key, Description text, Unit char(3), IsActive bit(1), RowVer bigint not null)
-create table dbo.OrderImport (ExternalRef varchar(100), OrderNo varchar(20), Customer varchar(20), ImportStatus varchar(6))
+create table dbo.OrderImport (ExternalRef varchar(100), OrderNo varchar(20), Customer varchar(20), ImportStatus varchar(6), ShipTo text)
 create table dbo.OrderImportLine (ExternalRef varchar(100), LineNumber int, ItemNo varchar(20), Quantity decimal(18,4))
 create table WMS.IF_MOVES (MOVE_ID int primary key, ITEM text, LOT text, FROM_LOC text, TO_LOC text, QTY decimal(18,3), UOM text, \
   MOVED_AT datetime, IF_STATUS char(1))
 create table WMS.ORDERS (NO text, CUSTOMER text, ITEMS text)
-create procedure WMS.IMPORT_ORDER(a text, b text, c text) insert into WMS.ORDERS values (a, b, c)
+create procedure WMS.IMPORT_ORDER(a text, b text, c text, d text) insert into WMS.ORDERS values (a, b, c)
 create table MAINSTAY.OPERATIONS (operation_id char(32) primary key, operation_key varchar(400), content_hash char(32))
 create table locations (warehouse varchar(9), code varchar(9), name text, locked tinyint, \
   updated_at timestamp not null default now() on update now(), primary key (warehouse, code))
 create table outbound_orders (id serial, source_ref varchar(100), no text)
-create procedure create_outbound_order(r text, n text, c text, l text) insert into outbound_orders (source_ref, no) values (r, n)
+create procedure create_outbound_order(r text, n text, c text, l text, s text) \
+  insert into outbound_orders (source_ref, no) values (r, n)
 create table order_cancellations (id serial, source_ref varchar(100), no text)
 create procedure cancel_outbound_order(r text, n text) insert into order_cancellations (source_ref, no) values (r, n)
 create procedure WMS.CANCEL_ORDER(a text) delete from WMS.ORDERS where NO = a
@@ -106,13 +107,13 @@ class ExamplesTest(unittest.TestCase):
         self.wait(lambda: self.node.hub.ask("/v1/collections/orders"), "the collection")
         self.node.put("orders", "erp/SO-1", order)
         self.wait(lambda: [effect["state"] for effect in self.node.hub.effects().values()] == ["acknowledged"] * 3, "three operations")
-        self.assertEqual([("order/SO-1/1", "SO-1", "C", "NEW")], self.sql("select * from dbo.OrderImport"))
+        self.assertEqual([("order/SO-1/1", "SO-1", "C", "NEW", None)], self.sql("select * from dbo.OrderImport"))
         self.assertEqual([("order/SO-1/1", 1, "A", 5)], self.sql("select * from dbo.OrderImportLine"))
         self.assertEqual([order["lines"]], [json.loads(lines) for lines, in self.sql("select ITEMS from WMS.ORDERS")])
         self.assertEqual([(1, "order/SO-1/1", "SO-1")], self.sql("select * from outbound_orders"))
         self.node.put("orders", "erp/SO-1", {**order, "status": "cancelled"})
         self.wait(lambda: [effect["state"] for effect in self.node.hub.effects().values()] == ["acknowledged"] * 6, "the cancellations")
-        self.assertIn(("order/SO-1/2", "SO-1", None, "CANCEL"), self.sql("select * from dbo.OrderImport"))
+        self.assertIn(("order/SO-1/2", "SO-1", None, "CANCEL", None), self.sql("select * from dbo.OrderImport"))
         self.assertEqual([], self.sql("select * from WMS.ORDERS"))
         self.assertEqual([(1, "order/SO-1/2", "SO-1")], self.sql("select * from order_cancellations"))
 
