@@ -41,7 +41,10 @@ record::Action put_old_rows(const std::string& adapter, const std::string& type,
 bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& definition,
                     const std::string& type) {
   const auto row = find_value(view, hub::states, old_rows_key(definition.name, type));
-  return row ? !json::flag_at(*row, "complete") : marks_rows(definition, type);
+  if (row) return !json::flag_at(*row, "complete");
+  // A position that was set before cluster version 5 has left no trace.
+  return marks_rows(definition, type) ||
+         (definition.kind == "postgres" && !consumes_messages(definition, type));
 }
 
 bool was_never_read(const record::StateReader& view, const AdapterDefinition& definition,
