@@ -38,6 +38,6 @@ mainstay_library(integration
     hub/outbound/export_change.cpp hub/outbound/instruction_export.cpp hub/outbound/record_export.cpp hub/outbound/export_review.cpp
     hub/outbound/call_window.cpp hub/outbound/results.cpp hub/inbound/overlaps.cpp
     hub/purge/actor_mail.cpp
-    hub/inbound/update_doubts.cpp
+    hub/inbound/update_doubts.cpp hub/outbound/undone.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS Boost::headers absl::time fmt::fmt)

@@ -220,7 +220,13 @@ Result<void> RowImport::Impl::settle_pairing() const {
 
 Result<void> RowImport::Impl::run(const LastActions& last_actions) const {
   TRY_ASSIGN(const TableWriter* view, writer());
-  return run(batch_of(last_actions(*view), view->counters()));
+  constexpr std::size_t entry_commands_max = 16;
+  record::Batch all = batch_of(last_actions(*view), view->counters()), some;
+  for (record::Command& command : all.commands) {
+    some.commands.push_back(std::move(command));
+    if (some.commands.size() == entry_commands_max) TRY(run(std::exchange(some, {})));
+  }
+  return run(std::move(some));
 }
 
 // As one more entry. The log begins behind the last one.

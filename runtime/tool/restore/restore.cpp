@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "runtime/backup/lineage.hpp"
+#include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/consensus/restored_formation.hpp"
 #include "runtime/record/internal_collections.hpp"
@@ -199,6 +200,39 @@ std::vector<record::Action> pause_actions(const Run& run, const config::Config& 
   return rest_everything(view, plan->defined);
 }
 
+// Names the tokens that work again, and returns the rows of the operations that were sent later.
+// Revoking the tokens could lock the operator out, because their successors are lost.
+Result<std::vector<record::Action>> review_undone_log(const Run& run, const OpenedSource& source,
+                                                      const RestoreSource& options,
+                                                      const record::StateReader& restored,
+                                                      consensus::Index last) {
+  TRY_ASSIGN(const auto keys, backup::read_key_file(options.place.identity));
+  backup::UndoneLog log = backup::read_undone_log(
+      *source.repository, keys, source.rebuild.plan().set.cluster, restored, last);
+  // All nodes of a plan must read the same.
+  if (log.error && log.error->code == Errc::unavailable) return Failure{*log.error};
+  if (log.error)
+    tell_notice(
+        run, "the log after the restore point was not read in full: " + log.error->message +
+                 ". Check which tokens were revoked since then, and what the adapters have sent");
+  for (const std::string& id : log.tokens)
+    tell_notice(run, "token " + id +
+                         " was revoked after the restore point, and works again. When the cluster "
+                         "has started, run `mainstay token revoke " +
+                         id + "`");
+  std::vector<record::Action> rows;
+  // Release 0.7.0 must restore the same state from any backup that it can read.
+  constexpr std::uint32_t data_format_of_version_5 = 6;
+  if (source.rebuild.manifest().data_format >= data_format_of_version_5)
+    for (auto& [key, row] : log.operations) rows.push_back(std::move(row));
+  else if (!log.operations.empty())
+    tell_notice(
+        run,
+        "the adapters have sent operations after the restore point. The backup is from before "
+        "cluster version 5, so compare the external systems with the records yourself");
+  return rows;
+}
+
 Result<RestoredCluster> write_directory(const Run& run, const config::Config& config,
                                         OpenedSource& source, const RestoreSource* options,
                                         const RestorePlan* plan) {
@@ -221,6 +255,10 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   record::Pairing pairing = record::read_pairing(*saved);
   if (!pairing.is_paired()) pairing = {};
   const bool joins = options != nullptr && !options->as_region.empty();
+  std::vector<record::Action> undone;
+  if (options != nullptr && !joins) {
+    TRY_ASSIGN(undone, review_undone_log(run, source, *options, *saved, offered.entry));
+  }
   if (joins) TRY(rebuilt.import->join_as(options->as_region, origin));
   std::uint64_t user_records = 0;
   const auto rest = [&](const record::StateReader& view) {
@@ -228,6 +266,10 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
     if (joins) return forget_peer_state(view);
     std::vector<record::Action> actions = pause_actions(run, config, view, plan);
     if (plan != nullptr && plan->format == 1) return actions;
+    if (!undone.empty() &&
+        (view.find_collection(undone[0].collection) ||
+         std::ranges::count(actions, undone[0].collection, &record::Action::key) != 0))
+      std::ranges::move(undone, std::back_inserter(actions));
     std::ranges::move(backup::note_restore_point(view, origin, rebuilt.counters, offered),
                       std::back_inserter(actions));
     return actions;

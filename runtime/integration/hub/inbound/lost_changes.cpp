@@ -122,6 +122,16 @@ Result<Step> restore_record(cluster::Port& port, const Tenure& tenure,
 
 }  // namespace
 
+bool awaits_lost_change(const record::StateReader& view, const RecordVersion& current) {
+  const auto take_over = placement::region_role(view).take_over;
+  if (!take_over || current.record.stamp <= take_over->stamp) return false;
+  const ConflictsByRecord all = conflicts_since(view, take_over->stamp);
+  const auto own = all.find({current.collection, current.key});
+  if (own == all.end()) return false;
+  const ActionGroups groups = plan_return(view, *take_over, current, own->second);
+  return !groups.empty() && groups.front().front().collection == current.collection;
+}
+
 Result<Step> restore_lost_changes(cluster::Port& port, const Tenure& tenure) {
   std::optional<placement::TakeOver> take_over;
   ConflictsByRecord all;

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "runtime/cluster/port.hpp"
+#include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/tenure.hpp"
 
 namespace mainstay::integration {
@@ -14,6 +15,9 @@ namespace mainstay::integration {
 // Appended to the JSON text of a message's record while the lost region is away. A merge records no
 // conflict between equal texts, but that conflict is the proof that both regions read the message.
 inline constexpr char unshared_write_mark = ' ';
+
+// Whether restore_lost_changes() will replace this current version.
+bool awaits_lost_change(const record::StateReader& view, const RecordVersion& current);
 
 // Returns idle or ended. It does nothing until the peer has acknowledged the last take-over.
 // Errors: of the port.

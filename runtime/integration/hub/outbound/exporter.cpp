@@ -10,6 +10,7 @@
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/inbound/lost_changes.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
@@ -18,6 +19,7 @@
 #include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/placement/quarantine.hpp"
@@ -174,6 +176,8 @@ Result<Step> Exporter::try_again() {
       plan_replay(*view, key, *letter, actions);
     }
     if (!command && !catching_up_) retry_waiting(*view, actions);
+    if (!command && !catching_up_ && actions.empty())
+      actions = compare_undone(*view, definition_, cursor_.revision, port_.wall());
   }
   if (command) return replay_letters(port_, tenure_, *std::move(command));
   TRY_ASSIGN(const Step written, write(std::move(actions), false));
@@ -187,6 +191,7 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
   std::uint64_t position = 0;
   for (MappedEffect effect : mapped.effects) {
     EffectRow row;
+    close_undone(plan, effect);
     if (effect.revisions && !number_revision(plan, is_blind_, effect, row)) continue;
     const std::string key = effect_key(tenure_.adapter, effect.key);
     // The same effect has the same key: made once, whoever makes it again.
@@ -298,13 +303,14 @@ void Exporter::check_late_effect(const record::StateReader& view, const record::
   const auto source = view.find_record(effect->source_collection, effect->source_key);
   // The feed has yet to reach a later version.
   if (!source || source->revision >= seen.commit->revision) return;
-  plan(view,
-       {{effect->source_collection, effect->source_key, *source},
-        Change::After::same_version,
-        true,
-        false,
-        ExportCause::replay},
-       actions);
+  const RecordVersion current{effect->source_collection, effect->source_key, *source};
+  const Change change{current, Change::After::same_version, true, false, ExportCause::replay};
+  // Searching the conflicts is slow, so it is done only if something would be sent.
+  std::vector<Action> tried;
+  const ExporterCounts counts = counts_;
+  plan(view, change, tried);
+  counts_ = counts;
+  if (tried.empty() || !awaits_lost_change(view, current)) plan(view, change, actions);
 }
 
 Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {

@@ -274,6 +274,8 @@ class InstructionExport {
       is_whole = is_whole && sent;
       if (!sent || !one.revisions) return true;
       if (sent->state == EffectState::refused || sent->content == other_content) return false;
+      const bool is_undone = sent->source_order() == SourceOrder{};
+      if (is_undone && !change_.is_derived()) return false;
       return !is_delivery_ || sent->mapping != plan_.mapping.label();
     });
     if (now_.obstacle.empty()) change_.send(plan_with(now_.mapping), again);

@@ -10,6 +10,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
@@ -121,7 +122,8 @@ bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std:
 // Releases before 0.7.0 look beyond a gap only if the first revision has no `content`.
 void show_gap(const ExportPlan& plan, const std::string& key) {
   const auto first = plan.effect(revision_key(key, 1));
-  if (first && !first->content.empty() && !is_open(first->state))
+  if (first && !first->content.empty() && !is_open(first->state) &&
+      plan.view.find_record(hub::effects, effect_key(plan.adapter, first->key)))
     plan.add(patch_action(hub::effects, effect_key(plan.adapter, first->key),
                           Value::object({{"content", Value{}}})));
 }
@@ -180,6 +182,23 @@ bool has_content_of(const EffectRow& sent, const MappedEffect& effect) {
   return sent.content == content_of(effect.type, effect.document);
 }
 
+std::uint64_t revision_number(const EffectRow& row) {
+  std::uint64_t number = 0;
+  std::from_chars(row.key.data() + (row.key.rfind('/') + 1), row.key.data() + row.key.size(),
+                  number);
+  return number;
+}
+
+void adopt_revision(const ExportPlan& plan, const std::string& key, EffectRow undone) {
+  undone.set_source_order({});  // Its version of the record is gone.
+  if (!plan.effect(undone.key))
+    plan.add(put_action(hub::effects, effect_key(plan.adapter, undone.key),
+                        shrunk_row(plan.view, to_value(undone), false)));
+  plan.add(put_action(hub::states, revision_series_key(plan, key),
+                      Value::object({{"start", Value::number(revision_number(undone))},
+                                     {"adopted", Value::boolean(true)}})));
+}
+
 std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::string& key) {
   const auto series = plan.row(hub::states, revision_series_key(plan, key));
   const std::uint64_t start = series ? json::number_at(*series, "start") : 1;
@@ -202,10 +221,21 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
     return false;
   // The series row may have been committed without its first effect.
   std::uint64_t next = std::max(number + 1, start);
+  bool is_adopted = series && json::flag_at(*series, "adopted");
+  // A recovered message may have been corrected, so that its number stands for other content.
+  if (auto undone = undone_operation(plan, effect.key);
+      undone && !undone->content.empty() && undone->content != row.content) {
+    const std::uint64_t last = revision_number(*undone);
+    if (next == last || (next < last && novelty_of(plan.view, plan.version) == Novelty::fresh)) {
+      adopt_revision(plan, effect.key, *std::move(undone));
+      next = last + 1;
+      is_adopted = true;
+    }
+  }
   if (has_lost_operations(plan.view, plan.adapter) &&
       may_differ_from_lost(plan, revision_key(effect.key, next))) {
-    if (is_blind && !is_written_since_loss(plan, hub::states, series_key))
-      next = begin_series(plan, effect.key, number);
+    if (is_blind && (is_adopted || !is_written_since_loss(plan, hub::states, series_key)))
+      next = begin_series(plan, effect.key, is_adopted ? next - 1 : number);
     // The lanes ask the external system until one revision has really been sent since the loss.
     const bool is_ahead =
         newest && newest->attempt > 0 && newest->content != other_content &&

@@ -18,6 +18,11 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
 // Whether the operation was made of this content, whatever its number is.
 bool has_content_of(const EffectRow& sent, const MappedEffect& effect);
 
+// The number at the end of the operation's key.
+std::uint64_t revision_number(const EffectRow& row);
+// Stores a revision that a restore has undone as the newest one under `key`.
+void adopt_revision(const ExportPlan& plan, const std::string& key, EffectRow undone);
+
 // The newest revision under this key, planned or committed.
 std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::string& key);
 

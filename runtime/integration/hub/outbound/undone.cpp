@@ -1,0 +1,138 @@
+#include "runtime/integration/hub/outbound/undone.hpp"
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/outbound/results.hpp"
+#include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/purge/shrink.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/placement/pause.hpp"
+#include "runtime/record/restored.hpp"
+#include "runtime/record/rows.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+constexpr const char* undone_prefix = "%undone/";
+constexpr const char* undone_notice = "undone_operation";
+constexpr std::size_t undone_compared_max = 50;
+constexpr Millis undone_grace{3'000};  // Actors and derived fields follow the last message.
+
+std::string unnumbered_key(const EffectRow& row) {
+  return row.content.empty() ? row.key : row.key.substr(0, row.key.rfind('/'));
+}
+
+std::string undone_key(const std::string& adapter, const std::string& key) {
+  return undone_prefix + effect_key(adapter, key);
+}
+
+std::string undone_letter_key(const std::string& adapter, const std::string& key) {
+  return letter_key(adapter, "export", key + "@undone");
+}
+
+// Returns false if the hub agrees with the external system.
+bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
+                   const json::Value& row) {
+  EffectRow undone = effect_row(row).value_or(EffectRow{});
+  const std::string key = unnumbered_key(undone);
+  const auto own = undone.content.empty() ? plan.effect(key) : newest_operation(plan, key);
+  if (own &&
+      (undone.content.empty()
+           ? own->document.is(json::Type::null) || has_document(row, own->document)
+           : own->content == undone.content || revision_number(*own) >= revision_number(undone)))
+    return false;
+  if (!own || undone.content.empty() ||
+      !record::find_value(plan.view, own->source_collection, own->source_key)) {
+    plan.note(
+        {undone_notice, key,
+         "the external system got this operation after the restore point, and the hub now lacks it "
+         "or has other content. Repeat the lost change, or correct the external system"});
+    return true;
+  }
+  plan.add(put_action(
+      hub::letters, undone_letter_key(plan.adapter, key),
+      to_value(letter_about_key(
+          undone,
+          "the external system has a change that the restore has undone. To send the record as it "
+          "is now, replay the dead letter. If the change was right, repeat it instead",
+          plan.now))));
+  // A repeated change must be sent if somebody waits for its result.
+  if (!results_collection(definition, undone.source_collection, undone.mapping).empty())
+    undone.content = other_content;
+  adopt_revision(plan, key, std::move(undone));
+  return true;
+}
+
+}  // namespace
+
+void list_undone(const record::StateReader& restored, std::string_view row,
+                 std::map<std::string, record::Action>& list) {
+  const json::Value value = json::parse(row).value_or(json::Value{});
+  const auto sent = effect_row(value);
+  if (!sent || is_shrunk(value) || sent->state != EffectState::acknowledged ||
+      sent->content == other_content)
+    return;
+  const std::string key = undone_key(sent->adapter, unnumbered_key(*sent));
+  list[key] = put_action(hub::states, key, shrunk_row(restored, value, sent->content.empty()));
+  const std::string progress = undone_prefix + sent->adapter;
+  list[progress] = put_action(hub::states, progress, json::Value::object());
+}
+
+std::optional<EffectRow> undone_operation(const ExportPlan& plan, const std::string& key) {
+  if (plan.view.counters().revision < record::restored_revisions) return std::nullopt;
+  const auto row = find_value(plan.view, hub::states, undone_key(plan.adapter, key));
+  if (!row) return std::nullopt;
+  return effect_row(*row).value_or(EffectRow{});
+}
+
+std::vector<record::Action> compare_undone(const record::StateReader& view,
+                                           const AdapterDefinition& definition,
+                                           record::Revision exported, WallTime now) {
+  const std::string name = undone_prefix + definition.name;
+  auto progress = find_value(view, hub::states, name);
+  if (!progress) return {};
+  for (const std::string& adapter : placement::defined_in(view, placement::adapters))
+    if (is_recovering(view, adapter)) return {};
+  if (progress->find("due") == nullptr)
+    return {put_action(
+        hub::states, name,
+        json::Value::object({{"due", json::Value::string(time_text(now + undone_grace))}}))};
+  const std::string after = text_of(*progress, "after");
+  if (after.empty() && (time_text(now) < text_of(*progress, "due") ||
+                        exported < view.find_record(hub::states, name)->revision))
+    return {};
+  std::vector<record::Action> actions;
+  const RecordVersion none{};
+  const ExportPlan plan{view, actions, definition.name, *definition.exports.front().mapping,
+                        none, now};
+  std::size_t count = 0;
+  view.scan_records(hub::states, name + "/", after,
+                    [&](std::string_view key, const record::Record& stored) {
+                      if (const auto row = json::parse(stored.value.view());
+                          row && !report_undone(plan, definition, *row))
+                        actions.push_back(record::remove_action(hub::states, std::string{key}));
+                      progress->set("after", json::Value::string(std::string{key}));
+                      return ++count < undone_compared_max;
+                    });
+  actions.push_back(count < undone_compared_max ? record::remove_action(hub::states, name)
+                                                : put_action(hub::states, name, *progress));
+  return actions;
+}
+
+void close_undone(const ExportPlan& plan, const MappedEffect& effect) {
+  if (!undone_operation(plan, effect.key)) return;
+  if (effect.revisions ||
+      has_document(*find_value(plan.view, hub::states, undone_key(plan.adapter, effect.key)),
+                   effect.document))
+    plan.note({undone_notice, effect.key, ""});
+  const std::string key = undone_letter_key(plan.adapter, effect.key);
+  if (const auto letter = find_letter(plan.view, key); letter && is_open(letter->state))
+    plan.add(
+        patch_action(hub::letters, key, letter_patch(LetterState::resolved, time_text(plan.now))));
+}
+
+}  // namespace mainstay::integration

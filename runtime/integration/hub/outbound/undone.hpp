@@ -1,0 +1,31 @@
+// A restore to an earlier time forgets operations that the external systems keep. The archived log
+// still shows them, so the restore lists them in hub-states. After the resyncs, the export reports
+// those that it has not made again. Earlier releases ignore these rows. Pure.
+//
+//   %undone/<adapter>         how far the export has compared, until it has finished
+//   %undone/<adapter>/<key>   the shrunk row of an operation, or of an object's last revision
+#pragma once
+
+#include <map>
+
+#include "runtime/integration/hub/definition.hpp"
+#include "runtime/integration/hub/outbound/export_plan.hpp"
+
+namespace mainstay::integration {
+
+// Adds a row of hub-effects to the list if it is acknowledged. Call it in the order of the log.
+void list_undone(const record::StateReader& restored, std::string_view row,
+                 std::map<std::string, record::Action>& list);
+
+// The last undone operation under this key, which has no revision number.
+std::optional<EffectRow> undone_operation(const ExportPlan& plan, const std::string& key);
+
+// Compares the next few operations. The export has handled the changes up to `exported`.
+std::vector<record::Action> compare_undone(const record::StateReader& view,
+                                           const AdapterDefinition& definition,
+                                           record::Revision exported, WallTime now);
+
+// Closes the report about the effect's key, because the external system gets this content.
+void close_undone(const ExportPlan& plan, const MappedEffect& effect);
+
+}  // namespace mainstay::integration
