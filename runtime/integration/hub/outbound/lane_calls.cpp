@@ -8,9 +8,11 @@
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::integration {
@@ -78,12 +80,65 @@ bool may_find_earlier_revision(const AdapterDefinition& definition, const Effect
   return !asked.empty() && asked.find("{key}") == std::string::npos;
 }
 
+std::string key_numbered(const EffectRow& row, std::uint64_t number) {
+  return row.key.substr(0, row.key.rfind('/') + 1) + std::to_string(number);
+}
+
+// The revisions of one object can have several types, such as an order and its cancellation.
+std::set<std::string> other_types_of(const record::StateReader& view,
+                                     const AdapterDefinition& definition, const EffectRow& row) {
+  std::set<std::string> types;
+  for (const std::uint64_t number : {std::uint64_t{1}, revision_number(row) - 1})
+    if (const auto sent =
+            find_value(view, hub::effects, effect_key(row.adapter, key_numbered(row, number))))
+      types.insert(text_of(*sent, "type"));
+  const auto version = version_at(view, row.source_collection, row.source_key);
+  for (const ExportDefinition& exported : definition.exports) {
+    if (!version || !exported.takes_instruction || exported.collection != row.source_collection)
+      continue;
+    const Instructed instructed{view, definition, exported, *version};
+    if (!instructed.is_selected()) continue;
+    for (const char* action : {"new", "change", "withdraw"}) {
+      std::vector<Action> none;
+      const Instructed mapping = instructed.with_action(action);
+      const ExportPlan plan{view, none, row.adapter, mapping, *version, {}};
+      const Mapped mapped = plan.map(*version).value_or(Mapped{});
+      for (const MappedEffect& one : mapped.effects)
+        if (one.key + "/0" == key_numbered(row, 0)) types.insert(one.type);
+    }
+  }
+  types.erase(row.type);
+  return types;
+}
+
+// Whether a new revision's number was used in the lost time, but for another type.
+bool is_used_by_other_type(cluster::Port& port, Adapter& adapter,
+                           const AdapterDefinition& definition, const EffectRow& row,
+                           std::uint64_t number) {
+  std::set<std::string> types;
+  if (const auto view = port.view(); view && compares_content(definition) &&
+                                     has_lost_operations(**view, row.adapter) &&
+                                     is_news(**view, row))
+    types = other_types_of(**view, definition, row);
+  const auto has = [&](const std::string& type, std::uint64_t asked) {
+    const auto found = adapter.lookup({key_numbered(row, asked), type, row.subject, row.document});
+    return found && found->has_value();
+  };
+  // A lookup that finds revision 0 does not go by the key, and proves nothing.
+  return std::ranges::any_of(types, [&](const std::string& type) {
+    return has(type, number) && !has(type, 0) && !has(row.type, number);
+  });
+}
+
 }  // namespace
 
 Result<void> Lane::call_or_look(Waiting& waiting, ActionGroups& after) {
   std::vector<Action> own;
   const bool looks = waiting.look && !adapter_.traits().idempotent;
-  if (looks)
+  if (waiting.look && is_used_by_other_type(port_, adapter_, definition_, waiting.row,
+                                            revision_number(waiting.row)))
+    number_on(waiting, Value::object(), own);
+  else if (looks)
     look_first(waiting, own);
   else
     call(waiting, own);
@@ -302,11 +357,10 @@ bool Lane::is_overtaken(const Waiting& waiting) {
   const EffectRow& row = waiting.row;
   if (!waiting.look || !compares_content(definition_)) return false;
   if (const auto view = port_.view(); !view || !is_news(**view, row)) return false;
-  const std::size_t digits = row.key.rfind('/') + 1;
-  const std::string next =
-      row.key.substr(0, digits) + std::to_string(std::stoull(row.key.substr(digits)) + 1);
-  const auto found = adapter_.lookup({next, row.type, row.subject, row.document});
-  return found && *found;
+  const std::uint64_t next = revision_number(row) + 1;
+  const auto found =
+      adapter_.lookup({key_numbered(row, next), row.type, row.subject, row.document});
+  return (found && *found) || is_used_by_other_type(port_, adapter_, definition_, row, next);
 }
 
 // The document of a repeated change differs at most in the version and time of the write.
