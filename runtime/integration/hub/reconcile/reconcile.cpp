@@ -7,6 +7,11 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
+#include "runtime/integration/hub/doubt.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -360,6 +365,31 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
   if (is_open(effect.state)) return true;
   // Parked: its letter is what people decide on.
   if (effect.state == EffectState::parked) return false;
+  const bool may_be_overtaken = [&] {
+    const auto view = port_.view();
+    if (!view || !has_lost_operations(**view, tenure_.adapter)) return false;
+    if (precedes_loss(**view, record)) return true;
+    // An automatic repair must not make revisions for ever.
+    const std::string before = effect.key.substr(0, effect.key.rfind('/') + 1) +
+                               std::to_string(revision_number(effect) - 1);
+    const auto earlier = find_value(**view, hub::effects, effect_key(tenure_.adapter, before));
+    return doubt_of(**view, tenure_.adapter) &&
+           (!earlier || text_of(*earlier, "content") != other_content);
+  }();
+  // The external system drops the old key, and would keep a revision from the lost time.
+  if (may_be_overtaken && row.difference.kind == DifferenceKind::differs &&
+      !effect.content.empty()) {
+    LetterRow letter = letter_about_key(
+        effect, "a repair sends the record's current content as a new revision", port_.wall());
+    letter.state = LetterState::replay;
+    effect.content = other_content;
+    effect.set_source_order({});
+    TRY(write({put_action(hub::effects, key, to_value(effect)),
+               put_action(hub::letters, letter_key(tenure_.adapter, "export", effect.key),
+                          to_value(letter))},
+              {unchanged(hub::effects, key, record.version)}));
+    return true;
+  }
   effect.state = idempotent ? EffectState::intent : EffectState::unknown;
   effect.detail = "this operation was queued to repair a discrepancy that a reconciliation found";
   TRY(write({put_action(hub::effects, key, to_value(effect))},
