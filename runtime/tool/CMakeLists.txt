@@ -42,6 +42,7 @@ mainstay_library(tool
               deploy/deploy_arbiter.cpp deploy/deploy_backup.cpp deploy/deploy_clients.cpp deploy/deploy_data.cpp
               deploy/deploy_definitions.cpp deploy/deploy_join.cpp deploy/deploy_rebuild.cpp deploy/deploy_restore.cpp
               deploy/deploy_unsent.cpp deploy/deployed_site.cpp deploy/deployment.cpp deploy/site_client.cpp deploy/toml_edit.cpp
+              restore/restore_effects.cpp
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
           mainstay_doctor mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture

@@ -1,5 +1,6 @@
 // restore record, restore collection: records as they were, written back as anybody writes. They
 // come from the named backup, or else from the cluster's own history.
+#include <algorithm>
 #include <map>
 #include <ostream>
 
@@ -12,6 +13,7 @@
 #include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
+#include "runtime/tool/restore/restore_effects.hpp"
 #include "runtime/tool/restore/restore_history.hpp"
 #include "runtime/tool/restore/restore_scratch.hpp"
 
@@ -47,6 +49,14 @@ struct Past {
 std::string shown(const std::string& value) {
   if (value.size() <= shown_bytes_max) return on_one_line(value);
   return on_one_line(beginning_of(value, shown_bytes_max)) + "…";
+}
+
+// A long value is shown from shortly before its first difference.
+std::string shown_beside(const std::string& value, const std::string& other) {
+  const auto same =
+      static_cast<std::size_t>(std::ranges::mismatch(value, other).in1 - value.begin());
+  if (same < shown_bytes_max) return shown(value);
+  return "…" + shown(value.substr(beginning_of(value, same - shown_bytes_max / 2).size()));
 }
 
 // Nothing: it is as it was.
@@ -216,6 +226,8 @@ Result<int> restore_record(Run& run, const RecordsOptions& options) {
   }
   TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
   TRY(check_undone_turns(run, options.collection, options.key, check));
+  tell_undone(run, options.collection, options.key,
+              json::parse(returning->now).value_or(json::Value{}), *then);
   if (run.plan)
     return tell_plan(run, (returning->version == 0 ? "create " + name + " as "
                                                    : "replace " + name + ", which is at version " +
@@ -374,12 +386,21 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
   for (const auto& [key, then] : past.others) {
     TRY_ASSIGN(auto record, compare(run, options.collection, key, then));
     if (!record) continue;
+    if (record->version == 0) {
+      TRY_ASSIGN(const bool is_purged, was_purged(run, options.collection, key));
+      if (is_purged) {
+        tell_notice(run, options.collection + "/" + key + " was purged, and is not restored");
+        continue;
+      }
+    }
+    tell_undone(run, options.collection, key, json::parse(record->now).value_or(json::Value{}),
+                then);
     ++count;
     if (run.plan)
-      rows.push_back(
-          json::Value::object({{"key", text(key)},
-                               {"now", text(run.json ? record->now : shown(record->now))},
-                               {"then", text(run.json ? record->then : shown(record->then))}}));
+      rows.push_back(json::Value::object(
+          {{"key", text(key)},
+           {"now", text(run.json ? record->now : shown_beside(record->now, record->then))},
+           {"then", text(run.json ? record->then : shown_beside(record->then, record->now))}}));
     else
       TRY(back.add(*std::move(record)));
   }
