@@ -9,7 +9,9 @@
 #include <fmt/ranges.h>
 
 #include "runtime/actor/follow_position.hpp"
+#include "runtime/actor/recovery.hpp"
 #include "runtime/base/decimal.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
@@ -33,6 +35,7 @@ constexpr std::size_t page_messages_max = 200;
 constexpr std::size_t page_bytes_max = 256 * limits::kib;
 constexpr std::size_t page_records_max = 2'000;
 constexpr std::string_view purge_marks = "hub-purged";  // A purge writes to it as it deletes.
+constexpr const char* hub_inbox = "hub-inbox";  // An adapter writes to it with a message's records.
 constexpr std::size_t listed_records_max = 100;
 constexpr record::Version loop_versions_min = 50;
 
@@ -77,6 +80,11 @@ class Following::Page {
                       "may have missed deletions and earlier versions, or may get records again. "
                       "Compare their states with the records, and then discard this dead letter",
                       rule.collection, rule.method)));
+    if (position_.is_lost)
+      put(notice("moved", rule,
+                 "the kind has no position from the other region, so it gets the existing records, "
+                 "with `turn.initial`. If it followed them before cluster version 5, it gets them "
+                 "twice. Compare the states with the records, and then discard this dead letter"));
     position_.loading.clear();
     position_.after = after;
     std::size_t visited = 0;
@@ -117,6 +125,12 @@ class Following::Page {
 
   Step finish() && {
     for (const auto& [id, keys] : keyless_) report_keyless(rule_of(id), keys);
+    for (const auto& [id, keys] : overdue_)
+      report(notice("recovered", rule_of(id),
+                    "after the restore, an adapter has read messages for actors with overdue "
+                    "timers. Their order may differ from that before the restore. The body lists "
+                    "up to 100 such actors. Check their states, and then discard this dead letter"),
+             keys);
     record::append(command_, save_follow_position(view_, kind_, position_));
     return {std::move(command_), 0, std::move(skipped_)};
   }
@@ -137,14 +151,18 @@ class Following::Page {
     return row;
   }
 
-  // The letter's attempts count the changes.
   void report_keyless(const FollowRule& rule, const std::vector<std::string>& keys) {
-    mail::Row row = notice(
-        "keyless", rule,
-        fmt::format("the record {}/{} was not delivered, because '{}' holds no valid key of an "
-                    "actor. The body lists up to 100 such records. Correct them or the rule, and "
-                    "then discard this dead letter",
-                    rule.collection, keys.back(), rule.key.empty() ? keys.back() : rule.key));
+    report(notice("keyless", rule,
+                  fmt::format(
+                      "the record {}/{} was not delivered, because '{}' holds no valid key of an "
+                      "actor. The body lists up to 100 such records. Correct them or the rule, and "
+                      "then discard this dead letter",
+                      rule.collection, keys.back(), rule.key.empty() ? keys.back() : rule.key)),
+           keys);
+  }
+
+  // The letter's attempts count the changes.
+  void report(mail::Row row, const std::vector<std::string>& keys) {
     json::Value listed = json::parse(row.body).value_or(json::Value{});
     if (!listed.is(json::Type::array)) listed = json::Value::array({});
     for (const std::string& key : keys)
@@ -297,10 +315,12 @@ class Following::Page {
     const json::Value& value = change.removed && change.previous ? *change.previous : change.value;
     const std::string sender = change.collection + "/" + change.key;
     const std::string key = actor_key(rule, change.key, value);
-    const std::uint64_t millis = sys::millis_of(change.time);
     const auto send = [&](const std::string& to, const std::string& method,
                           const json::Value& body) {
-      mail::Row row{.name = name_for(to, id_of(rule) + '\n' + change.key, version, is_initial),
+      std::uint64_t millis = sys::millis_of(change.time);
+      if (!is_initial && recovery_.includes(change.revision))
+        millis = pass_timers(rule, to, version, millis);
+      mail::Row row{.name = name_for(to, rule, change, version, is_initial),
                     .queue = mail::message_queue(to, {millis, change.revision, change.position}),
                     .method = method,
                     .body = json::to_text(body),
@@ -322,10 +342,59 @@ class Following::Page {
     if (!change.removed) keyless_[id_of(rule)].push_back(change.key);
   }
 
+  // Returns the time for a change during the recovery. The time at which a lost message first
+  // arrived is unknown, so a person gets the actors for which it matters.
+  std::uint64_t pass_timers(const FollowRule& rule, const std::string& key,
+                            const record::Record& version, std::uint64_t millis) {
+    std::uint64_t due = millis;
+    view_.scan_records(collection_, mail::timer_name(key, ""), "",
+                       [&](std::string_view name, const record::Record& stored) {
+                         if (stored.tombstone || stored.revision >= recovery_.first) return true;
+                         const mail::Row timer =
+                             mail::row_of(std::string{name}, stored.value.view());
+                         if (timer.queue.starts_with(mail::queue_prefix(mail::Lane::timer)))
+                           due = std::min(due, mail::millis_of(timer.queue));
+                         return true;
+                       });
+    // The change must not pass the actor's other messages.
+    std::uint64_t& newest = newest_messages_[key];
+    const auto author = record::decode_author(version.author.view());
+    if (due == millis || !author || author->kind != record::AuthorKind::adapter)
+      return newest = millis;
+    mail::scan(view_, kind_, mail::queue_prefix(mail::Lane::message, mail::slot_of(key)),
+               [&](std::string_view queue, std::string_view name) {
+                 if (mail::address_of(name).key == key)
+                   newest = std::max(newest, mail::millis_of(queue));
+                 return true;
+               });
+    overdue_[id_of(rule)].push_back(key);
+    return newest > due ? millis : due;
+  }
+
+  // Identifies the inbound message that made the change, if the hub read it for the first time. A
+  // recovery reads it under another idempotency key, and the turn must get the same IDs again.
+  std::string inbound_message_of(const cluster::Change& change) {
+    if (std::exchange(inbound_revision_, change.revision) != change.revision) {
+      inbound_.clear();
+      for (const record::Change& one : commit_at(change.revision).changes) {
+        if (one.collection != hub_inbox || one.previous != 0) continue;
+        const json::Value row =
+            json::parse(version_at(hub_inbox, one.key, change.revision).value.view())
+                .value_or(json::Value::object());
+        for (const json::Value& written : items_at(row, "records"))
+          inbound_[text_of(written, "collection") + "/" + text_of(written, "key")] =
+              one.key + '\n' + text_of(row, "hash");
+      }
+    }
+    return inbound_[change.collection + "/" + change.key];
+  }
+
   // The name depends on the write's idempotency key, so it is the same in both regions, even if a
   // client has sent the write to both. Returns "" if the other region has routed the change.
-  std::string name_for(const std::string& key, const std::string& subject,
-                       const record::Record& version, bool is_initial) {
+  std::string name_for(const std::string& key, const FollowRule& rule,
+                       const cluster::Change& change, const record::Record& version,
+                       bool is_initial) {
+    const std::string subject = id_of(rule) + '\n' + change.key;
     const auto named = [&](const std::string& write) {
       return mail::message_name(key, hex_of(xxh3_128(subject + '\n' + write)));
     };
@@ -333,6 +402,10 @@ class Following::Page {
         fmt::format("\n{} {} {}", version.stamp.millis, version.stamp.counter, is_initial);
     if (is_initial || MUTANT(actor_change_named_by_stamp)) return named(stamp);
     std::string name = named(commit_at(version.revision).operation);
+    if (const std::string message = inbound_message_of(change);
+        !message.empty() && !view_.find_record(collection_, name) &&
+        (position_.names_by_message || view_.find_record(collection_, named(message))))
+      name = named(message);
     // A handled message leaves a tombstone, which lasts longer than its change.
     const auto known = view_.find_record(collection_, name);
     if (!known && !names_.contains(name)) return name;
@@ -354,12 +427,17 @@ class Following::Page {
   const std::string collection_;  // The kind's mail.
   const record::Pairing pairing_ = record::read_pairing(view_);
   const record::TimeState times_ = record::read_time_state(view_);
+  const Recovery recovery_ = read_recovery(view_);
   FollowPosition position_;
   record::Commit commit_;  // The last one that was looked up.
   record::Command command_;
   std::set<std::string> names_;
   std::vector<std::string> skipped_;
   std::map<std::string, std::vector<std::string>> keyless_;  // The keys of records, by rule.
+  std::map<std::string, std::vector<std::string>> overdue_;  // The keys of actors, by rule.
+  std::map<std::string, std::uint64_t> newest_messages_;     // Their times, by actor.
+  record::Revision inbound_revision_ = 0;
+  std::map<std::string, std::string> inbound_;  // The messages of that commit, by record.
   std::size_t bytes_ = 0;
 };
 
@@ -388,6 +466,7 @@ Result<Following::Step> Following::next(const record::StateReader& view, bool ro
                 {}};
   FollowPosition position = read_follow_position(view, kind_, seen_);
   position.adopt(rules_);
+  position.names_by_message = version >= record::serial_turns_version;
   if (version < record::serial_turns_version) position.retired.clear();
   if (position.loaded.size() == rules_.size())
     return follow_feed(view, routes, std::move(position));
@@ -430,7 +509,9 @@ Result<Following::Step> Following::follow_feed(const record::StateReader& view, 
     if (Page page{view, kind_, std::move(position)}; page.route(rules_, found))
       step = std::move(page).finish();
   if (!found.changes.empty())
-    step.routed_before = sys::millis_of(found.changes.front().time);
+    step.routed_before = read_recovery(view).includes(found.changes.front().revision)
+                             ? 0
+                             : sys::millis_of(found.changes.front().time);
   else
     step.routed_before = found.up_to.revision < view.counters().revision ? 0 : never_millis;
   return step;

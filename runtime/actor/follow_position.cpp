@@ -7,6 +7,7 @@
 #include "runtime/actor/follow.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/record/ranges.hpp"
 #include "runtime/record/regions/pairing.hpp"
@@ -80,6 +81,20 @@ void skip_gap(FollowPosition& position, record::Revision newest) {
   position.done = {newest, 0};
 }
 
+// Routing leaves messages or their tombstones, and a hand-over brings them all here.
+bool has_peer_left_alone(const record::StateReader& view, const std::string& kind,
+                         record::Revision saved) {
+  const placement::RegionRole role = placement::region_role(view);
+  bool is_alone = saved > view.counters().floor && role.is_paired() && !role.take_over;
+  view.scan_records(
+      cluster::mail::collection_of(kind), "", "", [&](std::string_view, const record::Record& row) {
+        if (row.revision > saved && row.origin_region != 0 && row.origin_region != role.number)
+          is_alone = false;
+        return is_alone;
+      });
+  return is_alone;
+}
+
 }  // namespace
 
 bool FollowPosition::was_routed(const record::Record& version) const {
@@ -131,19 +146,24 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
   const auto own = view.find_record(follow_positions, kind).value_or(record::Record{});
   const auto shared =
       view.find_record(replicated_follow_positions, kind).value_or(record::Record{});
-  const bool has_moved =
+  const bool was_away =
       own.revision < std::max(shared.revision, placement::region_role(view).moved_at);
+  const bool has_moved =
+      was_away && (shared.revision != 0 || !has_peer_left_alone(view, kind, own.revision));
   // Release 0.7.0 follows without writing the replicated row, in this region or in the other.
   const bool is_shared_stale =
       shared.revision < own.revision ||
       (pairing.has_heard_peer() && pairing.peer_newest_version < record::serial_turns_version);
   const record::Record& stored = has_moved ? shared : own;
   const auto row = json::parse(stored.value.view());
-  if (!row || (has_moved && is_shared_stale)) return {{counters.revision, 0}};
+  if (!row || (has_moved && is_shared_stale))
+    return {.done = {counters.revision, 0},
+            .is_lost =
+                has_moved && view.find_collection(kind).value_or(record::Collection{}).live != 0};
 
   FollowPosition position = position_in(*row);
   position.is_old =
-      counters.stamp.millis > stored.stamp.millis + position_age_ms_max ||
+      was_away || counters.stamp.millis > stored.stamp.millis + position_age_ms_max ||
       counters.revision > stored.revision + position_revisions_max ||
       (pairing.is_paired() &&
        pairing.position > mark_in(*row).peer_revision + position_peer_revisions_max) ||

@@ -34,6 +34,8 @@ struct FollowPosition {
   // The rest is not stored.
   bool is_old = false;           // It should be saved even if there is nothing to route.
   bool has_other_rules = false;  // The stored row still has a rule that was renamed or removed.
+  bool is_lost = false;  // The kind has run before a hand-over or take-over, but must start afresh.
+  bool names_by_message = false;  // An adapter's write is named after its inbound message.
   // If the position has just left the feed, this is when it was saved. Otherwise, it is 0.
   std::uint64_t gap_millis = 0;
 

@@ -5,11 +5,13 @@
 
 #include <fmt/format.h>
 
+#include "runtime/actor/recovery.hpp"
 #include "runtime/actor/shard.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/shards.hpp"
 #include "runtime/record/index_key.hpp"
+#include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::actor {
@@ -47,6 +49,17 @@ std::bitset<mail::slots> used_slots(const record::StateReader& view, const Shard
     used[slot] = next.starts_with(from);
   }
   return used;
+}
+
+// The adapter whose lost messages may precede this timer, or "".
+std::string awaited_by_timer(const record::StateReader& view, const std::string& collection,
+                             std::string_view name, std::optional<Recovery>& recovery) {
+  const record::Revision restored = record::last_restore(view.counters().revision);
+  if (restored == 0 ||
+      view.find_record(collection, name).value_or(record::Record{}).revision >= restored)
+    return {};
+  if (!recovery) recovery = read_recovery(view);
+  return recovery->awaited;
 }
 
 }  // namespace
@@ -87,7 +100,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
     if (step->command) route.commands.push_back(*std::move(step->command));
     skipped_ = std::move(step->skipped);
     if (route.commands.empty()) route.problem.clear();
-    if (routes) rule_problem_ = following_.problem(view);
+    rule_problem_ = routes ? following_.problem(view) : "";
   }
   if (options_.shard == 0 && !chores_[sweeping].is_in_flight)
     chores_[sweeping].commands = sweep(view);
@@ -165,6 +178,7 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
   if (!newest_name.empty()) newest_message = std::max(newest_message, sent_millis(newest_name));
   rows = 0;
   has_measured = false;
+  std::optional<Recovery> recovery;
   const auto on_timer = [&](std::string_view queue, std::string_view name) {
     const std::string_view key = mail::address_of(name).key;
     const std::uint64_t due = mail::millis_of(queue);
@@ -178,7 +192,16 @@ void Shard::scan_slot(const record::StateReader& view, std::uint32_t slot,
     if (++rows > slot_rows_max || (must_wait && due >= newest_message)) return false;
     const auto older = left_out.find(key);
     if (is_blocked(key) || (older != left_out.end() && older->second <= due)) return true;
-    if (!must_wait && loaded_.emplace(name, due).second) add_timer(key, name, due);
+    const std::string awaited = must_wait || options_.follow.empty()
+                                    ? ""
+                                    : awaited_by_timer(view, collection_, name, recovery);
+    if (!awaited.empty())
+      rule_problem_ = fmt::format(
+          "overdue timers wait until the adapter '{0}' has read the messages that the restore "
+          "lost. To let them fire now, run `mainstay flow pause {0}`",
+          awaited);
+    if (!must_wait && awaited.empty() && loaded_.emplace(name, due).second)
+      add_timer(key, name, due);
     // The mailbox may still hold the timer that this one has replaced.
     const auto loaded = loaded_.find(std::string{name});
     if (loaded != loaded_.end() && loaded->second == due) return true;

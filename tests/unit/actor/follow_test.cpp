@@ -152,6 +152,24 @@ TEST_F(FollowTest, APeerWithAnEarlierReleaseCausesAnInitialLoad) {
   EXPECT_THAT(got, ElementsAre("initial 1"));
 }
 
+TEST_F(FollowTest, APositionOfVersionFourLastsUntilThePeerRunsTheKind) {
+  north.options.version = south.options.version = 4;
+  north.must(record::declare_rows("tally", "{}"));
+  north.must(writing("tally", "A", "1"));
+  north.must(writing("orders", "A", "1"));
+  follow(north);
+  hand_over(north);
+  south.must(writing("orders", "B", "2"));
+  hand_over(south);
+  follow(north);
+  EXPECT_THAT(std::exchange(got, {}), ElementsAre("initial 1", "put 2"));
+  for (TestRegion* from : {&north, &south}) {
+    hand_over(*from);
+    follow(from == &north ? south : north);
+    EXPECT_THAT(std::exchange(got, {}), ElementsAre(HasSubstr("twice"), "initial 1", "initial 2"));
+  }
+}
+
 TEST_F(FollowTest, AGapIsReportedAndOnlyWhatHasChangedIsDelivered) {
   north.must(record::remove_region());
   for (const char* key : {"1", "2", "3", "4"}) north.must(writing("orders", key, key));
