@@ -5,6 +5,7 @@ mainstay_system_test(system_backup_service_test MODULE tests.system.backup.servi
 mainstay_system_test(system_backup_plan_test MODULE tests.system.backup.plan_test LABELS system)
 mainstay_system_test(system_backup_damage_test MODULE tests.system.backup.damage_test FULL_SIZE MAINSTAY_BACKUP LABELS system)
 mainstay_system_test(system_backup_take_over_test MODULE tests.system.backup.take_over_test LABELS system)
+mainstay_system_test(system_backup_undone_test MODULE tests.system.backup.undone_test LABELS system)
 mainstay_system_test(system_backup_manual_test MODULE tests.system.backup.manual_test LABELS system)
 mainstay_system_test(system_backup_drill_test MODULE tests.system.backup.drill_test EACH_CASE LABELS system)
 mainstay_system_test(system_backup_places_test MODULE tests.system.backup.places_test LABELS system)

@@ -51,6 +51,20 @@ TEST_P(LostChangesTest, TheLastChangeAfterTheFirstReadingStays) {
   EXPECT_EQ(conflicts(), 0u);
 }
 
+TEST_P(LostChangesTest, TheReturnDoesNotReopenACancelledOrder) {
+  order(north, "A", "cancelled");
+  work(north);
+  const std::vector<std::string> sent = counterpart.effects;
+  ASSERT_EQ(sent.size(), 2u);
+  take_over();
+  work(south, 20);
+  return_north();
+  work(south, 2);
+  read(south);
+  work(south, 2);
+  EXPECT_EQ(counterpart.effects, sent);
+}
+
 TEST_P(LostChangesTest, TheRestoredChangeKeepsItsAuthor) {
   record::Command deletion = record::single(record::remove_action("orders", "A"));
   deletion.author = record::encode_author({record::AuthorKind::token, "sales"});

@@ -127,6 +127,19 @@ TEST_F(ReviewTest, AnImportIsReportedIfAnEarlierReleaseMayHaveSkippedTheRow) {
   EXPECT_EQ(noticed(), "recovered_row orders/A;");
 }
 
+TEST_F(ReviewTest, OutboxRowsThatWereSkippedBeforeVersionFiveStayOut) {
+  definition.kind = "postgres";
+  set("A", "old");
+  announce("B", "new");
+  for (const bool is_finalized : {false, true}) {
+    has_five = is_finalized;
+    work();
+  }
+  restore();
+  work();
+  EXPECT_EQ(state_of("A") + state_of("B") + noticed(), "new");
+}
+
 TEST_F(ReviewTest, TheWayDownRemovesOnlyTheRowsOfVersionFive) {
   poll(R"(,"done":"Y")");
   set("A", "old");

@@ -17,14 +17,18 @@ struct BlindAdapter final : Adapter {
     return fail(Errc::unsupported, "");
   }
   EffectResult apply(const Effect& effect) override {
+    types.emplace(effect.key, effect.type);
     if (keys.insert(effect.key).second) states.push_back(text_of(effect.document, "state"));
     last_key = effect.key;
     return EffectResult::done();
   }
   Result<std::optional<json::Value>> lookup(const Effect& effect) override {
+    if (types.contains(effect.key) && types[effect.key] != effect.type)
+      return std::optional<json::Value>{};
     return keys.contains(effect.key) ? std::optional{json::Value{}} : std::nullopt;
   }
   std::set<std::string> keys;
+  std::map<std::string, std::string> types;
   std::vector<std::string> states;
   std::string last_key;
 };
@@ -149,6 +153,20 @@ TEST_P(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
   order(north, "A", "c");
   work(north, 3);
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2", "ship/A/3"));
+}
+
+TEST_P(RevisionsTest, ACancellationSkipsTheLostRevisionsOfAnotherType) {
+  definition.kind = "postgres";
+  definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
+      {"type":"order","when":{"value":"/state","in":["a","b","c"]},"key":"/id","revisions":true,"document":{"state":"/state"}},
+      {"type":"cancel","when":{"value":"/state","in":["off"]},"key":"/id","revisions":true,"document":{"state":"/state"}}]})");
+  change(north, "a");
+  const record::MemoryState backup = north.state;
+  change(north, "b");
+  change(north, "c");
+  restore(backup);
+  EXPECT_EQ(change(north, "off", 60), 4U);
+  EXPECT_THAT(blind.states, ElementsAre("a", "b", "c", "off"));
 }
 
 TEST_P(RevisionsTest, AChangeThatALookupMayMistakeForALostOneIsANotice) {

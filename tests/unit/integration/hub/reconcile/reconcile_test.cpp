@@ -4,6 +4,8 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/record/restored.hpp"
 #include "tests/unit/integration/hub/reconcile_world.hpp"
 
 namespace mainstay::integration {
@@ -446,6 +448,24 @@ TEST_F(Reconcile, RepairRepeatsEffectsNeverBlindly) {
   there.idempotent = true;
   EXPECT_EQ(worker().repair(what(), "differs")->effects, 1U);
   EXPECT_EQ(text(hub::effects, "wms/differs%2F1", "state"), R"("intent")");
+}
+
+TEST_F(Reconcile, RepairAsksForANewRevisionAfterARestore) {
+  there.idempotent = true;
+  put("orders", "a", R"({"n":1})");
+  there.put("id-a", "a", R"({"n":2})");
+  effect("a/1", "orders", "a", EffectState::acknowledged);
+  json::Value sent = *row(hub::effects, "wms/a%2F1");
+  sent.set("content", json::Value::string("digest"));
+  put(hub::effects, "wms/a%2F1", json::to_text(sent));
+  record::Counters counters = port.state->counters();
+  counters.revision = record::restored_revisions;
+  port.state->set_counters(counters);
+  pass(Millis{60'000});
+  ASSERT_TRUE(run());
+  EXPECT_EQ(worker().repair(what(), "a")->effects, 1U);
+  EXPECT_EQ(text(hub::effects, "wms/a%2F1", "content"), R"("other")");
+  EXPECT_EQ(text(hub::letters, letter_key("wms", "export", "a/1"), "state"), R"("replay")");
 }
 
 TEST_F(Reconcile, RepairsByItselfWhenItIsTold) {

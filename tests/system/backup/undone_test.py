@@ -1,0 +1,186 @@
+"""A restore undoes a time in which external systems, actors and people have acted.
+
+    python3 -m tests.system.backup.undone_test --build DIR [-k name]
+"""
+import argparse
+import json
+import pathlib
+import shutil
+import time
+import unittest
+from collections.abc import Callable
+from typing import Any
+
+from tests.system.lab import scratch
+from tests.system.lab.backups import Backups
+from tests.system.lab.cases import run_tests
+from tests.system.lab.cluster import Cluster
+from tests.system.lab.process import SLOWNESS, free_ports, wait_until
+
+from .take_over_test import Outside, Requests
+
+OPTIONS = argparse.Namespace(build="build/check")
+TOP = pathlib.Path(__file__).resolve().parents[3]
+
+BANK = """kind = "file"
+[settings]
+directory = "{directory}"
+arrival = "rename"
+in = [{{type = "payment", pattern = "*.json", format = "json"}}]
+[source]
+poll = "100ms"
+types = {{payment = "in.json"}}
+"""
+BOOKS = """kind = "http"
+[settings]
+url = "http://127.0.0.1:{port}"
+out = [{{type = "payment", path = "/payments/{{key}}", lookup = "/payments/{{key}}", form = "plain"}}]
+[[export]]
+collection = "payments"
+mapping = "out.json"
+"""
+MAPPINGS = {
+    "in": {"records": [{"collection": "payments", "key": "/id", "value": {"amount": "/amount"}}]},
+    "out": {"effects": [{"type": "payment", "key": "/_record/key", "subject": "/_record/key", "revisions": True,
+                         "document": {"amount": "/amount"}}]},
+}
+INVOICE = """from mainstay_actor import Kind, serve
+kind = Kind("invoice")
+@kind.on
+def issue(turn):
+    turn.set_timer("expire", turn.body)
+@kind.on
+def expire(turn):
+    turn.state.setdefault("end", "expired")
+@kind.on
+def pay(turn):
+    turn.state.setdefault("end", "paid")
+    turn.post("cash", turn.body["amount"], {"account": "bank"}, {"account": "sales"})
+serve(kind)
+"""
+
+
+class Payments(Requests):
+    """The lookup shows that a key is known, but not its content."""
+
+    def do_GET(self) -> None:
+        self.answer(200 if self.path in self.server.shipped else 404, {})
+
+    def do_POST(self) -> None:
+        self.server.shipped[self.path] += json.loads(self.rfile.read(int(self.headers["Content-Length"])))["amount"]
+        self.answer(201, {})
+
+
+class UndoneTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.place = pathlib.Path(scratch.make("undone")).resolve()
+        self.addCleanup(scratch.remove, self.place)
+        self.books = Outside(free_ports(1)[0])
+        self.books.RequestHandlerClass = Payments
+        self.addCleanup(self.books.server_close)
+        self.addCleanup(self.books.shutdown)
+        (self.place / "bank/in").mkdir(parents=True)
+        for name, mapping in MAPPINGS.items():
+            self.write(f"adapters/{name}.json", json.dumps({"mapping": name, "version": 1, **mapping}))
+        self.write("adapters/bank.toml", BANK.format(directory=self.place / "bank"))
+        self.write("adapters/books.toml", BOOKS.format(port=self.books.server_port))
+        self.write("services/actors/invoice.py", INVOICE)
+        self.write("services/actors/invoice.toml",
+                   '[settings]\nprogram = ["python3", "invoice.py"]\nfollow = [{collection = "payments", method = "pay"}]\n')
+        shutil.copy(TOP / "clients/actor/python/mainstay_actor.py", self.place / "services/actors")
+        self.cluster = Cluster(self.place / "cluster", nodes=1, build=OPTIONS.build,
+                               options={"adapters.directory": str(self.place / "adapters")})
+        self.addCleanup(self.cluster.stop)
+        self.backups = Backups(self.place, self.cluster)
+        self.cluster.start()
+        self.client, self.tool = self.cluster.client(), self.cluster.run_tool
+        self.cluster.declare("cash", kind="ledger", ledger={"dimensions": ["account"]})
+        for name in ("payments", "marks"):
+            self.cluster.declare(name)
+        self.pay("first", "A", 10)
+        self.expect(lambda: len(self.client.list_all("cash")), 1)
+
+    def write(self, name: str, text: str) -> pathlib.Path:
+        (self.place / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.place / name).write_text(text, encoding="utf-8")
+        return self.place / name
+
+    def expect(self, read: Callable[[], object], wanted: object) -> None:
+        wait_until(lambda: read() == wanted, 40 * SLOWNESS, lambda: f"{wanted} instead of {read()}")
+
+    def get(self, path: str) -> Any:
+        return self.client.request("GET", "/v1/" + path).json()
+
+    def booked(self, key: str) -> list[int]:
+        return [amount for path, amount in list(self.books.shipped.items()) if path.startswith(f"/payments/{key}")]
+
+    def pay(self, file: str, key: str, amount: int) -> None:
+        self.write("next", json.dumps({"id": key, "amount": amount})).rename(self.place / f"bank/in/{file}.json")
+        self.expect(lambda: self.booked(key)[-1:], [amount])
+
+    def mark(self) -> None:
+        self.backups.wait_restorable(time.time())
+        self.client.put("marks", "here", {}, operation="undone")
+
+    def go_back(self) -> str:
+        self.expect(lambda: {row["value"]["state"] for row in self.get("collections/hub-effects/records")["records"]}, {"acknowledged"})
+        self.backups.wait_restorable(time.time())
+        self.backups.lose_site()
+        done = self.tool("restore", "cluster", "--from", self.backups.repository, "--identity", self.backups.key, "--before", "undone",
+                         "--config", self.cluster.node_directory(1) / "mainstayd.toml", check=False)
+        self.assertEqual(0, done.returncode, done.stderr)
+        self.cluster.start_node(1)
+        self.cluster.wait_ready()
+        return done.stderr
+
+    def test_each_undone_operation_is_made_again_or_named(self) -> None:
+        token = self.tool("token", "create", "importer", "--role", "writer").split("_")[1]
+        self.mark()
+        self.tool("token", "revoke", token)
+        for file, key, amount in (("bad1", "A", 100), ("bad2", "A", 1000), ("bad3", "B", 7), ("typo", "C", 400), ("good", "D", 5)):
+            self.pay(file, key, amount)
+        self.assertIn(f"token revoke {token}", self.go_back())
+        for path in list(self.place.glob("bank/archive/*bad*")):
+            path.unlink()
+        next(self.place.glob("bank/archive/*typo*")).write_text('{"id": "C", "amount": 4}', encoding="utf-8")
+        self.tool("restore", "resume")
+        self.expect(lambda: [one["subject"] for one in self.get("adapters/books/letters")["letters"]], ["A"])
+        self.assertEqual(["B"], [one["document"] for one in self.get("adapters/books/notices")["notices"]])
+        self.tool("flow", "replay", "books")
+        self.expect(lambda: [self.booked(key) for key in "ABCD"], [[10, 100, 1000, 10], [7], [400, 4], [5]])
+
+    def test_a_recovered_payment_precedes_its_timer_and_keeps_its_entry(self) -> None:
+        self.backups.wait_restorable(time.time())
+        self.tool("actor", "call", "invoice", "B", "issue", 4 * SLOWNESS)
+        due = time.time() + 4 * SLOWNESS
+        self.client.put("marks", "here", {}, operation="undone")
+        self.pay("second", "B", 900)
+        self.expect(lambda: len(self.client.list_all("cash")), 2)
+        entries = self.entry_ids()
+        self.go_back()
+        self.expect(lambda: time.time() > due, True)
+        self.tool("restore", "resume", "books")
+        self.expect(lambda: "overdue timers wait" in str(self.get("services")), True)
+        self.tool("restore", "resume")
+        self.expect(self.entry_ids, entries)
+        self.assertEqual({"end": "paid"}, self.get("collections/invoice/records/B"))
+        self.assertEqual(1, len(self.get("services/invoice/letters")["letters"]))
+
+    def entry_ids(self) -> list[str]:
+        return [row["key"] for row in self.get("collections/cash/records")["records"]]
+
+    def test_a_restored_collection_keeps_purges_and_names_what_it_undoes(self) -> None:
+        box = {"item": "HINGE", "unit": "C62", "conversions": [{"unit": "BX", "quantity": "12"}]}
+        self.client.put("items", "HINGE", box)
+        self.client.put("marks", "private", {})
+        self.mark()
+        self.client.put("items", "HINGE", {**box, "conversions": [{"unit": "BX", "quantity": "120"}]})
+        self.pay("later", "A", 3)
+        self.tool("purge", "marks", "--key", "private", "--archive", self.place / "purged")
+        for collection, told in (("marks", "private was purged"), ("items", "BX=120"), ("payments", "later.json")):
+            self.assertIn(told, self.tool("restore", "collection", collection, "--before", "undone", check=False).stderr)
+        self.assertEqual(404, self.client.get("marks", "private").status)
+
+
+if __name__ == "__main__":
+    run_tests(OPTIONS)
