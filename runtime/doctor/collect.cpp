@@ -286,6 +286,7 @@ DrillSeen drill_of(const json::Value& drill) {
   DrillSeen seen;
   seen.name = text_of(drill, "service");
   seen.state = text_of(drill, "state");
+  seen.repository = text_of(drill, "repository");
   seen.next = time_at(drill, "next");
   if (const json::Value* last = drill.find("last")) {
     seen.last = time_at(*last, "at");

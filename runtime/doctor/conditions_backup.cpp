@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/cluster/repository_name.hpp"
 #include "runtime/doctor/findings.hpp"
 #include "runtime/doctor/wording.hpp"
 
@@ -185,6 +186,15 @@ void backup_none(const Evidence& evidence, Found& found) {
               "define a service with `kind = \"backup\"`, as described in docs/backup.md");
 }
 
+bool drills_miss_backups(const Evidence& evidence) {
+  for (const DrillSeen& drill : evidence.drills)
+    for (const BackupSeen& backup : evidence.backups)
+      if (drill.repository.empty() || backup.repository.empty() ||
+          cluster::backups::is_same_repository(drill.repository, backup.repository))
+        return false;
+  return !evidence.backups.empty();
+}
+
 void drill_none(const Evidence& evidence, Found& found) {
   if (!evidence.strict || !evidence.reported) return;
   if (evidence.reported->drills.empty() && evidence.drills.empty())
@@ -194,6 +204,11 @@ void drill_none(const Evidence& evidence, Found& found) {
     if (drill.last == 0)
       found.add("drill " + drill.name, "no drill has finished yet",
                 "check the drill service with `mainstay backup status`", {{"service", drill.name}});
+    else if (drills_miss_backups(evidence))
+      found.add("drill " + drill.name,
+                "the drill tests " + drill.repository + ", but no backup service writes there",
+                "set 'repository' in " + drill.name + ".toml to that of a backup service",
+                {{"service", drill.name}});
 }
 
 constexpr std::array backup_table{
@@ -235,7 +250,7 @@ constexpr std::array backup_table{
               "a drill service that ran before is no longer defined",
               "without drills, you would not notice that a backup is unusable", drill_gone},
     Condition{"drill-none", Severity::warning,
-              "no restore drill has ever run (only with `--strict`)",
+              "no restore drill has tested a repository in use (only with `--strict`)",
               "without drills, you would not notice that a backup is unusable", drill_none},
 };
 

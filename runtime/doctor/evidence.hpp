@@ -131,6 +131,7 @@ struct DrillSeen {
   std::int64_t last = 0;
   bool passed = false;
   std::string problem;
+  std::string repository = {};  // Empty until the service has run.
 };
 
 // One of the `problems` of GET /v1/region.

@@ -13,6 +13,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/cluster/repository_name.hpp"
 #include "runtime/placement/rows.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/disk_priority.hpp"
@@ -41,7 +42,7 @@ std::map<std::string, Value> savers_of(const std::string& repository,
   std::map<std::string, Value> rows;
   record::scan_rows(view, backups::states, "",
                     [&repository, cluster, &rows](std::string_view name, const Value& row) {
-                      if (text_of(row, "repository") == repository &&
+                      if (backups::is_same_repository(text_of(row, "repository"), repository) &&
                           text_of(row, "cluster") == to_string(cluster))
                         rows.emplace(name, row);
                       return true;
@@ -196,7 +197,9 @@ void Drill::begin(Part part) {
   began_ = kit::now_of(self_);
   began_wall_ = self_.wall();
   backup::Rehearsal::Parts parts;
-  parts.keys = settings_.keys;
+  // A key can be renewed without any change to the definition.
+  parts.keys =
+      backup::read_key_file(text_of(self_.settings(), "identity")).value_or(settings_.keys);
   parts.cluster = self_.store().identity().cluster;
   parts.scratch = self_.store().directory() / "backups" / (self_.service() + ".scratch");
   parts.left_free_bytes = outside_.left_free_bytes;

@@ -27,9 +27,10 @@ Report::Report(service::Self& self, const char* collection, const std::string& r
   if (known && text_of(*known, "cluster") == cluster) row_ = *known;
   for (const char* passing : {"running", "problem", "problem_since", "revision"})
     row_.erase(passing);
-  if (text_of(row_, "repository") != repository)
-    for (const char* of_another : {"restorable_until", "entry", "archived_entry", "catalogue",
-                                   "full", "increment", "hole", "last_gap", "rivals"})
+  if (row_.find("repository") != nullptr && text_of(row_, "repository") != repository)
+    for (const char* of_another :
+         {"restorable_until", "entry", "archived_entry", "catalogue", "full", "increment", "hole",
+          "last_gap", "rivals", "last", "passed_at"})
       row_.erase(of_another);
   row_.set("cluster", Value::string(cluster));
   row_.set("repository", Value::string(repository));

@@ -83,6 +83,37 @@ TEST_F(DrillTest, ANewDrillWaitsBrieflyForItsKey) {
   EXPECT_THAT(text_of(last(), "problem"), HasSubstr("different key"));
 }
 
+TEST_F(DrillTest, EachDrillReadsTheKeyFile) {
+  const std::string other = key_file + ".new";
+  ASSERT_TRUE(backup::write_key_file(other, backup::SecretKey::generate()));
+  drill = run_service<Drill>("drill", "night", {{"identity", json::Value::string(other)}});
+  pass(Millis{5'000});
+  std::filesystem::rename(key_file, other);
+  pass(Millis{35'000});
+  EXPECT_TRUE(json::flag_at(last(), "passed")) << json::to_text(last());
+}
+
+TEST_F(DrillTest, AResultDoesNotCountForAnotherRepository) {
+  start();
+  pass(Millis{5'000});
+  stop(drill);
+  drill = run_service<Drill>(
+      "drill", "night",
+      {{"identity", json::Value::string(key_file)}, {"repository", json::Value::string("/other")}});
+  pass(Millis{5'000});
+  EXPECT_FALSE(json::flag_at(last(), "passed"));
+}
+
+TEST_F(DrillTest, AnotherSpellingNamesTheSameRepository) {
+  put(backups::states, "second",
+      json::Value::object({{"cluster", json::Value::string(to_string(store::test_cluster))},
+                           {"repository", json::Value::string("/memory/ at https://unused")},
+                           {"revision", json::Value::number(std::uint64_t{1'000'000})}}));
+  start();
+  pass(Millis{5'000});
+  EXPECT_THAT(text_of(last(), "problem"), HasSubstr("archived writes are missing"));
+}
+
 TEST_F(DrillTest, ADrillThatIsDatedInTheFutureIsRepeatedAtOnce) {
   start();
   pass(Millis{5'000});

@@ -141,6 +141,16 @@ std::vector<Case> cases() {
        },
        {"backup-none", "drill-none"},
        "no node defines a backup service"},
+      {"a drill of an abandoned repository",
+       [](Evidence& e) {
+         for (BackupSeen& backup : e.backups) backup.repository = "/mnt/new";
+         e.drills.resize(1);
+         e.drills[0].repository = "/mnt/old";
+         e.reported.emplace();
+         e.strict = true;
+       },
+       {"drill-none"},
+       "the drill tests /mnt/old, but no backup service writes there"},
       {"a backup service that has no set",
        [](Evidence& e) {
          e.backups[0] = BackupSeen{};

@@ -86,7 +86,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'backup-overdue': ['备份服务 {service} 的全量备份已逾期，应于 {due} 执行', '恢复需要更长时间和更多备份文件。', '在备份页执行一次全量备份。'],
   'drill-old': ['恢复演练 {service} 已逾期，应于 {due} 执行', '没有演练，就无法发现备份不可用。', '在服务页检查演练服务。'],
   'drill-gone': ['演练服务 {service} 的定义已不存在', '没有演练，就无法发现备份不可用。', '恢复定义文件。如果是有意移除，请运行 `mainstay backup forget {service}`。'],
-  'drill-none': ['从未执行过恢复演练', '没有演练，就无法发现备份不可用。', '定义一个演练服务。'],
+  'drill-none': ['正在使用的备份仓库从未经过恢复演练', '没有演练，就无法发现备份不可用。', '定义一个演练服务，并让它使用备份服务的仓库。'],
   'zone-holds-majority': ['可用区 {zone} 有 {voters} 个投票节点，而全集群只有 {total} 个', '该可用区故障时，集群会失去多数派。', '把投票节点均匀分布到三个可用区。'],
   'single-zone': ['所有节点都在可用区 {zone}', '该可用区故障时，集群会停止服务。', '把节点分布到三个可用区，或增加第二个地域。'],
   'zone-label-missing': ['节点 {node} 没有设置可用区', '无法判断集群能否承受可用区故障。', '为该节点设置 `node.zone`，经 `mainstay can-stop` 确认后重启。'],
