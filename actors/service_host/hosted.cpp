@@ -457,8 +457,7 @@ void Hosted::count(const std::string& name, const std::string& help, double more
 }
 
 void Hosted::show(const std::string& name, const std::string& help, double value) {
-  parts_.registry->make<metrics::Gauge>(metric(name), help, {{"service", definition_->name}})
-      .set(value);
+  parts_.gauges->set(*parts_.registry, definition_->name, metric(name), help, value);
 }
 
 void Hosted::show_worker(WorkerProcess worker) {

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -26,6 +27,19 @@ class Instance;
 // Timer of a service: look for changes.
 struct FollowTick {};
 
+// The gauges that services have set. Those of a removed service would keep alerts firing.
+// Thread-safe.
+class ServiceGauges {
+ public:
+  void set(metrics::Registry& registry, const std::string& service, const std::string& name,
+           const std::string& help, double value);
+  void remove_undefined(metrics::Registry& registry, const Services& services);
+
+ private:
+  std::mutex mutex_;
+  std::map<std::string, std::map<std::string, std::string>> help_;  // by service and gauge
+};
+
 // What all services of a node share. Pointers outlive them.
 struct HostedParts {
   NodeId node;
@@ -39,6 +53,7 @@ struct HostedParts {
   // Thread-safe; empty: the node has no certificate.
   std::function<Result<std::string>(std::string_view text)> sign = nullptr;
   cluster::Watches* watches = nullptr;  // Durable actors require it.
+  std::shared_ptr<ServiceGauges> gauges = std::make_shared<ServiceGauges>();
 };
 
 std::shared_ptr<Follower> make_follower(const Definition& definition, const HostedParts& parts,

@@ -1,4 +1,5 @@
 // Presents each definition to the host as a Service whose one actor is Hosted.
+#include <algorithm>
 #include <utility>
 
 #include "actors/service_host/hosted.hpp"
@@ -78,13 +79,38 @@ class HostedService final : public Service {
 
 }  // namespace
 
+void ServiceGauges::set(metrics::Registry& registry, const std::string& service,
+                        const std::string& name, const std::string& help, double value) {
+  const std::lock_guard lock{mutex_};
+  registry.make<metrics::Gauge>(name, help, {{"service", service}}).set(value);
+  help_[service].try_emplace(name, help);
+}
+
+void ServiceGauges::remove_undefined(metrics::Registry& registry, const Services& services) {
+  const std::lock_guard lock{mutex_};
+  std::erase_if(help_, [&registry, &services](const auto& one) {
+    const std::string& service = one.first;
+    if (std::ranges::count(services.usable, service, &Service::name) != 0) return false;
+    for (const auto& [name, mistake] : services.mistakes)
+      if (name == service) return false;
+    for (const auto& [name, help] : one.second)
+      registry.remove_gauge(name, help, {{"service", service}});
+    return true;
+  });
+}
+
 LookAtServices services_of(LookAtDefinitions definitions, HostedParts parts) {
-  return services_from(
-      with_shards(std::move(definitions)),
-      [parts = std::move(parts)](const std::shared_ptr<const Definition>& definition,
-                                 const Definitions&) -> ServicePtr {
-        return std::make_shared<const HostedService>(definition, parts);
-      });
+  LookAtServices look =
+      services_from(with_shards(std::move(definitions)),
+                    [parts](const std::shared_ptr<const Definition>& definition,
+                            const Definitions&) -> ServicePtr {
+                      return std::make_shared<const HostedService>(definition, parts);
+                    });
+  return [look = std::move(look), parts = std::move(parts)] {
+    ServicesPtr services = look();
+    if (parts.registry != nullptr) parts.gauges->remove_undefined(*parts.registry, *services);
+    return services;
+  };
 }
 
 std::vector<std::pair<std::string, std::string>> collections() {
