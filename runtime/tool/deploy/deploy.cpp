@@ -111,6 +111,7 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
   const DeploySettings& settings = options.settings;
   TRY_ASSIGN(DeployedSite site, DeployedSite::read(options.directory));
   TRY_ASSIGN(site.hosts, hosts_of(options.logins));
+  adopt_node_ids(site.directory, site.hosts);
   if (!std::filesystem::exists(site.directory / "services/region.toml")) site.peer.clear();
   const bool has_backup = !settings.backup.url.empty();
   if (has_backup) TRY(check_repository(settings.backup));

@@ -21,8 +21,8 @@ Result<void> install_arbiter(const Run& run, const DeployedSite& arbiter,
 }
 
 Result<void> name_arbiter(const sys::Path& arbiter, const sys::Path& folder) {
-  TRY_ASSIGN(const config::Config there, configuration_in(arbiter, NodeId{1}));
-  TRY_ASSIGN(const config::Config node, configuration_in(folder, NodeId{1}));
+  TRY_ASSIGN(const config::Config there, first_configuration_in(arbiter));
+  TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
   TRY(copy_private_file(arbiter / "ca.pem", folder / "services/arbiter-ca.pem"));
   TRY(copy_private_file(arbiter / "regions.token", folder / "services/arbiter.token"));
   TRY(set_toml_options(folder / "services/region.toml", "settings.arbiter",

@@ -88,7 +88,7 @@ Result<SiteBackup> backup_in(const fs::path& folder) {
     return fail(Errc::not_found, (folder / "services").string() +
                                      " defines no backup service. Add --backup to the `mainstay "
                                      "deploy` command of that cluster");
-  TRY_ASSIGN(const config::Config node, configuration_in(folder, NodeId{1}));
+  TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
   SiteBackup found{file.stem(), {}, items_at(*settings, "recipients")};
   for (const RepositorySetting& setting : repository_settings) {
     std::string value = text_of(*settings, setting.name);
@@ -103,7 +103,7 @@ Result<SiteBackup> backup_in(const fs::path& folder) {
 Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place,
                                                const fs::path& folder, const fs::path& peer) {
   std::vector<std::string> written;
-  TRY_ASSIGN(const config::Config node, configuration_in(folder, NodeId{1}));
+  TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
   TRY_ASSIGN(json::Array recipients, choose_recipients(folder, peer, written));
   json::Object settings{{"recipients", json::Value::array(std::move(recipients))}};
   for (const RepositorySetting& setting : repository_settings) {

@@ -13,7 +13,7 @@ namespace {
 namespace fs = std::filesystem;
 
 Result<void> write_site_context(const Run& run, const fs::path& folder) {
-  TRY_ASSIGN(const config::Config node, configuration_in(folder, NodeId{1}));
+  TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
   const std::string& name = node.cluster_name;
   const fs::path file = context_file(run.world.environment);
   if (file.empty()) return fail(Errc::not_found, "HOME is not set");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
 #include <functional>
 #include <set>
 #include <utility>
@@ -258,6 +259,31 @@ Result<std::vector<std::string>> move_folder_to(const fs::path& folder,
 
 Result<config::Config> configuration_in(const fs::path& folder, NodeId node) {
   return read_configuration(folder / configuration_name(node), {});
+}
+
+Result<config::Config> first_configuration_in(const fs::path& folder) {
+  std::set<std::uint64_t> ids;
+  std::error_code error;
+  for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path().filename();
+    const std::uint64_t id = std::strtoull(name.substr(name.find('-') + 1).c_str(), nullptr, 10);
+    if (name == configuration_name(NodeId{id})) ids.insert(id);
+  }
+  for (const std::uint64_t id : ids) {
+    auto own = configuration_in(folder, NodeId{id});
+    const auto has_removed_it = [&](const config::Peer& peer) {
+      const auto other = configuration_in(folder, peer.id);
+      return other && std::ranges::count(other->cluster_peers, NodeId{id}, &config::Peer::id) == 0;
+    };
+    if (own && std::ranges::none_of(own->cluster_peers, has_removed_it)) return own;
+  }
+  return configuration_in(folder, NodeId{ids.empty() ? 1 : *ids.begin()});
+}
+
+void adopt_node_ids(const fs::path& folder, std::vector<DeployHost>& hosts) {
+  const auto first = first_configuration_in(folder);
+  if (!first || first->cluster_peers.size() != hosts.size()) return;
+  for (std::size_t at = 0; at < hosts.size(); ++at) hosts[at].node = first->cluster_peers[at].id;
 }
 
 Result<void> pack(const fs::path& folder, const DeployHost& host,

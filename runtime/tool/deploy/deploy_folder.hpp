@@ -41,6 +41,10 @@ Result<std::vector<std::string>> move_folder_to(const std::filesystem::path& fol
                                                 const std::vector<DeployHost>& hosts);
 
 Result<config::Config> configuration_in(const std::filesystem::path& folder, NodeId node);
+// The configuration of the member with the lowest ID. The files of removed nodes may still exist.
+Result<config::Config> first_configuration_in(const std::filesystem::path& folder);
+// If `folder` has a cluster with as many nodes, gives the hosts the IDs of its `cluster.peers`.
+void adopt_node_ids(const std::filesystem::path& folder, std::vector<DeployHost>& hosts);
 
 // Puts what this node gets into `parcel`: host.sh, peers, etc/ and, unless `packages` is empty,
 // packages/. With `named_only` those are empty files, whose names tell what is wanted.

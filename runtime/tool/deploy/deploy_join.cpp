@@ -228,7 +228,8 @@ class SiteJoin {
     if (pair_.paired) add("end the old pairing in " + peer_name_, &SiteJoin::unpair);
     add(fmt::format("pair {} with {}", peer_name_, name_), &SiteJoin::pair);
     add("back up " + peer_name_ +
-            ", restore the backup on this machine, and send the data to node 1",
+            ", restore the backup on this machine, and send the data to node " +
+            to_string(site_.hosts.front().node),
         &SiteJoin::copy_data);
   }
 

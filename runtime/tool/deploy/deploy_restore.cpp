@@ -83,8 +83,8 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const SiteBackup& backup,
   rebuild.add_installation(request);
   // The old nodes keep running until the backup has proved to be intact.
   rebuild.steps.emplace_back(
-      fmt::format("restore the backup on this machine, {}, and send the data to node 1",
-                  rebuild.stop_text()),
+      fmt::format("restore the backup on this machine, {}, and send the data to node {}",
+                  rebuild.stop_text(), site.hosts.front().node.value),
       [&rebuild, source] {
         return restore_to_host(rebuild.run, source, rebuild.hosts.front(),
                                rebuild.draft->definitions(),
@@ -107,10 +107,11 @@ Result<void> resume_restored_site(SiteRebuild& rebuild, const std::string& backu
 
 Result<int> restore_site(SiteRebuild& rebuild) {
   const DeployedSite& site = rebuild.site;
-  if (!std::filesystem::exists(site.directory / "node-1.toml"))
+  const std::string first = "node-" + to_string(site.hosts.front().node) + ".toml";
+  if (!std::filesystem::exists(site.directory / first))
     return fail(Errc::not_found, "--restore needs the cluster's deployment directory, but " +
-                                     site.directory.string() +
-                                     " has no node-1.toml. Check --cluster and --directory");
+                                     site.directory.string() + " has no " + first +
+                                     ". Check --cluster, --directory and --hosts");
   if (rebuild.settings.backup.url.empty()) TRY(backup_in(site.directory));
   TRY(rebuild.look({}));
   TRY_ASSIGN(const SiteBackup backup, backup_in(rebuild.draft->folder()));

@@ -20,10 +20,10 @@ constexpr const char* default_services_directory = "/etc/mainstay/services";
 
 // Returns whether the file was changed.
 Result<bool> update_configuration(const SiteOptions& options, const std::filesystem::path& folder,
-                                  const DeployHost& host, const std::string& name) {
+                                  const DeployHost& host, std::size_t place,
+                                  const std::string& name) {
   TRY_ASSIGN(const config::Config known, configuration_in(folder, host.node));
   TRY_ASSIGN(const std::string before, sys::read_text_file(folder / name, site_file_bytes_max));
-  const std::size_t place = host.node.value - 1;
   std::string after = before;
   if (!options.priorities.empty() && options.priorities[place] != known.node_priority)
     after = with_toml_option(after, "node", "priority", std::to_string(options.priorities[place]));
@@ -78,7 +78,7 @@ Result<void> write_region_link(const SiteOptions& options, const std::filesystem
     const auto content = sys::read_text_file(folder / name, site_file_bytes_max);
     return content ? *content : std::string{};
   };
-  TRY_ASSIGN(const config::Config first, configuration_in(folder, NodeId{1}));
+  TRY_ASSIGN(const config::Config first, first_configuration_in(folder));
   TRY_ASSIGN(const std::string ca, sys::read_text_file(options.region_ca, site_file_bytes_max));
   TRY_ASSIGN(const std::string token,
              sys::read_text_file(options.region_token_file, site_file_bytes_max));
@@ -173,9 +173,10 @@ Result<std::vector<std::string>> apply_site_options(const SiteOptions& options,
                                                     const std::filesystem::path& folder,
                                                     const std::vector<DeployHost>& hosts) {
   std::vector<std::string> changed;
-  for (const DeployHost& host : hosts) {
+  for (std::size_t place = 0; place < hosts.size(); ++place) {
+    const DeployHost& host = hosts[place];
     const std::string name = "node-" + to_string(host.node) + ".toml";
-    TRY_ASSIGN(const bool is_changed, update_configuration(options, folder, host, name));
+    TRY_ASSIGN(const bool is_changed, update_configuration(options, folder, host, place, name));
     if (is_changed) changed.push_back(name);
   }
   if (!options.region_endpoints.empty()) TRY(write_region_link(options, folder, changed));

@@ -31,6 +31,7 @@ Result<DeployedSite> DeployedSite::read(const fs::path& directory) {
     TRY_ASSIGN(DeployHost host, host_of(cell_of(&login), NodeId{site.hosts.size() + 1}));
     site.hosts.push_back(std::move(host));
   }
+  adopt_node_ids(directory, site.hosts);
   std::error_code error;
   for (const auto& [name, member] : related_directories)
     if (const std::string path = text_of(*saved, name); !path.empty())
@@ -69,7 +70,7 @@ bool is_same_directory(const fs::path& one, const fs::path& other) {
 }
 
 Result<std::vector<config::Config>> configurations_in(const fs::path& folder) {
-  TRY_ASSIGN(const config::Config first, configuration_in(folder, NodeId{1}));
+  TRY_ASSIGN(const config::Config first, first_configuration_in(folder));
   std::vector<config::Config> all;
   for (const config::Peer& peer : first.cluster_peers) {
     TRY_ASSIGN(config::Config one, configuration_in(folder, peer.id));

@@ -61,8 +61,7 @@ Result<void> copy_files(const fs::path& from, const fs::path& to) {
 // Shared definitions contain paths, so the nodes use the same directories as those of `shared`.
 Result<std::vector<std::string>> enable_definitions(const fs::path& folder,
                                                     const fs::path& shared) {
-  TRY_ASSIGN(const config::Config model,
-             configuration_in(shared.empty() ? folder : shared, NodeId{1}));
+  TRY_ASSIGN(const config::Config model, first_configuration_in(shared.empty() ? folder : shared));
   TRY_ASSIGN(const auto nodes, configurations_in(folder));
   std::vector<std::string> changed;
   for (const auto& [name, setting] : {std::pair{"services", &config::Config::services_directory},
