@@ -86,7 +86,7 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site) {
 }
 
 Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site, bool has_backup) {
-  TRY(own.look_at_hosts(NodeStart::all));
+  TRY(own.look_at_hosts(NodeStart::all, true));
   TRY(check_hosts_may_start(run, own, site, has_backup));
   auto other = look_at_other_region(run, site);
   if (!other && !own.is_repair()) return Failure{other.error()};
@@ -100,6 +100,7 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site, boo
   json::Value document = own.document();
   if (peer) document.set("peer", peer->document());
   print(run, document, own.report() + (peer ? "\n" + peer->report() : ""));
+  TRY(own.check_none_left_out());
   if (!run.plan) TRY(own.wait_until_ready());
   if (!run.plan && has_backup) TRY(confirm_protection(run, site));
   if (!other) return fail(other.error().code, "in the other region: " + other.error().message);

@@ -170,25 +170,35 @@ HostSurveys Deployment::leave_out_lost_hosts(const std::vector<std::string>& add
 
 Result<void> Deployment::check_none_left_out() const {
   if (left_out_.empty()) return {};
-  return fail(Errc::unavailable, left_out_ + "these hosts of " + name_ +
-                                     " did not get the current files, but all other hosts did. "
-                                     "Deploy again when they are back");
+  return fail(Errc::unavailable,
+              left_out_ + "these hosts of " + name_ +
+                  (run_->plan ? " would not get the current files"
+                              : " did not get the current files, but all other hosts did") +
+                  ". Deploy again when they are back");
 }
 
-Result<void> Deployment::look_at_hosts(NodeStart start) {
+Result<void> Deployment::look_at_hosts(NodeStart start, bool may_leave_out) {
   start_ = start;
   std::string problems;
   Errc code{};
+  std::vector<HostSteps> reached;
   for (HostSteps& each : hosts_) {
     auto steps = run_on(each, DeployMode::plan);
     if (steps) {
       each.steps = *std::move(steps);
+      reached.push_back(each);
+      if (repairs_node(each.steps) || restarts_ready_node(each.steps)) may_leave_out = false;
       continue;
     }
     problems += (problems.empty() ? "" : "\n") + steps.error().message;
     code = steps.error().code;
+    if (code != Errc::unavailable) may_leave_out = false;
   }
-  if (!problems.empty()) return fail(code, problems + "\nno host was changed");
+  if (problems.empty()) return {};
+  if (!may_leave_out || 2 * reached.size() <= hosts_.size())
+    return fail(code, problems + "\nno host was changed");
+  left_out_ += problems + "\n";
+  hosts_ = std::move(reached);
   return {};
 }
 

@@ -45,7 +45,8 @@ class Deployment {
   Result<void> check_none_left_out() const;
 
   // Asks every host before any is changed. Errors: a line for each host that refuses.
-  Result<void> look_at_hosts(NodeStart start);
+  // With `may_leave_out`, an unreachable minority is left out, unless a node must start or restart.
+  Result<void> look_at_hosts(NodeStart start, bool may_leave_out = false);
   Result<void> carry_out();
   // Both of the above.
   Result<void> roll_out(NodeStart start);
