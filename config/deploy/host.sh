@@ -167,6 +167,28 @@ unit_path() {
     sed -n '/^Environment=/s/.*[=" ]PATH=\([^" ]*\).*/\1:/p' | tail -n 1
 }
 
+# is_valid_for CERTIFICATE HOST
+is_valid_for() {
+  case $2 in *:*) check=ip ;; *[!0-9.]*) check=host ;; *) check=ip ;; esac
+  openssl x509 -in "$1" -noout "-check$check" "$2" 2>&1 | grep -q 'does match'
+}
+
+# A node loads new certificates without a restart, so no later step would notice that they lock everybody out.
+check_certificates() {
+  for name in api.pem "node-$node.pem"; do
+    if cmp -s "etc/$name" "$settings/$name" || ! grep -qF "$settings/$name" etc/mainstayd.toml; then continue; fi
+    if openssl x509 -in "etc/$name" -noout -checkend 0 2>&1 | grep -q 'will expire'; then
+      refuse "$name has expired, so it was not installed. Use the current deployment directory, or renew it with 'mainstay certs'"
+    fi
+  done
+  # A company's CA may issue certificates only for other names.
+  host=$(echo "${api%:*}" | tr -d '[]')
+  if ! cmp -s etc/api.pem $settings/api.pem && is_valid_for $settings/api.pem "$host" && ! is_valid_for etc/api.pem "$host" &&
+    openssl verify -trusted etc/ca.pem etc/api.pem >/dev/null 2>&1; then
+    refuse "the new api.pem is not valid for $host, so it was not installed. Renew it with a --host option for each node"
+  fi
+}
+
 # Has the node's own release check a copy of /etc/mainstay with all changes, as the node's user.
 check_changes() {
   stage=$(mktemp -d $settings.XXXXXX)
@@ -424,6 +446,7 @@ if [ "$mode" = apply ] && [ -d $settings ]; then
   flock --wait 1500 9 || refuse "another deployment is still running on this host. Wait until it has finished"
 fi
 install_packages
+check_certificates
 prepare_share
 list_changes >"$work/changes"
 choose_start

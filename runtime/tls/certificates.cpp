@@ -263,4 +263,17 @@ Result<CertificateInfo> read_any_certificate(const fs::path& path) {
                          hosts_of(*certificate)};
 }
 
+bool is_issued_by(const fs::path& certificate, const fs::path& authorities) {
+  const auto own = load_certificate(certificate);
+  const BioPtr file{BIO_new_file(authorities.c_str(), "r")};
+  bool is_issued = false;
+  while (own && file && !is_issued) {
+    const CertificatePtr issuer{PEM_read_bio_X509(file.get(), nullptr, nullptr, nullptr)};
+    if (!issuer) break;
+    is_issued = X509_verify(own->get(), X509_get0_pubkey(issuer.get())) == 1;
+  }
+  ERR_clear_error();
+  return is_issued;
+}
+
 }  // namespace mainstay::tls

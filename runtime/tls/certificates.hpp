@@ -64,4 +64,8 @@ Result<CertificateInfo> read_certificate(const std::filesystem::path& path);
 // The same of a certificate that need not name a node: the identity is empty then.
 Result<CertificateInfo> read_any_certificate(const std::filesystem::path& path);
 
+// Whether a CA in the file `authorities` has issued the certificate, which may have expired.
+bool is_issued_by(const std::filesystem::path& certificate,
+                  const std::filesystem::path& authorities);
+
 }  // namespace mainstay::tls

@@ -146,7 +146,9 @@ Result<int> deploy(Run& run, DeployOptions options) {
     return fail(Errc::invalid_argument,
                 "--replace, --accept-loss and --identity require --join or --restore");
   auto done = deploy_site(run, options);
-  if (done || done.error().code != Errc::unauthorized) return done;
+  if (done || done.error().code != Errc::unauthorized ||
+      done.error().message.find("token") == std::string::npos)
+    return done;
   return fail(Errc::unauthorized, done.error().message +
                                       "\nIf you have disabled the bootstrap token, save an admin "
                                       "token as the file `token` in each deployment directory");

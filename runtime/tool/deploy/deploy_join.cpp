@@ -277,7 +277,8 @@ class SiteJoin {
   Result<void> write_link(const DeployedSite& site) const {
     SiteOptions link;
     TRY_ASSIGN(link.region_endpoints, api_addresses_in(site.peer));
-    link.region_ca = site.peer / "ca.pem";
+    TRY_ASSIGN(const SiteClient other, SiteClient::open(run_, site.peer));
+    link.region_ca = other.run().flags.ca;
     const bool has_token = std::filesystem::exists(site.directory / link_token_file);
     link.region_token_file = (has_token ? site.directory : site.peer) / link_token_file;
     TRY(apply_site_options(link, site.directory, site.hosts));

@@ -41,7 +41,10 @@ Result<void> check_host_releases(const Run& run, const HostSurveys& hosts) {
 
 Result<void> check_all_vote(const Run& run, const DeployedSite& site) {
   const Look seen = look_at_site(run, site.directory);
-  if (seen.refused()) return fail(Errc::unauthorized, "the nodes have rejected the token");
+  if (seen.refused())
+    return fail(Errc::unauthorized,
+                "the token or the API certificate was rejected. If another CA has issued that "
+                "certificate, add --ca");
   const auto voters = std::ranges::count(seen.nodes, "voter", &NodeStatus::role);
   if (seen.whole() && voters == std::ssize(site.hosts)) return {};
   return fail(Errc::not_ready, fmt::format("of {} nodes, {} are ready and {} are voters",

@@ -2,6 +2,7 @@
 
 #include <sstream>
 
+#include "runtime/tls/certificates.hpp"
 #include "runtime/tool/cluster/sparing.hpp"
 #include "runtime/tool/deploy/deployed_site.hpp"
 
@@ -17,7 +18,11 @@ Result<SiteClient> SiteClient::open(const Run& run, const std::filesystem::path&
   for (const config::Config& node : nodes)
     flags.endpoints.push_back((node.api_tls_certificate.empty() ? "http://" : "https://") +
                               node.api_address());
-  flags.ca = folder / "ca.pem";
+  // The user's CA may be meant for another cluster, so it counts only where ca.pem does not apply.
+  if (nodes.front().api_tls_certificate != "/etc/mainstay/api.pem" ||
+      !tls::is_issued_by(folder / "api.pem", folder / "ca.pem"))
+    flags.ca = run.flags.ca.empty() ? variable(run.world.environment, "MAINSTAY_CA") : run.flags.ca;
+  if (flags.ca.empty()) flags.ca = folder / "ca.pem";
   flags.token_file = folder / "token";
   return SiteClient{run, std::move(flags)};
 }
