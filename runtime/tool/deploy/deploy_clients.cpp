@@ -12,7 +12,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Result<void> write_site_context(const Run& run, const fs::path& folder) {
+bool names_file_in(const Run& run, const json::Value& context, const char* setting,
+                   const fs::path& folder) {
+  std::string file = text_of(context, setting);
+  if (file.starts_with("~/")) file.replace(0, 1, variable(run.world.environment, "HOME"));
+  return !file.empty() && is_same_directory(fs::path{file}.parent_path(), folder);
+}
+
+// Returns the name of the context.
+Result<std::string> write_site_context(const Run& run, const fs::path& folder) {
   TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
   const std::string& name = node.cluster_name;
   const fs::path file = context_file(run.world.environment);
@@ -23,15 +31,15 @@ Result<void> write_site_context(const Run& run, const fs::path& folder) {
              SiteClient::open(run, fs::absolute(folder).lexically_normal()));
   const ContextFlags& flags = client.run().flags;
   TRY_ASSIGN(const json::Value contexts, read_toml_file(file));
+  const json::Value ca = text(fs::absolute(flags.ca).string());
   json::Object options;
-  if (const json::Value* known = contexts.find(name)) {
-    std::string ca = text_of(*known, "ca");
-    if (ca.starts_with("~/")) ca.replace(0, 1, variable(run.world.environment, "HOME"));
-    TRY_ASSIGN(const std::string authority, read_optional_text(flags.ca));
-    if (read_optional_text(ca).value_or("") != authority)
-      return fail(Errc::conflict, file.string() + " already has another context [" + name + "]");
-  } else {
-    options = {{"token_file", text(flags.token_file)}, {"ca", text(flags.ca)}};
+  // A copy of the directory has the same CA, but may describe a test cluster.
+  if (const json::Value* known = contexts.find(name); known == nullptr) {
+    options = {{"token_file", text(flags.token_file)}, {"ca", ca}};
+  } else if (names_file_in(run, *known, "ca", folder)) {
+    if (text_of(*known, "ca").ends_with("/ca.pem")) options.emplace_back("ca", ca);
+  } else if (!names_file_in(run, *known, "token_file", folder)) {
+    return fail(Errc::conflict, file.string() + " already has another context [" + name + "]");
   }
   json::Array endpoints;
   for (const std::string& endpoint : flags.endpoints) endpoints.push_back(text(endpoint));
@@ -40,14 +48,20 @@ Result<void> write_site_context(const Run& run, const fs::path& folder) {
   TRY_ASSIGN(const bool is_changed, set_toml_options(file, name, options));
   if (is_changed)
     tell_notice(run, "wrote " + file.string() + ". Try: mainstay --context " + name + " status");
-  return {};
+  return name;
 }
 
 }  // namespace
 
-void save_context(const Run& run, const fs::path& folder) {
-  if (const auto written = write_site_context(run, folder); !written)
-    tell_notice(run, "the tool's context was not saved: " + written.error().message);
+std::string save_context(const Run& run, const fs::path& folder) {
+  const auto name = write_site_context(run, folder);
+  if (name) return "--context " + *name;
+  tell_notice(run, "the tool's context was not saved: " + name.error().message);
+  const auto client = SiteClient::open(run, folder);
+  if (!client) return "--endpoint HOST:PORT";
+  const ContextFlags& flags = client->run().flags;
+  return fmt::format("--endpoint {} --ca {} --token-file {}", flags.endpoints.front(), flags.ca,
+                     flags.token_file);
 }
 
 Result<void> write_balancer_files(const DeployedSite& site) {

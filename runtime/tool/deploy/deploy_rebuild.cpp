@@ -69,7 +69,8 @@ Result<void> SiteRebuild::look(const std::vector<std::string>& others) {
           return each.node.api_address() == old.address;
         }))
       return fail(Errc::conflict, "a node of this cluster still responds at " + old.address +
-                                      ", which is not in --hosts. Stop that node first");
+                                      ", which is not in --hosts. Stop that node first. To test a "
+                                      "restore, use `mainstay drill site` instead");
   return draft->look_at_hosts(NodeStart::none);
 }
 
@@ -127,12 +128,12 @@ void SiteRebuild::add_start() {
   steps.emplace_back("start or update the nodes of " + draft->name(), [this]() -> Result<void> {
     TRY_ASSIGN(Deployment own, Deployment::prepare(run, site, settings, false));
     TRY(own.roll_out(NodeStart::all));
-    save_context(run, site.directory);
+    tool_options = save_context(run, site.directory);
     return retry_for(run, become_voters_max, [this] { return check_all_vote(run, site); });
   });
 }
 
-Result<int> SiteRebuild::carry_out(const std::string& result) {
+Result<int> SiteRebuild::carry_out(const std::string& result, bool leaves_paused) {
   json::Array names;
   std::string plan = draft->report() + "\nwould take these steps:";
   for (const auto& [name, step] : steps) {
@@ -153,7 +154,12 @@ Result<int> SiteRebuild::carry_out(const std::string& result) {
   site.restored.clear();
   site.times.clear();
   TRY(site.save());
-  return print(run, document, result);
+  if (!leaves_paused) return print(run, document, result);
+  return print(run, document,
+               result +
+                   "\nA restore pauses the adapters and services. When the old site is shut down, "
+                   "run: mainstay " +
+                   tool_options + " restore resume");
 }
 
 }  // namespace mainstay::tool

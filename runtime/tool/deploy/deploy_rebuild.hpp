@@ -30,6 +30,7 @@ struct SiteRebuild {
   std::optional<Deployment> draft = {};
   HostSurveys hosts = {};
   std::vector<std::pair<std::string, std::function<Result<void>()>>> steps = {};
+  std::string tool_options = {};  // that reach the cluster, once it has started
 
   // The checks change nothing. look() comes first. The hosts must be able to connect to `others`.
   Result<void> look(const std::vector<std::string>& others);
@@ -47,7 +48,7 @@ struct SiteRebuild {
   void add_start();
 
   // Runs the steps, or prints them for a dry run.
-  Result<int> carry_out(const std::string& result);
+  Result<int> carry_out(const std::string& result, bool leaves_paused = false);
 };
 
 // Whether any node in this deployment directory responds.

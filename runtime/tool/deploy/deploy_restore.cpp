@@ -117,17 +117,12 @@ Result<int> restore_site(SiteRebuild& rebuild) {
   TRY_ASSIGN(const SiteBackup backup, backup_in(rebuild.draft->folder()));
   const std::string request = restore_request_of(rebuild.options.source);
   const std::string& name = rebuild.draft->name();
-  std::string result = "restored the cluster " + name;
   const bool resumes = rebuild.options.resume;
-  if (!resumes)
-    result +=
-        "\nA restore pauses the adapters and services. When the old site is shut down, run: "
-        "mainstay --context " +
-        name + " restore resume";
+  bool is_restored = true;
   if (site.unfinished == request && holds_cluster(rebuild.hosts, site.restored))
     tell_notice(rebuild.run, "continuing an interrupted restore");
   else if (request == latest_restore_request && still_serves(rebuild))
-    result = "nothing was restored, because the cluster " + name + " is running";
+    is_restored = false;
   else
     TRY(add_site_restore(rebuild, backup, request));
   rebuild.add_start();
@@ -135,7 +130,8 @@ Result<int> restore_site(SiteRebuild& rebuild) {
       fmt::format("resume {}, and wait for a backup",
                   resumes ? "the adapters and services" : "the backup service"),
       [&] { return resume_restored_site(rebuild, backup.service); });
-  return rebuild.carry_out(result);
+  if (is_restored) return rebuild.carry_out("restored the cluster " + name, !resumes);
+  return rebuild.carry_out("nothing was restored, because the cluster " + name + " is running");
 }
 
 }  // namespace mainstay::tool
