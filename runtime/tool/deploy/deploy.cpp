@@ -72,11 +72,12 @@ Result<std::optional<Deployment>> look_at_other_region(const Run& run, const Dep
   return std::optional{std::move(peer)};
 }
 
-Result<void> confirm_protection(const Run& run, DeployedSite& site) {
+Result<void> confirm_protection(const Run& run, DeployedSite& site,
+                                const backup::PlaceOptions& place) {
   save_context(run, site.directory);
   const bool is_first = site.cluster.empty();
   tell_notice(run, "waiting for a backup");
-  TRY(confirm_backup(run, site));
+  TRY(confirm_backup(run, site, place));
   tell_notice(run, "the cluster is backed up");
   if (is_first)
     tell_notice(run,
@@ -85,7 +86,9 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site) {
   return {};
 }
 
-Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site, bool has_backup) {
+Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
+                        const backup::PlaceOptions& place) {
+  const bool has_backup = !place.url.empty();
   TRY(own.look_at_hosts(NodeStart::all, true));
   TRY(check_hosts_may_start(run, own, site, has_backup));
   auto other = look_at_other_region(run, site);
@@ -102,7 +105,7 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site, boo
   print(run, document, own.report() + (peer ? "\n" + peer->report() : ""));
   TRY(own.check_none_left_out());
   if (!run.plan) TRY(own.wait_until_ready());
-  if (!run.plan && has_backup) TRY(confirm_protection(run, site));
+  if (!run.plan && has_backup) TRY(confirm_protection(run, site, place));
   if (!other) return fail(other.error().code, "in the other region: " + other.error().message);
   if (peer) TRY(peer->check_none_left_out());
   return 0;
@@ -115,7 +118,10 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
   adopt_node_ids(site.directory, site.hosts);
   if (!std::filesystem::exists(site.directory / "services/region.toml")) site.peer.clear();
   const bool has_backup = !settings.backup.url.empty();
-  if (has_backup) TRY(check_repository(settings.backup));
+  if (has_backup) {
+    TRY(check_repository(settings.backup));
+    TRY(check_repository_is_kept(run, site.directory, settings.backup, settings.is_rebuilt));
+  }
   if (settings.is_rebuilt) {
     SiteRebuild rebuild{run, settings, options.rebuild, std::move(site)};
     return options.rebuild.restore ? restore_site(rebuild) : join_site(rebuild);
@@ -125,7 +131,8 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
   if (options.cluster_given && own.name() != settings.cluster)
     tell_notice(run, "--cluster " + settings.cluster + " is ignored, because " + options.directory +
                          " already holds the files of the cluster '" + own.name() + "'");
-  return options.output.empty() ? update_site(run, own, site, has_backup) : own.write_playbook();
+  return options.output.empty() ? update_site(run, own, site, settings.backup)
+                                : own.write_playbook();
 }
 
 Result<int> deploy(Run& run, DeployOptions options) {

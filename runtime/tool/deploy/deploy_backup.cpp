@@ -1,9 +1,12 @@
 #include "runtime/tool/deploy/deploy_backup.hpp"
 
 #include <algorithm>
-#include <set>
+#include <tuple>
+
+#include <fmt/format.h>
 
 #include "runtime/backup/format/keys.hpp"
+#include "runtime/cluster/repository_name.hpp"
 #include "runtime/tool/deploy/site_client.hpp"
 #include "runtime/tool/deploy/toml_edit.hpp"
 
@@ -33,17 +36,26 @@ constexpr RepositorySetting repository_settings[] = {
     {"s3_proxy", &backup::PlaceOptions::proxy},
     {"repository", &backup::PlaceOptions::url}};
 
-// Among several, the service named "backup" is preferred.
-fs::path backup_definition_in(const fs::path& folder) {
-  std::set<fs::path> found;
-  std::error_code error;
-  for (fs::directory_iterator at{folder / "services", error}, end; !error && at != end;
-       at.increment(error))
-    if (at->path().extension() == ".toml" &&
-        text_of(read_toml_file(at->path()).value_or(json::Value::object()), "kind") == "backup")
-      found.insert(at->path());
-  const fs::path standard = folder / "services/backup.toml";
-  return found.empty() || found.contains(standard) ? standard : *found.begin();
+bool writes_to(const SiteBackup& service, const backup::PlaceOptions& place) {
+  using cluster::backups::is_same_repository;
+  const backup::PlaceOptions& own = service.place;
+  return is_same_repository(own.url, place.url) &&
+         (own.endpoint.empty() || place.endpoint.empty() ||
+          is_same_repository(own.endpoint, place.endpoint));
+}
+
+Result<SiteBackup> site_backup_of(const fs::path& folder, const std::string& service,
+                                  const json::Value& settings) {
+  TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
+  SiteBackup found{service, {}, items_at(settings, "recipients")};
+  for (const RepositorySetting& setting : repository_settings) {
+    std::string value = text_of(settings, setting.name);
+    const fs::path below = fs::path{value}.lexically_relative(node.services_directory);
+    if (setting.is_file && !below.empty() && !below.string().starts_with('.'))
+      value = folder / "services" / below;
+    found.place.*setting.member = std::move(value);
+  }
+  return found;
 }
 
 Result<json::Array> choose_recipients(const fs::path& folder, const fs::path& peer,
@@ -80,44 +92,74 @@ Result<void> check_backup_service_runs(Run& run, const std::string& service) {
 
 }  // namespace
 
-Result<SiteBackup> backup_in(const fs::path& folder) {
-  const fs::path file = backup_definition_in(folder);
-  TRY_ASSIGN(const json::Value definition, read_toml_file(file));
-  const json::Value* settings = definition.find("settings");
-  if (settings == nullptr)
+Result<std::vector<SiteBackup>> backups_in(const fs::path& folder,
+                                           const backup::PlaceOptions& preferred) {
+  std::vector<SiteBackup> all;
+  std::error_code error;
+  for (fs::directory_iterator at{folder / "services", error}, end; !error && at != end;
+       at.increment(error)) {
+    const std::string service = at->path().stem();
+    if (at->path().extension() != ".toml" || service.starts_with('.')) continue;
+    TRY_ASSIGN(const json::Value definition, read_toml_file(at->path()));
+    const json::Value* settings = definition.find("settings");
+    if (text_of(definition, "kind") != "backup" || settings == nullptr) continue;
+    TRY_ASSIGN(SiteBackup one, site_backup_of(folder, service, *settings));
+    all.push_back(std::move(one));
+  }
+  if (all.empty())
     return fail(Errc::not_found, (folder / "services").string() +
                                      " defines no backup service. Add --backup to the `mainstay "
                                      "deploy` command of that cluster");
-  TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
-  SiteBackup found{file.stem(), {}, items_at(*settings, "recipients")};
-  for (const RepositorySetting& setting : repository_settings) {
-    std::string value = text_of(*settings, setting.name);
-    const fs::path below = fs::path{value}.lexically_relative(node.services_directory);
-    if (setting.is_file && !below.empty() && !below.string().starts_with('.'))
-      value = folder / "services" / below;
-    found.place.*setting.member = std::move(value);
-  }
-  return found;
+  std::ranges::sort(all, {}, [&preferred](const SiteBackup& one) {
+    return std::tuple{!writes_to(one, preferred), one.service != "backup", one.service};
+  });
+  return all;
+}
+
+Result<SiteBackup> backup_in(const fs::path& folder, const backup::PlaceOptions& preferred) {
+  TRY_ASSIGN(const auto all, backups_in(folder, preferred));
+  return all.front();
+}
+
+Result<void> check_repository_is_kept(const Run& run, const fs::path& folder,
+                                      const backup::PlaceOptions& place, bool is_rebuilt) {
+  const auto all = backups_in(folder, place);
+  if (!all && all.error().code != Errc::not_found) return Failure{all.error()};
+  if (!all || writes_to(all->front(), place)) return {};
+  const SiteBackup& known = all->front();
+  if (!is_rebuilt || all->size() > 1)
+    return fail(Errc::conflict,
+                fmt::format("--backup names a new repository, but {}.toml backs up to {}. To move "
+                            "the backups, first change the repository in that file and in its "
+                            "drill. To use both repositories, change it in a copy of that file",
+                            (folder / "services" / known.service).string(), known.place.url));
+  tell_notice(run, fmt::format("service {} will back up to {}, and no longer to {}. If you have a "
+                               "drill, change its repository too",
+                               known.service, place.url, known.place.url));
+  return {};
 }
 
 Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place,
                                                const fs::path& folder, const fs::path& peer) {
   std::vector<std::string> written;
   TRY_ASSIGN(const config::Config node, first_configuration_in(folder));
-  TRY_ASSIGN(json::Array recipients, choose_recipients(folder, peer, written));
-  json::Object settings{{"recipients", json::Value::array(std::move(recipients))}};
+  SiteBackup known = backup_in(folder, place).value_or(SiteBackup{"backup", {}, {}});
+  if (known.recipients.empty()) {
+    TRY_ASSIGN(known.recipients, choose_recipients(folder, peer, written));
+  }
+  json::Object settings{{"recipients", json::Value::array(known.recipients)}};
   for (const RepositorySetting& setting : repository_settings) {
     std::string value = place.*setting.member;
     if (value.empty()) continue;
     if (setting.is_file) {
-      const std::string name = std::string{"backup."} + setting.name;
+      const std::string name = known.service + "." + setting.name;
       TRY_ASSIGN(const bool is_new, copy_private_file(value, folder / "services" / name));
       if (is_new) written.push_back("services/" + name);
       value = fs::path{node.services_directory} / name;
     }
     settings.emplace_back(setting.name, text(value));
   }
-  const fs::path file = backup_definition_in(folder);
+  const fs::path file = folder / "services" / (known.service + ".toml");
   if (!fs::exists(file)) TRY(sys::write_file_durably(file, "kind = \"backup\"\n"));
   TRY_ASSIGN(const bool is_changed, set_toml_options(file, "settings", settings));
   if (is_changed) written.push_back("services/" + file.filename().string());
@@ -133,7 +175,8 @@ Result<void> check_repository(const backup::PlaceOptions& place) {
   if (listed) return {};
   return fail(
       listed.error().code,
-      "restores run on this machine, but it cannot read the repository: " + listed.error().message);
+      "restores run on this machine, but it cannot read the repository: " + listed.error().message +
+          ". To deploy other changes to a running cluster, omit --backup");
 }
 
 Result<std::string> find_recovery_key(const std::string& given, const DeployedSite& site,
@@ -152,8 +195,9 @@ Result<std::string> find_recovery_key(const std::string& given, const DeployedSi
                   backup.place.url + ". Give the file with the private key as --identity");
 }
 
-Result<void> confirm_backup(const Run& run, DeployedSite& site) {
-  TRY_ASSIGN(const SiteBackup own, backup_in(site.directory));
+Result<void> confirm_backup(const Run& run, DeployedSite& site,
+                            const backup::PlaceOptions& preferred) {
+  TRY_ASSIGN(const SiteBackup own, backup_in(site.directory, preferred));
   TRY_ASSIGN(const SiteClient client, SiteClient::open(run, site.directory));
   TRY(retry_for(run, backup_start_max,
                 [&] { return check_backup_service_runs(client.run(), own.service); }));

@@ -14,8 +14,18 @@ struct SiteBackup {
   backup::PlaceOptions place;  // with the paths of this machine
   json::Array recipients;
 };
-// Errors: not_found if the directory defines no backup service.
-Result<SiteBackup> backup_in(const std::filesystem::path& folder);
+// The service that writes to `preferred` comes first, or else the one named "backup". Errors:
+// not_found if the directory defines no backup service.
+Result<std::vector<SiteBackup>> backups_in(const std::filesystem::path& folder,
+                                           const backup::PlaceOptions& preferred = {});
+// The first of them.
+Result<SiteBackup> backup_in(const std::filesystem::path& folder,
+                             const backup::PlaceOptions& preferred = {});
+
+// Another repository could be meant as an addition or as a replacement. Only a rebuild may move a
+// site's only repository. Errors: conflict.
+Result<void> check_repository_is_kept(const Run& run, const std::filesystem::path& folder,
+                                      const backup::PlaceOptions& place, bool is_rebuilt);
 
 // Defines the service in `folder`, and keeps its other settings. A new service gets the public keys
 // of the directory `peer`, or else two new keys. Returns the files that were written.
@@ -31,6 +41,7 @@ Result<std::string> find_recovery_key(const std::string& given, const DeployedSi
                                       const SiteBackup& backup);
 
 // Waits until this machine sees a backup of the running cluster, and saves the cluster's ID.
-Result<void> confirm_backup(const Run& run, DeployedSite& site);
+Result<void> confirm_backup(const Run& run, DeployedSite& site,
+                            const backup::PlaceOptions& preferred = {});
 
 }  // namespace mainstay::tool

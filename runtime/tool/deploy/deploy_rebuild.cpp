@@ -51,6 +51,27 @@ Result<void> check_all_vote(const Run& run, const DeployedSite& site) {
                                            site.hosts.size(), seen.ready(), voters));
 }
 
+struct RepositoryReach {
+  RestoreSource source;
+  backup::Plan plan;
+  bool has_restore_point = false;
+  std::string successor;
+
+  bool ends_before(const RepositoryReach& other) const {
+    return plan.set.cluster == other.plan.set.cluster ? plan.end.entry < other.plan.end.entry
+                                                      : plan.end.at < other.plan.end.at;
+  }
+};
+
+Result<RepositoryReach> repository_reach(const SiteRebuild& rebuild, const SiteBackup& backup,
+                                         const std::string& cluster) {
+  TRY_ASSIGN(const RestoreSource source, rebuild.source_of(backup, cluster));
+  TRY_ASSIGN(const OpenedSource opened, open_source(rebuild.run, source));
+  return RepositoryReach{source, opened.rebuild.plan(),
+                         !moment_text(opened.moment).empty() && end_text(opened).empty(),
+                         opened.successor};
+}
+
 }  // namespace
 
 bool is_site_running(const Run& run, const sys::Path& folder) {
@@ -93,6 +114,36 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
   if (source.place.cluster.empty()) source.place.cluster = cluster;
   TRY_ASSIGN(source.place.identity, find_recovery_key(source.place.identity, site, backup));
   return source;
+}
+
+Result<RestoreSource> SiteRebuild::furthest_source(const sys::Path& folder,
+                                                   const std::string& cluster) const {
+  TRY_ASSIGN(const auto all, backups_in(folder, settings.backup));
+  const bool is_forced = !settings.backup.url.empty() && options.source.accept_loss;
+  if (all.size() == 1 || is_forced) return source_of(all.front(), cluster);
+  std::vector<RepositoryReach> found;
+  std::string doubts;
+  for (const SiteBackup& one : all) {
+    if (auto reach = repository_reach(*this, one, cluster))
+      found.push_back(*std::move(reach));
+    else
+      doubts += "\n  " + one.place.url + ": " + reach.error().message;
+  }
+  if (found.empty()) return fail(Errc::not_found, "no repository can be used:" + doubts);
+  const RepositoryReach& best = *std::ranges::max_element(found, &RepositoryReach::ends_before);
+  for (const RepositoryReach& one : found) {
+    const bool has_later_log = one.plan.hole && one.plan.hole->next > best.plan.end.entry;
+    const std::string later = has_later_log ? one.plan.hole->text() : one.successor;
+    if (&one != &best && !later.empty())
+      doubts += "\n  " + one.source.place.repository.url + ": " + later;
+  }
+  const std::string& url = best.source.place.repository.url;
+  if (!doubts.empty() && !best.has_restore_point && !options.source.accept_loss)
+    return fail(Errc::precondition_failed, "another repository may have later writes than " + url +
+                                               ". To continue without them, add --accept-loss" +
+                                               doubts);
+  tell_notice(run, "using the backups in " + url);
+  return best.source;
 }
 
 void SiteRebuild::add_installation(const std::string& request) {

@@ -38,6 +38,10 @@ struct SiteRebuild {
   Result<void> check_hosts(const HostSurveys& others) const;
   // Where and how to read the backups of a cluster.
   Result<RestoreSource> source_of(const SiteBackup& backup, const std::string& cluster) const;
+  // The same for the repository of `folder` that reaches furthest. Errors: precondition_failed if
+  // another one may have later writes.
+  Result<RestoreSource> furthest_source(const std::filesystem::path& folder,
+                                        const std::string& cluster) const;
 
   // `request` names the command's options for a later run.
   void add_installation(const std::string& request);

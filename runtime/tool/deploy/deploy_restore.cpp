@@ -64,12 +64,12 @@ Result<std::string> check_site_backups(const Run& run, const RestoreSource& sour
   return work_text(opened);
 }
 
-Result<void> add_site_restore(SiteRebuild& rebuild, const SiteBackup& backup,
-                              const std::string& request) {
+Result<void> add_site_restore(SiteRebuild& rebuild, const std::string& request) {
   const DeployedSite& site = rebuild.site;
   if (!site.peer.empty()) TRY(check_other_region_is_stopped(rebuild));
   TRY(rebuild.check_hosts({}));
-  TRY_ASSIGN(const RestoreSource source, rebuild.source_of(backup, site.cluster));
+  TRY_ASSIGN(const RestoreSource source,
+             rebuild.furthest_source(rebuild.draft->folder(), site.cluster));
   const auto work = check_site_backups(rebuild.run, source);
   if (!work)
     return fail(work.error().code, work.error().message +
@@ -96,11 +96,12 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const SiteBackup& backup,
   return {};
 }
 
-Result<void> resume_restored_site(SiteRebuild& rebuild, const std::string& backup_service) {
+Result<void> resume_restored_site(SiteRebuild& rebuild) {
   TRY_ASSIGN(const SiteClient client, SiteClient::open(rebuild.run, rebuild.site.directory));
-  TRY(client.command({"service", "resume", backup_service}));
+  TRY_ASSIGN(const auto all, backups_in(rebuild.site.directory));
+  for (const SiteBackup& one : all) TRY(client.command({"service", "resume", one.service}));
   if (rebuild.options.resume) TRY(client.command({"restore", "resume"}));
-  return confirm_backup(rebuild.run, rebuild.site);
+  return confirm_backup(rebuild.run, rebuild.site, rebuild.settings.backup);
 }
 
 }  // namespace
@@ -114,7 +115,6 @@ Result<int> restore_site(SiteRebuild& rebuild) {
                                      ". Check --cluster, --directory and --hosts");
   if (rebuild.settings.backup.url.empty()) TRY(backup_in(site.directory));
   TRY(rebuild.look({}));
-  TRY_ASSIGN(const SiteBackup backup, backup_in(rebuild.draft->folder()));
   const std::string request = restore_request_of(rebuild.options.source);
   const std::string& name = rebuild.draft->name();
   const bool resumes = rebuild.options.resume;
@@ -124,12 +124,12 @@ Result<int> restore_site(SiteRebuild& rebuild) {
   else if (request == latest_restore_request && still_serves(rebuild))
     is_restored = false;
   else
-    TRY(add_site_restore(rebuild, backup, request));
+    TRY(add_site_restore(rebuild, request));
   rebuild.add_start();
   rebuild.steps.emplace_back(
       fmt::format("resume {}, and wait for a backup",
                   resumes ? "the adapters and services" : "the backup service"),
-      [&] { return resume_restored_site(rebuild, backup.service); });
+      [&] { return resume_restored_site(rebuild); });
   if (is_restored) return rebuild.carry_out("restored the cluster " + name, !resumes);
   return rebuild.carry_out("nothing was restored, because the cluster " + name + " is running");
 }

@@ -19,8 +19,8 @@ Result<std::string> read_unsent_writes(const SiteClient& region, const RegionSta
 
 Result<std::string> read_unsent_backup(const SiteRebuild& rebuild, const RegionStatus& pair) {
   const Run& run = rebuild.run;
-  TRY_ASSIGN(const SiteBackup backup, backup_in(rebuild.site.directory));
-  TRY_ASSIGN(const RestoreSource source, rebuild.source_of(backup, pair.peer_cluster));
+  TRY_ASSIGN(const RestoreSource source,
+             rebuild.furthest_source(rebuild.site.directory, pair.peer_cluster));
   TRY_ASSIGN(const SiteClient region, SiteClient::open(run, rebuild.site.directory));
   ContextFlags flags = region.run().flags;
   TRY_ASSIGN(const Context context, find_context(flags, {}));
