@@ -5,6 +5,7 @@
 #   stop                Stops and disables the node.
 #   set-aside           Also moves the node's data to a new subdirectory replaced-TIME. This works on a mount point, too.
 #   receive BYTES       Unpacks a data directory from standard input. Its files must have this total size.
+#   check-share         Checks that the node sees a file of the backup share, which is given instead of DATA-DIRECTORY.
 #
 # Each action can be repeated after an interruption. The exit codes are those of host.sh.
 set -eu
@@ -74,12 +75,16 @@ receive() {
 }
 
 [ "${data#/}" != "$data" ] || refuse "data.directory is '$data', but it must be an absolute path"
-if [ "$action" != survey ]; then
+if [ "$action" != survey ] && [ "$action" != check-share ]; then
   exec 9</etc/mainstay
   flock --wait 100 9 || refuse "another deployment is still running on this host. Wait until it has finished"
 fi
 case $action in
   survey) survey "$@" ;;
+  check-share)
+    setpriv --reuid mainstay --regid mainstay --init-groups test -e "$data" ||
+      refuse "${data%/*} does not have the backups that the admin machine sees there. Mount the share on this host"
+    ;;
   stop) stop_node ;;
   set-aside)
     stop_node

@@ -2,7 +2,8 @@
 # host.sh plan|apply NODE DATA-DIRECTORY API-ADDRESS [running|none]: installs or updates a Mainstay node on this host.
 # Run it as root. With "running", a stopped node stays stopped. With "none", the node is not restarted either.
 # Its own directory holds etc/ (the files for /etc/mainstay), packages/, and peers (a line "ID API-ADDRESS" for each other node). It may
-# hold unit.conf (settings for the systemd unit), and the paths of the backup directory and of services.directory in share and services.
+# hold unit.conf (settings for the systemd unit), services (the path of services.directory), share (the backup directories), share-marks
+# (a file that the admin machine sees in each of them) and share-group (the ID of the administrator's group).
 # The script prints each step that is needed. In plan mode, it changes nothing. It never modifies records.
 #
 # The order is: install packages, check the new files, wait until the cluster can spare the node, write the files, restart the node, and
@@ -18,7 +19,7 @@ drop_in=/etc/systemd/system/mainstayd.service.d/data-directory.conf
 manifest=$settings/.deploy/definitions # the definition files that this script has installed
 undo=$settings/.deploy/undo            # exists during a change: "list" names the changed paths, and "files" has their old contents
 cd "$(dirname "$0")"
-share=$(cat share 2>/dev/null || true)
+shares=$(cat share 2>/dev/null || true)
 actors=$(realpath -sm "$(cat services 2>/dev/null || echo $settings/services)/actors")
 
 work=$(mktemp -d) stage='' is_half_written=false
@@ -142,8 +143,13 @@ unit_settings() {
     /var/lib/mainstay/*) ;;
     *) printf '[Unit]\nRequiresMountsFor="%s"\n[Service]\nReadWritePaths="%s"\n' "$(for_unit "$data")" "$(for_unit "$data")" ;;
   esac
-  # The node must start even if the share is missing.
-  [ -z "$share" ] || printf '[Unit]\nAfter=remote-fs.target\n[Service]\nReadWritePaths="-%s"\n' "$(for_unit "$share")"
+  # The node must start even if a share is dead. systemd would fail or hang on any setting that names its path.
+  if [ -n "$shares" ]; then
+    printf '[Unit]\nAfter=remote-fs.target\n[Service]\nProtectSystem=full\n'
+    for_unit "$shares" | sed 's/.*/# Backups: "&"/' | LC_ALL=C sort
+    # ProtectSystem=full keeps /usr read-only.
+    for_unit "$shares" | sed -n 's,^/usr/.*,ReadWritePaths="-&",p' | LC_ALL=C sort
+  fi
   [ ! -e unit.conf ] || cat unit.conf
 }
 
@@ -277,14 +283,26 @@ prepare_data_directory() {
   fi
 }
 
-# An empty share is given to the node's user. A share that fails later must not block other changes.
+# Some shares have fixed owners. The tool checks later that it can read the backups.
+give_share() {
+  { chown "mainstay${group:+:$group}" "$share" && chmod "u+rwx${group:+,g+rxs}" "$share"; } || node_may -w "$share"
+}
+
+# An empty share is given to the node's user, and the administrator may read it. A share that fails later must not block other changes.
 prepare_share() {
-  if [ -z "$share" ] || grep -qsF "\"-$(for_unit "$share")\"" $drop_in; then return; fi
-  [ -d "$share" ] || refuse "the backup directory $share does not exist. Mount the share on every host"
-  if node_may -w "$share"; then return; fi
-  [ -z "$(find "$share/" -mindepth 1 -maxdepth 1 ! -name lost+found)" ] ||
-    refuse "the user mainstay (ID $(id -u mainstay)) cannot write to $share. Give it access, and the same user ID on all hosts"
-  step "give $share to the user mainstay" chown mainstay "$share"
+  if [ -z "$share" ] || grep -qsxF "# Backups: \"$(for_unit "$share")\"" $drop_in; then return; fi
+  [ -d "$share" ] || refuse "the backup directory $share does not exist. Mount the share on every host, or remove its backup service"
+  [ ! -e share-marks ] || while IFS= read -r mark; do
+    [ "${mark%/*}" != "$share" ] || [ -e "$mark" ] || { [ ! -x "$share" ] && node_may -e "$mark"; } ||
+      refuse "$share does not have the backups that the admin machine sees there. Mount the share on this host"
+  done <share-marks
+  group=$([ -g "$share" ] || cat share-group 2>/dev/null || true)
+  if [ -n "$(find "$share/" -mindepth 1 -maxdepth 1 ! -name lost+found 2>/dev/null)" ]; then
+    node_may -w "$share" ||
+      refuse "the user mainstay (ID $(id -u mainstay)) cannot write to $share. Give it access, and the same user ID on all hosts"
+  elif [ -n "$group" ] || ! node_may -w "$share"; then
+    step "give $share to the user mainstay${group:+ and the group $group}" give_share
+  fi
 }
 
 # --- The nodes ---
@@ -447,7 +465,8 @@ if [ "$mode" = apply ] && [ -d $settings ]; then
 fi
 install_packages
 check_certificates
-prepare_share
+printf '%s\n' "$shares" >"$work/shares"
+while IFS= read -r share; do prepare_share; done <"$work/shares"
 list_changes >"$work/changes"
 choose_start
 if [ -s "$work/changes" ] || [ -n "$start" ]; then

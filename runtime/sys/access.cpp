@@ -1,8 +1,10 @@
 #include "runtime/sys/access.hpp"
 
+#include <thread>
 #include <tuple>
 
 #include <fcntl.h>
+#include <sched.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -19,6 +21,23 @@ void inherit_access(const Path& path) {
   if ((own.st_mode & shared) != shared)
     std::ignore =
         ::fchmodat(AT_FDCWD, path.c_str(), (own.st_mode & ALLPERMS) | shared, AT_SYMLINK_NOFOLLOW);
+}
+
+// A later chmod cannot keep the set-group-ID bit: the systemd unit forbids it, and the kernel
+// clears it for a user outside the group. So a thread with its own umask creates the directory.
+bool create_inheriting_directory(const Path& path, std::error_code& error) {
+  struct ::stat parent {};
+  bool is_new = false;
+  if (::stat(path.parent_path().c_str(), &parent) == 0 && (parent.st_mode & S_ISGID) != 0) {
+    std::thread{[&] {
+      if (::unshare(CLONE_FS) == 0) ::umask(::umask(0) & ~(parent.st_mode & S_IRWXG));
+      is_new = std::filesystem::create_directory(path, error);
+    }}.join();
+  } else {
+    is_new = std::filesystem::create_directory(path, error);
+  }
+  if (is_new) inherit_access(path);
+  return is_new;
 }
 
 bool is_stored_inside(const std::filesystem::path& path, const std::filesystem::path& directory) {

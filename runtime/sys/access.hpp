@@ -10,6 +10,9 @@ namespace mainstay::sys {
 // is not an error.
 void inherit_access(const Path& path);
 
+// Like std::filesystem::create_directory(), followed by inherit_access() if the directory is new.
+bool create_inheriting_directory(const Path& path, std::error_code& error);
+
 // Whether `path` leads to `directory` or below it, without another file system in between. False if
 // either is missing.
 bool is_stored_inside(const std::filesystem::path& path, const std::filesystem::path& directory);

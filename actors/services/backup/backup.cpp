@@ -263,7 +263,10 @@ void Backup::look() {
 }
 
 void Backup::on_seen(const RepositorySeen& message) {
-  if (!message.seen) return end_session("cannot use the backup repository", message.seen.error());
+  if (!message.seen)
+    return end_session("node " + std::to_string(self_.store().identity().node.value) +
+                           " cannot use the backup repository",
+                       message.seen.error());
   const backup::RepositorySession::Seen& seen = *message.seen;
   if (const auto alone = check_other_services(seen.other_keys); !alone)
     return end_session("cannot use the backup repository", alone.error());

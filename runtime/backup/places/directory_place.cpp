@@ -87,10 +87,9 @@ Result<void> DirectoryPlace::make_folder(const sys::Path& folder) const {
   sys::Path path = root_;
   for (const sys::Path& name : folder) {
     path /= name;
-    const bool is_new = fs::create_directory(path, error);
+    const bool is_new = sys::create_inheriting_directory(path, error);
     if (error) return failure("create directory", path, error);
     if (!is_new) continue;
-    sys::inherit_access(path);
     TRY(sys::sync_directory(path.parent_path()));
   }
   return {};

@@ -121,6 +121,7 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
   if (has_backup) {
     TRY(check_repository(settings.backup));
     TRY(check_repository_is_kept(run, site.directory, settings.backup, settings.is_rebuilt));
+    site.has_backups = true;
   }
   if (settings.is_rebuilt) {
     SiteRebuild rebuild{run, settings, options.rebuild, std::move(site)};

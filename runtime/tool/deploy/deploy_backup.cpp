@@ -7,6 +7,8 @@
 
 #include "runtime/backup/format/keys.hpp"
 #include "runtime/cluster/repository_name.hpp"
+#include "runtime/sys/program.hpp"
+#include "runtime/tool/deploy/deploy_host.hpp"
 #include "runtime/tool/deploy/site_client.hpp"
 #include "runtime/tool/deploy/toml_edit.hpp"
 
@@ -16,7 +18,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr Millis backup_start_max{60'000};
+constexpr Millis backup_start_max{60'000}, share_listing_max{5'000};
 constexpr const char* recovery_key_names[] = {"recovery.key", "spare.key"};
 
 struct RepositorySetting {
@@ -179,6 +181,16 @@ Result<void> check_repository(const backup::PlaceOptions& place) {
           ". To deploy other changes to a running cluster, omit --backup");
 }
 
+// Another process looks, because a dead share may never respond.
+std::string share_mark_of(const SiteBackup& backup) {
+  if (!backup.place.url.starts_with('/')) return {};
+  const auto ran = sys::run_program(
+      {"/bin/sh", "-c", R"(set -- "$0"/repository-*.json; [ -e "$1" ] && printf %s "$1")",
+       backup.place.url},
+      share_listing_max);
+  return ran && ran->exit_code == 0 ? ran->output : "";
+}
+
 Result<std::string> find_recovery_key(const std::string& given, const DeployedSite& site,
                                       const SiteBackup& backup) {
   if (!given.empty()) return given;
@@ -210,9 +222,15 @@ Result<void> confirm_backup(const Run& run, DeployedSite& site,
     return fail(found.error().code,
                 "the cluster has taken a backup, but this machine cannot read it: " +
                     found.error().message +
-                    ". Check that this machine and all hosts use the same storage");
+                    (found.error().code == Errc::unauthorized
+                         ? ". Give your user read access. For a share, run `chgrp -R GROUP` and "
+                           "`chmod -R g+rX` on it, and `chmod g+s` on all its directories"
+                         : ". Check that this machine and all hosts use the same storage"));
   site.cluster = wanted.cluster;
-  return site.save();
+  TRY(site.save());
+  if (const std::string mark = share_mark_of(own); !mark.empty())
+    for (const DeployHost& host : site.hosts) TRY(run_data_script(host, {"check-share", mark}));
+  return {};
 }
 
 }  // namespace mainstay::tool

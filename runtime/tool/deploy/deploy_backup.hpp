@@ -36,6 +36,9 @@ Result<std::vector<std::string>> define_backup(const backup::PlaceOptions& place
 // Checks that this machine can read the repository, which every restore needs.
 Result<void> check_repository(const backup::PlaceOptions& place);
 
+// The path of the file that identifies a repository on a share, or "" if this machine sees none.
+std::string share_mark_of(const SiteBackup& backup);
+
 // Returns `given`, or a key file in the pair's directories that can decrypt these backups.
 Result<std::string> find_recovery_key(const std::string& given, const DeployedSite& site,
                                       const SiteBackup& backup);

@@ -1,5 +1,6 @@
 #include "runtime/tool/deploy/deployed_site.hpp"
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/sys/new_file.hpp"
 #include "runtime/tool/deploy/toml_edit.hpp"
@@ -37,6 +38,7 @@ Result<DeployedSite> DeployedSite::read(const fs::path& directory) {
     if (const std::string path = text_of(*saved, name); !path.empty())
       site.*member = fs::proximate(directory / path, error);
   site.cluster = text_of(*saved, "cluster");
+  site.has_backups = json::flag_at(*saved, "backups");
   site.unfinished = text_of(*saved, "unfinished");
   site.restored = text_of(*saved, "restored");
   for (const json::Value& word : items_at(*saved, "times")) site.times.push_back(cell_of(&word));
@@ -52,6 +54,7 @@ Result<void> DeployedSite::save() const {
                                            {"unfinished", text(unfinished)},
                                            {"restored", text(restored)},
                                            {"times", json::Value::array(std::move(words))}});
+  if (has_backups) saved.set("backups", json::Value::boolean(true));
   TRY(sys::make_directory(directory));
   std::error_code error;
   for (const auto& [name, member] : related_directories)

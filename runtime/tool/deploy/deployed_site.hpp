@@ -17,6 +17,7 @@ struct DeployedSite {
   // can be moved together.
   std::filesystem::path peer = {}, arbiter = {};
   std::filesystem::path definitions = {};  // has the definitions that this site shares
+  bool has_backups = false;                // --backup was given once, even if that run failed
 
   // The next members are set only between the first and the last step of a join or a restore.
   std::string unfinished = {};          // the options that asked for it

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <unistd.h>
+
 #include "runtime/tool/cluster/sparing.hpp"
 #include "runtime/tool/deploy/deploy_backup.hpp"
 #include "runtime/tool/deploy/deploy_definitions.hpp"
@@ -113,11 +115,15 @@ Result<void> Deployment::write_files(const DeploySettings& settings) {
   TRY(note_written(complete_folder(*run_, folder_, settings.cluster, site_.hosts)));
   TRY(note_written(apply_site_options(settings.sites, folder_, site_.hosts)));
   // Other clusters have their own arrangements for directories, and need no restart.
-  if (!defines_backup && !settings.is_rebuilt && site_.cluster.empty()) return {};
+  if (!defines_backup && !settings.is_rebuilt && !site_.has_backups && site_.cluster.empty())
+    return {};
   TRY(note_written(enable_definitions(folder_, site_.definitions)));
   if (defines_backup) TRY(note_written(define_backup(settings.backup, folder_, site_.peer)));
-  if (const auto own = backup_in(folder_); own && own->place.url.starts_with('/'))
-    share_ = own->place.url;
+  for (const SiteBackup& one : backups_in(folder_).value_or(std::vector<SiteBackup>{})) {
+    if (!one.place.url.starts_with('/')) continue;
+    shares_ += (shares_.empty() ? "" : "\n") + one.place.url;
+    if (const std::string mark = share_mark_of(one); !mark.empty()) share_marks_ += mark + "\n";
+  }
   return {};
 }
 
@@ -293,8 +299,11 @@ Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
   const bool shares_unit = !site_.definitions.empty() && !fs::exists(folder_ / "unit.conf");
   TRY_ASSIGN(const std::string unit,
              read_optional_text((shares_unit ? site_.definitions : folder_) / "unit.conf"));
-  for (const auto& [name, content] : {std::pair{"unit.conf", unit}, std::pair{"share", share_},
-                                      std::pair{"services", each.configuration.services_directory}})
+  const std::string group = shares_.empty() || ::geteuid() == 0 ? "" : std::to_string(::getegid());
+  for (const auto& [name, content] :
+       {std::pair{"unit.conf", unit}, std::pair{"share", shares_},
+        std::pair{"share-marks", share_marks_}, std::pair{"share-group", group},
+        std::pair{"services", each.configuration.services_directory}})
     TRY(content.empty() ? sys::remove_durably(parcel / name)
                         : sys::write_file_durably(parcel / name, content));
   return pack_definitions(definitions(), each.configuration, parcel);

@@ -79,7 +79,8 @@ class Deployment {
   std::unique_ptr<Scratch> scratch_;
   std::filesystem::path folder_;
   std::string name_;
-  std::string share_;  // the repository, if it is a directory
+  // The repositories that are directories, and the files that identify them, one on each line.
+  std::string shares_, share_marks_;
   std::vector<std::filesystem::path> packages_;
   std::vector<std::string> made_;
   std::vector<HostSteps> hosts_;
