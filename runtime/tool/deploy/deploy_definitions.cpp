@@ -74,4 +74,18 @@ Result<void> gather_definitions(const fs::path& own, const fs::path& shared, con
   return {};
 }
 
+std::set<std::string> paths_named_in(const fs::path& definitions) {
+  std::set<std::string> paths;
+  for (const fs::path& file : gathered_files(definitions).value_or(std::vector<fs::path>{})) {
+    if (file.extension() != ".toml" && file.extension() != ".conf") continue;
+    const std::string all =
+        json::to_text(read_toml_file(definitions / file).value_or(json::Value::object()));
+    for (std::size_t at = 0; (at = all.find("\"/etc/mainstay/", at)) != std::string::npos;) {
+      ++at;
+      paths.insert(all.substr(at, all.find('"', at) - at));
+    }
+  }
+  return paths;
+}
+
 }  // namespace mainstay::tool

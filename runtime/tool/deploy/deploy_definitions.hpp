@@ -4,6 +4,8 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
+#include <string>
 
 #include "runtime/base/result.hpp"
 
@@ -14,5 +16,8 @@ namespace mainstay::tool {
 Result<void> gather_definitions(const std::filesystem::path& own,
                                 const std::filesystem::path& shared,
                                 const std::filesystem::path& to);
+
+// The paths below /etc/mainstay that the gathered definitions name.
+std::set<std::string> paths_named_in(const std::filesystem::path& definitions);
 
 }  // namespace mainstay::tool

@@ -142,6 +142,18 @@ void Deployment::tell_warnings() const {
     configurations.push_back(each.configuration);
   }
   for (const std::string& warning : layout_warnings(configurations)) tell_notice(*run_, warning);
+  const HostSteps& first = hosts_.front();
+  const fs::path parcel = scratch_->path() / "carried";
+  if (!pack(folder_, first.host, {}, true, parcel) ||
+      !pack_definitions(definitions(), first.configuration, parcel))
+    return;
+  std::error_code error;
+  for (const std::string& path : paths_named_in(definitions()))
+    if (!fs::exists(parcel / "etc" / fs::path{path}.lexically_relative("/etc/mainstay"), error))
+      tell_notice(
+          *run_, "warning: a definition names " + path +
+                     ", which a new host would not get. Keep that file next to the definition in " +
+                     site_.directory.string() + ", and adjust the path");
 }
 
 Result<HostSurveys> Deployment::survey(const std::vector<std::string>* others) const {

@@ -50,7 +50,7 @@ class ManualTest(unittest.TestCase):
         self.repository = self.place / "backups"
         self.stands_for = {"/etc/mainstay/mainstayd.toml": str(home / "mainstayd.toml"),
                            WITH_CREDENTIALS: "", "https://10.0.0.1:7400": "127.0.0.1:7400",
-                           "/etc/mainstay/drill.key": str(self.place / "spare.key"), "/etc/mainstay": str(self.place),
+                           "/etc/mainstay/services/drill.key": str(self.place / "spare.key"), "/etc/mainstay": str(self.place),
                            "/var/lib/mainstay": str(home / "data"), "/mnt/backups": str(self.repository),
                            "127.0.0.1:7500": f"127.0.0.1:{free_ports(1)[0]}", "runuser -u mainstay -- ": "", "-o mainstay -g mainstay ": ""}
 
