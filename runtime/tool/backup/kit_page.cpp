@@ -122,7 +122,8 @@ std::string seal_command(const Kit& kit) {
   std::string recipients;
   for (const KitRepository& one : kit.repositories)
     for (const KitKey& key : one.keys)
-      if (key.file.empty()) recipients += " -r " + key.recipient;
+      if (key.file.empty() && recipients.find(key.recipient) == std::string::npos)
+        recipients += " -r " + key.recipient;
   return command + " | age" + (recipients.empty() ? " -r RECIPIENT" : recipients) +
          fmt::format(" -o node-{}.tar.gz.age", kit.node);
 }
@@ -132,9 +133,11 @@ std::string steps(const Kit& kit) {
                                      ? "REPOSITORY"
                                      : shell_word(kit.repositories.front().place.url) +
                                            flags_of(kit.repositories.front().place);
-  const std::string recipient = kit.repositories.empty() || kit.repositories.front().keys.empty()
-                                    ? "RECIPIENT"
-                                    : kit.repositories.front().keys.front().recipient;
+  std::string recipients;
+  if (!kit.repositories.empty())
+    for (const KitKey& key : kit.repositories.front().keys)
+      recipients += " --recipient " + key.recipient;
+  if (recipients.empty()) recipients = " --recipient RECIPIENT";
   const std::string data = shell_word(kit.data_directory);
   std::string restore =
       "mainstay restore cluster --from " + repository + " --identity recovery.key" +
@@ -145,8 +148,7 @@ std::string steps(const Kit& kit) {
          "nodes,\n"
          "     then start the others with empty data directories.\n"
          "     Otherwise, first back up the data on each surviving disk:\n" +
-         block_of({"mainstay backup rescue " + data + " --to " + repository + " --recipient " +
-                   recipient}) +
+         block_of({"mainstay backup rescue " + data + " --to " + repository + recipients}) +
          "  2. On each host, copy the node's files listed above to their original paths.\n"
          "     If the data directory is not empty, move its contents to another place.\n"
          "     The data directory is " +
@@ -163,6 +165,8 @@ std::string steps(const Kit& kit) {
          block_of({"mainstay status", "mainstay restore resume"}) +
          "\n"
          "To restore an earlier point in time, add --at \"2036-05-04 14:05\" in step 3.\n"
+         "With several repositories, use the one that reaches furthest in `mainstay backup list`.\n"
+         "If you have a deployment directory, `mainstay deploy --restore` does steps 2 to 4.\n"
          "The full procedure is in docs/disaster-recovery.md.\n";
 }
 
