@@ -197,6 +197,7 @@ class LineageTest(unittest.TestCase):
         self.cluster.run_tool("backup", "forget", "backup")
         self.assertEqual(set(), self.findings())
         self.assertEqual({"backup-none", "drill-none"}, self.findings("--strict"))
+        self.assertNotIn(b"restorable_until_timestamp_seconds{", self.client.request("GET", "/metrics").body)
 
     def test_a_restore_leaves_its_files_to_the_owner_of_the_place(self):
         """Only root can give files away. For any other user, the owner is that user."""

@@ -96,6 +96,36 @@ class DeployTest(unittest.TestCase):
             self.assertEqual((before, [1, 1]), (self.installed(1), self.site.take_restarts()))
         self.wait_for("3 of 3 nodes ready", "status")
 
+    def test_certificates_that_lock_clients_out_are_not_installed(self):
+        site, installed = self.site, self.site.file(1, "etc/mainstay/api.pem")
+        before = installed.read_text()
+        site.run("mainstay", "certs", "api", "api", "--directory", "plant", "--renew", "--host", "balancer")
+        self.deploy(4, f"api.pem is not valid for {HOSTS[1]}")
+        expired = site.run("openssl", "x509", "-in", "plant/api.pem", "-key", "plant/api.key", "-days", "-1")
+        (site.plant / "api.pem").write_text(expired.stdout)
+        self.deploy(4, "api.pem has expired")
+        self.assertEqual(before, installed.read_text())
+
+    def test_a_given_ca_counts_only_for_a_foreign_certificate(self):
+        site, words = self.site, ["--ca", "company/ca.pem"]
+        site.run("mainstay", "certs", "init-ca", "--directory", "company")
+        site.run("mainstay", "certs", "api", "api", "--directory", "company", *(f"--host={host}" for host in HOSTS.values()))
+        self.deploy(0, "all nodes are ready", words=words)
+        site.run("cp", "company/api.pem", "company/api.key", "plant")
+        self.deploy(0, words=words)  # The nodes load the certificate a moment later.
+        wait_until(lambda: "all nodes are ready" in site.deploy(*words).stderr, 30 * SLOWNESS, "the company's certificate")
+
+    def test_the_node_ids_come_from_the_directory(self):
+        site = self.site
+        shutil.copy(site.plant / "node-1.toml", site.plant / "node-4.toml")
+        for node in (2, 3, 4):
+            site.replace(node, "id = 1", "id = 4")
+        (site.plant / "services").mkdir()
+        (site.plant / "services/drill.toml").write_text('settings.identity = "/etc/mainstay/drill.key"')
+        self.deploy(0, "drill.key, which a new host would not get", words=["--output", "plant", "--zones", "a,b,c"])
+        self.assertIn(f"{HOSTS[1]} node=4", (site.plant / "hosts").read_text())
+        self.assertIn('zone = "a"', (site.plant / "node-4.toml").read_text())
+
     def test_an_interrupted_run_is_finished(self):
         self.site.add(JSON_LOG, 2)
         self.site.file(2, "interrupt").touch()

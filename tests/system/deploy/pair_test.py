@@ -166,6 +166,34 @@ class PairTest(unittest.TestCase):
         self.do(resume, "my-kind")
         self.add_one("plant", 3)
 
+    def test_an_ordinary_user_runs_a_site_with_two_repositories(self):
+        self.machines.boot(*NORTH)
+        self.do(f"mkdir {SHARE}/near {SHARE}/far && chmod 755 .. && chown -R nobody . ../tmp ../admin-key")
+        user = "setpriv --reuid nobody --regid nogroup --clear-groups"
+        deploy = f"{user} mainstay deploy --cluster plant --packages build/packages --hosts " + ",".join(f"root@{host}" for host in NORTH)
+        tool = "mainstay --context plant"
+        self.do(f"{deploy} --backup {SHARE}/near", "the cluster is backed up")
+        self.changes_nothing(f"{deploy} --backup {SHARE}/far", "names a new repository", 4)
+        self.do(f"sed s,/near,/far, plant/services/backup.toml >plant/services/far.toml && {deploy} --backup {SHARE}/far")
+        self.assertNotIn(SHARE, self.do(f"ssh {NORTH[0]} systemctl show mainstayd"), "systemd must not depend on a share")
+
+        self.machines.destroy(NORTH[2])
+        self.do(f"{user} mainstay certs api api --directory plant --renew && {deploy}", "did not get the current files", code=5)
+        self.do(f"ssh {NORTH[0]} cat /etc/mainstay/api.pem | cmp - plant/api.pem")
+        self.machines.boot(NORTH[2])
+        self.do(f"ssh {NORTH[2]} mount -t tmpfs local {SHARE}/far && {deploy}", "Mount the share on this host", code=4)
+
+        self.do(f"{tool} service pause backup && {tool} collection declare parts && {tool} put parts late 1")
+        self.until(f"{tool} backup run far --full --wait")
+        self.machines.destroy(*NORTH)
+        self.machines.boot(*SPARE)
+        self.do("cp -a plant copy")
+        rebuild = deploy.replace("@10.0.", "@10.3.") + " --directory copy --restore"
+        self.do(f"chmod g-rx {SHARE}/far/*/ && {rebuild}; chmod g+rx {SHARE}/far/*/", "another repository may have later writes")
+        output = self.do(rebuild, f"using the backups in {SHARE}/far")
+        self.do(output.rpartition("run: ")[2].replace("restore resume", "get parts late"))
+        self.assertNotIn(SPARE[0], (self.home / ".config/mainstay/context.toml").read_text())
+
     def test_a_pair_goes_back_in_time(self):
         self.machines.boot(*NORTH, *SOUTH)
         self.do(self.first)
