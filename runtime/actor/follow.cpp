@@ -53,6 +53,7 @@ class Following::Page {
   // Returns false if the first change must wait.
   bool route(const std::vector<FollowRule>& rules, const cluster::Changes& found) {
     position_.done = found.up_to;
+    routing_ = rules;
     std::vector<record::Record> routed;
     for (const cluster::Change& change : found.changes) {
       record::Record version = version_at(change.collection, change.key, change.revision);
@@ -389,12 +390,23 @@ class Following::Page {
     return inbound_[change.collection + "/" + change.key];
   }
 
+  // The other region must recognize a routed change even if the method has been renamed since. The
+  // method therefore counts only where nothing else tells two rules apart.
+  std::string lasting_id(FollowRule rule) const {
+    const auto is_alike = [&rule](const FollowRule& other) {
+      return other.collection == rule.collection && other.key == rule.key;
+    };
+    if (std::ranges::count_if(routing_, is_alike) == 1 && position_.loaded.contains(id_of(rule)))
+      rule.method.clear();
+    return id_of(rule);
+  }
+
   // The name depends on the write's idempotency key, so it is the same in both regions, even if a
   // client has sent the write to both. Returns "" if the other region has routed the change.
   std::string name_for(const std::string& key, const FollowRule& rule,
                        const cluster::Change& change, const record::Record& version,
                        bool is_initial) {
-    const std::string subject = id_of(rule) + '\n' + change.key;
+    const std::string subject = lasting_id(rule) + '\n' + change.key;
     const auto named = [&](const std::string& write) {
       return mail::message_name(key, hex_of(xxh3_128(subject + '\n' + write)));
     };
@@ -430,6 +442,7 @@ class Following::Page {
   const Recovery recovery_ = read_recovery(view_);
   FollowPosition position_;
   record::Commit commit_;  // The last one that was looked up.
+  std::vector<FollowRule> routing_;
   record::Command command_;
   std::set<std::string> names_;
   std::vector<std::string> skipped_;
