@@ -204,8 +204,9 @@ void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& en
   if (move.job.empty()) return;
   Job& known = job(move.job);
   if (is_issue && move.to.type == Side::supplier) insert(known.contractors, move.to.location);
-  const auto [at, is_new] = known.taken.try_emplace({name, entry.dimension(end, "unit")});
-  if (is_new) keep_(name.size());
+  const auto [at, is_new] =
+      known.taken.try_emplace(name + '\0' + item + '\0' + entry.dimension(end, "unit"));
+  if (is_new) keep_(at->first.size());
   at->second = at->second.plus(quantity).value_or(quantity);
 }
 
@@ -221,11 +222,14 @@ void LotGraph::add_move(const record::StateReader& view, std::string_view key, c
       known.begins_in_ledger = true;
     const bool is_back =
         move.reason == "return" || move.reason == "consumption" || !move.reverses.empty();
-    if (from.side == Side::supplier && move.job.empty())
+    if (from.side == Side::supplier && move.job.empty()) {
       insert(known.bought, item);
-    else if (from.lot != to.lot ||
-             (!is_back && (from.side == Side::production || from.side == Side::supplier)))
+    } else if (from.lot != to.lot ||
+               (!is_back && (from.side == Side::production || from.side == Side::supplier))) {
       add_maker(to.lot, item, move.job);
+      known.is_made_in_ledger = true;
+    }
+    if (to.side == Side::supplier && !is_back) known.went_to_supplier = true;
   }
   if (from.lot == to.lot && from.side <= Side::stock && to.side <= Side::stock) return;
   add_record(from.lot, moves, key);
@@ -258,16 +262,23 @@ integration::DatedAmounts LotGraph::shipped_with_lot(const std::string& shipment
 }
 
 // Whether the lot is material, of which the job gave back no more than it got.
-bool LotGraph::is_leftover(const Job& known, const std::string& name) {
-  for (const std::string& item : lot(name).items)
+bool LotGraph::is_leftover(const std::string& number, const std::string& name) {
+  const Job& known = job(number);
+  const auto& makers = lot(name).makers;
+  for (const std::string& item : lot(name).items) {
     if (known.items.contains(item)) return false;
-  bool is_taken = false;
-  for (auto at = known.taken.lower_bound({name, ""});
-       at != known.taken.end() && at->first.first == name; ++at) {
-    if (at->second.is_negative()) return false;
-    is_taken = true;
+    if (!makers.contains({item, number})) continue;
+    const std::string prefix = name + '\0' + item + '\0';
+    bool is_taken = false;
+    for (auto at = known.taken.lower_bound(prefix);
+         at != known.taken.end() && at->first.starts_with(prefix); ++at) {
+      if (at->second.is_negative()) return false;
+      is_taken = true;
+    }
+    if (!is_taken) return false;
   }
-  return is_taken;
+  const auto first = known.taken.lower_bound(name + '\0');
+  return first != known.taken.end() && first->first.starts_with(name + '\0');
 }
 
 std::set<std::string> LotGraph::outputs_of(const std::string& number) {
@@ -278,10 +289,10 @@ std::set<std::string> LotGraph::outputs_of(const std::string& number) {
   std::set<std::string> leftovers;
   for (const auto& [name, quantity] : known.moved_out)
     if (!quantity.is_zero() && !lot(name).is_purchased)
-      (is_leftover(known, name) ? leftovers : outputs).insert(name);
+      (is_leftover(number, name) ? leftovers : outputs).insert(name);
   for (const auto& [name, supplier] : known.received)
     if (known.contractors.contains(supplier))
-      (is_leftover(known, name) ? leftovers : outputs).insert(name);
+      (is_leftover(number, name) ? leftovers : outputs).insert(name);
   return outputs.empty() ? leftovers : outputs;  // A job without another product is rework.
 }
 

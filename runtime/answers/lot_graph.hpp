@@ -45,13 +45,15 @@ class LotGraph {
     // Each key follows the index of its collection in `collections`, and ends with a zero byte.
     std::string records;
     bool is_purchased = false;
+    bool is_made_in_ledger = false;
+    bool went_to_supplier = false;  // For no job, and not as a return.
     bool begins_in_ledger = false;  // It is no opening stock, which may have shipped before.
   };
   struct Job {
     std::set<std::string> items, lots;
     // The net quantity of each lot that came from production, for that reason or for another one.
     std::map<std::string, Decimal> made, moved_out;
-    std::map<std::pair<std::string, std::string>, Decimal> taken;  // Net issues, by lot and unit.
+    std::map<std::string, Decimal> taken;         // Net issues, by lot, item and unit.
     std::set<std::string> contractors;            // The suppliers that got material.
     std::map<std::string, std::string> received;  // The supplier of each lot.
     bool has_order = false, has_started = false, has_steps = false, has_output_without_lot = false;
@@ -96,7 +98,7 @@ class LotGraph {
   Use& use_of(const std::string& item, const std::string& number);
   void add_maker(const std::string& name, const std::string& item, const std::string& number);
   void add_use(std::string_view key, const LotMove& move, const Move& entry);
-  bool is_leftover(const Job& known, const std::string& name);
+  bool is_leftover(const std::string& number, const std::string& name);
   Side type_of(const std::string& location);
   void add_record(const std::string& name, Collection collection, std::string_view key);
   void add_output(const LotMove& move, const Move& entry);

@@ -50,9 +50,11 @@ LotTrace::LotTrace(Asker who, const std::string& lot) : Question{std::move(who)}
   });
 }
 
+// The receipt may be the product itself under another code, if a supplier has made or packed it.
 bool LotTrace::is_namesake(const std::string& lot, const std::string& item) {
   const LotGraph::Lot& known = graph_.lot(lot);
-  return lot != trace_.lots.front() && known.bought.contains(item) && !known.makers.empty() &&
+  return lot != trace_.lots.front() && known.bought.contains(item) && known.is_made_in_ledger &&
+         !known.went_to_supplier &&
          std::ranges::none_of(known.makers, [&](const auto& one) { return one.first == item; });
 }
 
@@ -71,6 +73,8 @@ void LotTrace::check_makers(const std::string& lot) {
   std::set<std::string> affected, others;
   for (const auto& [item, job] : graph_.lot(lot).makers)
     (trace_.jobs.contains(job) ? affected : others).insert(item);
+  for (const std::string& item : graph_.lot(lot).bought)
+    if (!is_namesake(lot, item)) others.insert(item);
   if (affected.empty() && others.size() < 2) return;
   for (const std::string& item : others)
     if (!affected.contains(item))

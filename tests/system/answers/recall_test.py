@@ -170,6 +170,20 @@ class Recalls(Plant):
         self.make("J4", ("SALT", "Z"), ("BRINE", "D2"))
         self.assertEqual(gaps(self.client.recall("D1")), {"shared_lots": ["D2"]})
 
+    def test_a_product_keeps_its_lot_under_another_item(self):
+        self.make("J1", ("F-02", "L1"), ("BULK", "P1"))
+        self.move("A", "SUPPLIER", 5, "BULK", "P1")
+        self.put("production_orders", "J2", order="J2", status="closed", item="BULK", quantity="1", unit="EA")
+        self.report("R2", "J2", "P2", 5)
+        for lot in ("P1", "P2"):
+            self.move("SUPPLIER", "A", 5, "PACK", lot)
+        self.move("A", "PRODUCTION", 5, "BASE", "P3", production_order="J1")
+        self.move("PRODUCTION", "A", 4, "PACK", "P3", production_order="J1")
+        for lot in ("P1", "P2", "P3"):
+            self.ship(lot, "1", line={"item": "PACK", "lot": lot}, customer="C-1")
+        answer = self.client.recall("L1")
+        self.assertEqual((cells(answer, "lot"), gaps(answer)), ([("P1",), ("P2",), ("P3",)], {"shared_lots": ["P1", "P2"]}))
+
     def test_a_reference_tells_equal_order_numbers_apart(self):
         for system in ("erp", "shop"):
             self.order("1", system, customer=system, customer_reference=f"{system}-7")
