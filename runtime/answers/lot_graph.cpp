@@ -75,10 +75,16 @@ void LotGraph::add_record(const std::string& name, Collection collection, std::s
   if (records.capacity() != capacity) keep_(records.capacity() - capacity);
 }
 
-LotGraph::Use& LotGraph::use_of(const std::string& item, const std::string& number) {
-  const auto [at, is_new] = uses_[item].try_emplace(number);
-  if (is_new) keep_(sizeof(Use));
+LotGraph::BareUse& LotGraph::bare_use(const std::string& item, const std::string& number) {
+  const auto [at, is_new] = uses_[item].bare.try_emplace(number);
+  if (is_new) keep_(sizeof(BareUse));
   return at->second;
+}
+
+void LotGraph::add_user(std::vector<const Job*>& users, const Job& user) {
+  const std::size_t capacity = users.capacity();
+  if (users.empty() || users.back() != &user) users.push_back(&user);
+  if (users.capacity() != capacity) keep_((users.capacity() - capacity) * sizeof(void*));
 }
 
 void LotGraph::add_maker(const std::string& name, const std::string& item,
@@ -107,7 +113,7 @@ void LotGraph::add_job(std::string_view key, Raw order) {
   order["inputs"].items([&](Raw input) {
     const std::string name = named_lot(input["lot"].text());
     inputs.insert(name);
-    if (!name.empty()) use_of(input["item"].text(), number).is_planned = true;
+    if (!name.empty()) add_user(uses_[input["item"].text()].planned, known);
   });
   for (const std::string& input : inputs) add_record(input, jobs, key);
 }
@@ -129,8 +135,10 @@ void LotGraph::add_report(std::string_view key, Raw report) {
     const std::string name = named_lot(input["lot"].text());
     inputs.insert(name);
     if (const auto used = Decimal::parse(input["quantity"].text()); used && used->is_zero()) return;
-    Use& use = use_of(input["item"].text(), number);
-    (name.empty() ? use.has_bare_report : use.is_reported) = true;
+    if (name.empty())
+      bare_use(input["item"].text(), number).is_reported = true;
+    else
+      add_user(uses_[input["item"].text()].reported, known);
   });
   for (const std::string& input : inputs) add_record(input, reports, key);
 }
@@ -194,15 +202,16 @@ void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& en
   const std::string& name = is_issue ? move.from.lot : move.to.lot;
   const std::string item = entry.dimension(end, "item");
   const Decimal quantity = is_issue ? entry.quantity() : entry.quantity().negated();
-  Use& use = use_of(item, move.job);
   if (name.empty()) {
-    use.bare_issues = use.bare_issues.plus(quantity).value_or(quantity);
-    if (is_issue && move.job.empty()) bare_moves_[item] = key;
+    Decimal& issued = bare_use(item, move.job).issued;
+    issued = issued.plus(quantity).value_or(quantity);
+    if (is_issue && move.job.empty()) uses_[item].bare_move = key;
     return;
   }
-  use.is_moved = use.is_moved || is_issue;
-  if (move.job.empty()) return;
   Job& known = job(move.job);
+  if (is_issue) add_user(uses_[item].moved, known);
+  // Only a subcontractor's leftovers of purchased material could pass for a product.
+  if (move.job.empty() || (lot(name).is_purchased && move.to.type != Side::supplier)) return;
   if (is_issue && move.to.type == Side::supplier) insert(known.contractors, move.to.location);
   const auto [at, is_new] =
       known.taken.try_emplace(name + '\0' + item + '\0' + entry.dimension(end, "unit"));
@@ -303,21 +312,24 @@ bool LotGraph::has_origin(const std::string& name) const {
 
 std::set<std::string> LotGraph::users_without_lot(const std::string& item) const {
   std::set<std::string> users;
-  const auto uses = uses_.find(item);
-  if (uses == uses_.end()) return users;
-  const bool is_documented = std::ranges::any_of(uses->second, [](const auto& one) {
-    return one.second.is_reported || one.second.is_planned;
-  });
-  for (const auto& [number, use] : uses->second) {
-    const bool has_bare_move = use.bare_issues > Decimal{};
-    if (!use.has_bare_report && !has_bare_move) continue;
-    if ((use.is_reported && !use.has_bare_report) || (use.is_moved && !has_bare_move) ||
-        (use.is_planned && !use.is_reported && !use.is_moved))
+  const auto found = uses_.find(item);
+  if (found == uses_.end() || found->second.bare.empty()) return users;
+  const Uses& uses = found->second;
+  const std::set<const Job*> planned(uses.planned.begin(), uses.planned.end());
+  const std::set<const Job*> reported(uses.reported.begin(), uses.reported.end());
+  const std::set<const Job*> moved(uses.moved.begin(), uses.moved.end());
+  for (const auto& [number, bare] : uses.bare) {
+    const bool has_bare_move = bare.issued > Decimal{};
+    if (!bare.is_reported && !has_bare_move) continue;
+    const Job* user = jobs_.contains(number) ? &jobs_.at(number) : nullptr;
+    const bool is_reported = reported.contains(user), is_moved = moved.contains(user);
+    if ((is_reported && !bare.is_reported) || (is_moved && !has_bare_move) ||
+        (planned.contains(user) && !is_reported && !is_moved))
       continue;
     if (!number.empty())
       users.insert(number);
-    else if (!is_documented)
-      users.insert(bare_moves_.at(item));
+    else if (planned.empty() && reported.empty())
+      users.insert(uses.bare_move);
   }
   return users;
 }

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "runtime/answers/moves.hpp"
 #include "runtime/integration/canonical/item_units.hpp"
@@ -89,13 +90,20 @@ class LotGraph {
   bool books_lots_to(Side side, const std::set<std::string>& items) const;
 
  private:
-  // Which records name the lot of one item that a job used.
-  struct Use {
-    bool is_planned = false, is_reported = false, is_moved = false, has_bare_report = false;
-    Decimal bare_issues;  // The net quantity of the moves without a lot.
+  // How a job used an item without naming its lot.
+  struct BareUse {
+    bool is_reported = false;
+    Decimal issued;  // The net quantity of the moves.
+  };
+  // The jobs that used one item. Nearly all name its lot, so those take only a pointer.
+  struct Uses {
+    std::vector<const Job*> planned, reported, moved;
+    std::map<std::string, BareUse> bare;
+    std::string bare_move;  // The key of an issue without a lot and a job.
   };
 
-  Use& use_of(const std::string& item, const std::string& number);
+  BareUse& bare_use(const std::string& item, const std::string& number);
+  void add_user(std::vector<const Job*>& users, const Job& user);
   void add_maker(const std::string& name, const std::string& item, const std::string& number);
   void add_use(std::string_view key, const LotMove& move, const Move& entry);
   bool is_leftover(const std::string& number, const std::string& name);
@@ -110,8 +118,7 @@ class LotGraph {
   std::unordered_map<std::string, Side> types_;
   std::unordered_map<std::string, Lot> lots_;
   std::unordered_map<std::string, Job> jobs_;
-  std::unordered_map<std::string, std::map<std::string, Use>> uses_;  // By item and job.
-  std::map<std::string, std::string> bare_moves_;  // By item: an issue without a lot and a job.
+  std::unordered_map<std::string, Uses> uses_;  // By item.
   std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;
   std::map<Side, std::set<std::string>> items_without_lot_;  // It has each side that got goods.
 };
