@@ -91,6 +91,7 @@ class Stock final : public Question {
     std::string item;
     integration::DatedAmounts amounts;
     bool has_periods = false;
+    std::map<std::string, WallTime> last_issues;  // By unit: the last period in which goods left.
     std::string undated;  // An entry without a time that was committed after the cut-off.
     bool lacks_opening = false;
     bool is_loaded = false;  // It has opening stock, or entries that no adapter posted.
@@ -319,6 +320,10 @@ class Stock final : public Question {
   }
 
   void add(Holding& holding, const Decimal& quantity, WallTime period) {
+    if (holding.has_periods && quantity.is_negative()) {
+      WallTime& last = holding.last_issues[std::string{unit_}];
+      last = std::max(last, period);
+    }
     if (const auto added = add_amount(holding.amounts, {quantity, std::string{unit_}, period});
         !added)
       give_up(added.error());
@@ -345,6 +350,11 @@ class Stock final : public Question {
     integration::Amounts sums;
     for (const auto& one : holding.amounts) {
       sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
+      // New receipts can outweigh the issues of a period.
+      if (const auto last = holding.last_issues.find(one.unit);
+          last != holding.last_issues.end() && one.amount > Decimal{} && one.at < last->second &&
+          size_of(one) != size_of({one.amount, one.unit, last->second}))
+        resized_.insert(holding.item);
       for (const auto& other : holding.amounts)
         if (one.amount.is_negative() && other.amount > Decimal{} && one.unit == other.unit &&
             size_of(one) != size_of(other))

@@ -199,6 +199,8 @@ class Recalls(Plant):
         self.move("A", "LOSS", 1, unit="BX")
         answer = self.send("GET", "stock?units=base")
         self.assertEqual((answer["rows"], answer["gaps"]), ([], []))
+        self.move("SUPPLIER", "A", 5, unit="BX")
+        self.assertIn("changed_factors", [gap["code"] for gap in self.send("GET", "stock?units=base")["gaps"]])
 
     def test_a_purge_counts_the_shipments_that_the_progress_counts(self):
         for number in "123":
