@@ -10,6 +10,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/usable_index.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -36,6 +37,24 @@ std::string unescaped_key(std::string_view part) {
     key += static_cast<char>(byte);
   }
   return key;
+}
+
+// Returns the type in the file's dead letter, or "". In quarantine, its name has a hash added.
+std::string type_of_quarantined(const record::StateReader& view, const std::string& adapter,
+                                const std::string& path) {
+  constexpr std::size_t hash_bytes = 1 + 16;  // With its dot.
+  std::string name = path.substr(path.rfind('/') + 1), type;
+  const std::size_t dot = name.rfind('.');
+  if (dot == name.npos) return type;
+  const std::size_t end = name.size() - dot == hash_bytes ? name.size() : dot;
+  if (end < hash_bytes) return type;
+  name.erase(end - hash_bytes, hash_bytes);
+  view.scan_records(integration::hub::letters, integration::letter_key(adapter, "in", name + "@"),
+                    "", [&type](std::string_view, const record::Record& letter) {
+                      if (!letter.tombstone) type = Raw{letter.value.view()}["type"].text();
+                      return type.empty();
+                    });
+  return type;
 }
 
 }  // namespace
@@ -139,13 +158,14 @@ void Question::check_quarantines(const std::vector<std::string>& collections) {
   if (!view().find_collection(integration::hub::adapters)) return;
   for (const auto& known : integration::adapter_health(view(), asker_.now, {})) {
     const std::string& adapter = known.first;
-    const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
-      return may_write(asker_.adapters.get(), adapter, "", name);
-    });
-    if (affected == collections.end()) continue;
     integration::scan_notices(
         view(), adapter, "quarantined", [&](std::string_view, const integration::Notice& notice) {
           if (notice.kind != "quarantined") return false;
+          const std::string type = type_of_quarantined(view(), adapter, notice.document);
+          const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
+            return may_write(asker_.adapters.get(), adapter, type, name);
+          });
+          if (affected == collections.end()) return true;
           add_gap({"quarantined_files",
                    "These unreadable files are still in quarantine, and may change the answer"},
                   asker_.may_see(integration::hub::letters) ? adapter + "/" + notice.document

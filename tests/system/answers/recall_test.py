@@ -291,7 +291,7 @@ class Recalls(Plant):
 
 
 class Adapters(Plant):
-    def connect(self, mapping, exported=None):
+    def connect(self, mapping, exported=None, more_types=""):
         self.folder = self.cluster.directory / "wms"
         (self.folder / "in").mkdir(parents=True)
         shutil.copy(f"config/examples/adapters/{mapping}.json", self.adapters / "in.json")
@@ -300,7 +300,8 @@ class Adapters(Plant):
         (self.adapters / "wms.toml").write_text(
             f'kind = "file"\n[settings]\ndirectory = "{self.folder}"\narrival = "rename"\n'
             'in = [{type = "i", pattern = "*", format = "json", rows = "/rows", split = "row"}]\n'
-            'out = [{type = "o", name = "{key}.json", format = "json"}]\n[source]\npoll = "100ms"\ntypes = {i = "in.json"}\n'
+            'out = [{type = "o", name = "{key}.json", format = "json"}]\n[source]\npoll = "100ms"\n'
+            f'types = {{i = "in.json"{more_types}}}\n'
             + (f'[[export]]\ncollection = "{exported}"\nmapping = "out.json"\n' if exported else ""))
 
     def deliver(self, name, *rows, cut=None):
@@ -319,6 +320,13 @@ class Adapters(Plant):
             file.unlink()
         until(lambda: self.client.stock().complete)
         self.assertEqual(cells(self.client.stock(), "quantity"), [(3,)])
+
+    def test_an_unread_file_concerns_only_the_answers_of_its_type(self):
+        shutil.copy("config/examples/adapters/postgres/wms_move.json", self.adapters)
+        self.connect("file/shop_order", more_types=', m = "wms_move.json"')
+        for name in ("day", "day.1.json"):
+            self.deliver(name, {}, cut=-2)
+        self.assertEqual((gaps(self.client.stock()), list(gaps(self.client.orders()))), ({}, ["dead_letters"]))
 
     def test_a_customer_depends_on_the_source_of_its_order(self):
         self.connect("file/shop_order")
