@@ -283,6 +283,7 @@ class Execution {
   }
 
   // The work of a failed timer stays undone. Without a method, its dead letter cannot be retried.
+  // A timer has only one such letter, because the kind's actors block at the limit of dead letters.
   Result<void> keep_failure(const std::string& collection, const std::string& timer) {
     TRY_ASSIGN(const Bytes stored, draft_.peek_before(collection, mail::timer_name(key_, timer)));
     if (stored.empty()) return {};
@@ -292,7 +293,10 @@ class Execution {
     letter.error->message =
         fmt::format("the timer '{}' was set again, so you can only discard this failure: {}", timer,
                     letter.error->message);
-    draft_.put(collection, mail::message_name(key_, mail::letter_id(letter)), to_text(letter));
+    const std::string name = mail::message_name(key_, "timer-" + hex_of(xxh3_128(timer)));
+    TRY_ASSIGN(const Bytes earlier, draft_.peek_before(collection, name));
+    if (!earlier.empty()) letter.attempts += mail::row_of({}, earlier.view()).attempts;
+    draft_.put(collection, name, to_text(letter));
     return {};
   }
 

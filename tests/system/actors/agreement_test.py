@@ -67,6 +67,8 @@ def script_of(seed, length):
     calls += [["k1", [["send", "script", "k-held", method, []] for method in ("missing", "run")]], ["k-held", []]]
     # Timers with one due time fire in the order of their names.
     calls += [["k1", [["set_timer", f"run/{name}", 0, [["put", "things", "a", {"tag": name}]]] for name in "ba"]], AUDIT]
+    # A timer that keeps failing leaves a bounded number of dead letters.
+    calls += [["k1", [["set_timer", "run/failing", 0, [["refuse", "no"]]]]]] * 4
     for _ in range(length):
         calls += [[dice.choice(ACTORS), random_steps(dice, 2)], AUDIT]
     for replayed in range(4 * seed + 1, 4 * seed + 5):  # These are the scripts of the serial replay.

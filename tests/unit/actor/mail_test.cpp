@@ -244,6 +244,16 @@ TEST_F(ActorMailTest, AReplacedTimerLeavesItsFailureButDoesNotRunAgain) {
   EXPECT_THAT(rows(mail::Lane::dead).at(0).error.value().message, testing::HasSubstr("bug"));
 }
 
+TEST_F(ActorMailTest, TheFailuresOfAReplacedTimerShareOneDeadLetter) {
+  on("report", crash);
+  on_effect("plan", R"({"do":"set_timer","name":"report","due":1,"value":"1"})");
+  for (const char* id : {"1", "2", "3"}) call("plan", id);
+  on("report");
+  call("plan", "4");
+  ASSERT_EQ(rows(mail::Lane::dead).size(), 1U);
+  EXPECT_EQ(rows(mail::Lane::dead)[0].attempts, 9U);
+}
+
 TEST_F(ActorMailTest, ANumberIsNoPrefix) {
   on("cards", R"({"end":"done","read":"list","collection":"sale","prefix":4711,"limit":9})");
   EXPECT_EQ(call("cards", "1").text, "the argument 'prefix' must be a string");
