@@ -252,7 +252,8 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
   mail::Row message = mail::row_of(item.name, stored.view());
   if (!is_due(item, message)) return true;
   // The sender may have been updated before this kind. A client's mistake must not block the actor.
-  if (message.is(mail::Lane::message) && message.hash.empty())
+  // Neither must a report, which has no method, if release 0.7.0 has retried it.
+  if (message.is(mail::Lane::message) && message.hash.empty() && !message.method.empty())
     if (const auto known = check_known(options_.kind, program_, message.method); !known)
       return fail(
           Errc::not_ready,

@@ -254,6 +254,17 @@ TEST_F(ActorMailTest, TheFailuresOfAReplacedTimerShareOneDeadLetter) {
   EXPECT_EQ(rows(mail::Lane::dead)[0].attempts, 9U);
 }
 
+TEST_F(ActorMailTest, AReportThatAnOlderReleaseHasRetriedDoesNotBlockItsActor) {
+  settle();
+  const mail::Row report{.name = mail::message_name("A/1", "report"),
+                         .queue = mail::message_queue("A/1", {}),
+                         .body = "null"};
+  commit(record::single(record::Action{record::ActionKind::put, mail::collection_of("sale"),
+                                       report.name, Bytes{to_text(report)}}));
+  EXPECT_EQ(shard.stuck(), "");
+  EXPECT_EQ(rows(mail::Lane::dead).size(), 1U);
+}
+
 TEST_F(ActorMailTest, ANumberIsNoPrefix) {
   on("cards", R"({"end":"done","read":"list","collection":"sale","prefix":4711,"limit":9})");
   EXPECT_EQ(call("cards", "1").text, "the argument 'prefix' must be a string");
