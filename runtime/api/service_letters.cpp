@@ -56,6 +56,14 @@ bool has_newer_change(const record::StateReader& view, const mail::Row& letter) 
   const auto current =
       view.find_record(letter.sender.substr(0, slash), letter.sender.substr(slash + 1));
   if (!current) return true;
+  // The newest change has another body for a former actor, and another time after a restore.
+  const auto queue_at = [&letter](record::Revision revision) {
+    return mail::message_queue(mail::address_of(letter.name).key,
+                               {letter.sent_millis, revision, 0});
+  };
+  if (letter.former_queue >= queue_at(current->revision) &&
+      letter.former_queue < queue_at(current->revision + 1))
+    return false;
   const std::uint64_t changed = record::read_time_state(view).time_of(*current);
   if (changed != letter.sent_millis) return changed > letter.sent_millis;
   return !current->tombstone && letter.body != "null" &&

@@ -164,5 +164,25 @@ TEST_F(ActorDeletionTest, ALetterIsSupersededUnlessTheNewestChangeHasFailedToo) 
   EXPECT_THAT(fail_at(written, "2"), testing::Not(HasSubstr("superseded")));
 }
 
+TEST_F(ActorDeletionTest, TheLetterOfAFormerActorIsNotSupersededByItsOwnChange) {
+  backend.declare("hub-services");
+  const record::Revision moved =
+      turn("A", {record::put_action("hub-services", "order", json::Value::object()),
+                 record::put_action("notes", "n", json::Value::number(2))});
+  const std::uint64_t millis = backend.state->find_record("notes", "n").value().stamp.millis;
+  const mail::Row deletion{.name = mail::message_name("A", "1"),
+                           .queue = mail::message_queue("A", {millis, moved, 1}),
+                           .body = "1",
+                           .sender = "notes/n",
+                           .sent_millis = millis};
+  turn("A", {stored("order", mail::dead_letter_of(deletion, millis))});
+  const auto letters = [this] {
+    return std::string{ask(Method::get, "/v1/services/order/letters").body.view()};
+  };
+  EXPECT_THAT(letters(), testing::Not(HasSubstr("superseded")));
+  turn("A", {record::put_action("notes", "n", json::Value::number(3))});
+  EXPECT_THAT(letters(), HasSubstr("superseded"));
+}
+
 }  // namespace
 }  // namespace mainstay::api
