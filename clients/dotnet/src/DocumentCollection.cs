@@ -27,7 +27,7 @@ namespace Mainstay
 
         /// <summary>Lists the records whose indexed field has this value.</summary>
         public Listing<Document> Query(string index, object value, CancellationToken cancellationToken = default) =>
-            Documents(ListRequest().Query("index", index).Query("value", Indexed(value)), cancellationToken);
+            Documents(ListRequest().Query("index", index).Query("value", Json.From(value)), cancellationToken);
 
         /// <summary>Lists the records whose indexed field is in this range, including both ends. A null end is open.</summary>
         public Listing<Document> Range(string index, object from, object to, CancellationToken cancellationToken = default) =>
@@ -50,16 +50,11 @@ namespace Mainstay
             CancellationToken cancellationToken = default) =>
             _client.CommitOneAsync(Guarded(key, condition).Delete(_name, key), idempotencyKey, cancellationToken);
 
-        private static Json Bound(object value) => value == null ? null : Indexed(value);
+        private static Json Bound(object value) => value == null ? null : Json.From(value);
 
         // The long form sorts after each shorter form of the same time.
         private static Json End(object value) =>
             Bound(value is DateTime time && time.Kind == DateTimeKind.Unspecified ? time.ToString("o") : value);
-
-        private static Json Indexed(object value) =>
-            value is DateTime time && time.Kind == DateTimeKind.Local && time == time.Date
-                ? throw new ArgumentException("Local midnight may be a day or a moment. Pass text such as 2030-01-31, or a time in UTC.")
-                : Json.From(value);
 
         private Transaction Guarded(string key, Condition condition) =>
             condition == null ? new Transaction() : new Transaction().Require(_name, key, condition);

@@ -127,6 +127,8 @@ namespace Mainstay
                 return Format(moment.UtcDateTime, "o");
             if (!(value is DateTime time))
                 return Format(value, "o");
+            if (time.Kind == DateTimeKind.Local && time == time.Date)
+                throw new ArgumentException("Local midnight may be a day or a moment. Pass text such as 2030-01-31, or a DateTimeOffset.");
             if (time.Kind != DateTimeKind.Unspecified)
                 return Format(time.ToUniversalTime(), "o");
             return Format(time, time == time.Date ? "yyyy-MM-dd" : "yyyy-MM-ddTHH:mm:ss.FFFFFFF");

@@ -93,6 +93,7 @@ internal static class Driver
             case "nan": return double.NaN;
             case "surrogate": return "\ud800";
             case "times": return Row(new DateTimeOffset(2030, 1, 2, 8, 0, 0, TimeSpan.FromHours(8)), new DateTime(2030, 1, 2));
+            case "today": return DateTime.Today;
             case "attribute": return new Annotated();
             case "others": return Row(new DateTime(2030, 1, 2, 3, 4, 5, DateTimeKind.Utc), DayOfWeek.Friday, new byte[] { 1 }, 'c');
             default: return Row(-1234.50m, -0.1, long.MinValue, new { I = (string)null });

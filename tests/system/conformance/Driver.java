@@ -110,6 +110,7 @@ public final class Driver {
             case "decode": return use.collection(name).find(key).get().getValue(LocalDate.class).getDayOfYear();
             case "instant": return use.collection(name).find(key).get().getValue(Instant.class).toEpochMilli();
             case "date": return use.collection(name).find(key).get().getValue(java.util.Date.class).getTime();
+            case "day": return use.collection(name).find(key).get().getValue(java.util.Date.class).equals(sample(key));
             case "strict": return Arrays.asList(rejects(use, name, key, boolean.class), rejects(use, name, key, Thread.State.class));
             case "time": return use.collection(name).find(key).get().getValue(Time.class).equals(sample(key));
             default: throw new UnsupportedOperationException(command.toString());

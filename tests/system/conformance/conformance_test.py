@@ -134,7 +134,9 @@ class ConformanceTest(SiteTest):
         self.assertEqual([True, True], self.java("strict", "instant", name="python"))
         self.java("encode", "day", name="python")
         self.assertEqual("2030-01-02", self.python("find", "day")[2])
-        self.fails("invalid", self.dotnet, "encode", "attribute")
+        self.assertTrue(self.java("day", "day", name="python"))
+        for sample in ("attribute", "today"):
+            self.fails("invalid", self.dotnet, "encode", sample)
         self.dotnet("encode", "times", name="python")
         self.assertEqual(["2030-01-02T00:00:00.0000000Z", "2030-01-02"], self.python("find", "times")[2])
         self.java("encode", "times", name="python")

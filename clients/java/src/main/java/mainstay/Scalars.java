@@ -17,6 +17,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
@@ -48,7 +49,7 @@ final class Scalars implements TypeAdapterFactory {
             case "java.time.OffsetDateTime": return Scalars.<OffsetDateTime>text(OffsetDateTime::parse, UTC::format);
             case "java.time.LocalDate": return Scalars.<LocalDate>text(LocalDate::parse, LocalDate::toString);
             case "java.time.LocalDateTime": return text(Scalars::localTime, DateTimeFormatter.ISO_DATE_TIME::format);
-            case "java.util.Date": return Scalars.<Date>text(given -> Date.from(instant(given)), date -> UTC.format(date.toInstant()));
+            case "java.util.Date": return Scalars.<Date>text(Scalars::date, date -> UTC.format(date.toInstant()));
             default: return name.startsWith("java.sql.") ? Sql.named(name) : null;
         }
     }
@@ -56,6 +57,11 @@ final class Scalars implements TypeAdapterFactory {
     /** Before Java 12, Instant.parse rejects an offset, even the +00:00 that Python writes. */
     private static Instant instant(String text) {
         return text.endsWith("Z") ? Instant.parse(text) : OffsetDateTime.parse(text).toInstant();
+    }
+
+    /** A Date field may have held a java.sql.Date, which is stored as a day. */
+    private static Date date(String text) {
+        return Date.from(text.contains("T") ? instant(text) : LocalDate.parse(text).atStartOfDay(ZoneId.systemDefault()).toInstant());
     }
 
     /** The .NET client writes midnight as a date. */
