@@ -11,7 +11,7 @@ namespace mainstay::tool {
 namespace {
 
 constexpr int attempts_max = 8;
-constexpr std::size_t left_lines_named_max = 20;
+constexpr std::size_t lines_named_max = 20;
 constexpr Millis attempt_pause{100};
 constexpr Millis overload_pause{1000}, overload_wait_max{600'000};  // for one batch
 
@@ -110,10 +110,12 @@ void ImportWriter::leave(const std::string& key, std::uint64_t line, std::string
 }
 
 void ImportWriter::finish() {
+  if (returned_ > lines_named_max)
+    tell_notice(run_, "in total, " + count_text(returned_, "line") + " had such an earlier value");
   if (left_.empty()) return;
   std::size_t named = 0;
   for (const auto& [key, left] : left_)
-    if (++named <= left_lines_named_max)
+    if (++named <= lines_named_max)
       tell_problem(run_, {Errc::conflict, "line " + std::to_string(left.first) + " (" +
                                               on_one_line(key) + "): " + left.second});
   tell_notice(run_, "did not overwrite " + count_text(left_.size(), "record") +
@@ -207,10 +209,17 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
     TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
     if (undone) {
       if ((began_.overwrites && is_of_earlier_import) ||
-          changes_.is_gone_or_newer(item.key, began_.again))
+          changes_.is_gone_or_newer(item.key, began_.again)) {
         again_.push_back(&item);
-      else
+      } else if (is_of_earlier_import && changes_.is_imported(item.key)) {
+        // A list that is imported regularly may return to an earlier value.
+        again_.push_back(&item);
+        if (++returned_ <= lines_named_max)
+          tell_notice(run_, "line " + std::to_string(item.line) + " (" + on_one_line(item.key) +
+                                ") restores a value that a later import had replaced");
+      } else {
         leave(item.key, item.line);
+      }
       return {};
     }
   } else if (changes_.is_read()) {

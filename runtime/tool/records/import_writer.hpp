@@ -65,6 +65,7 @@ class ImportWriter {
   Items again_;
   std::vector<std::pair<const ImportItem*, Error>> refused_;  // Of the batch.
   std::uint64_t retries_ = 0;
+  std::uint64_t returned_ = 0;  // Lines that bring back a value that another import replaced.
   std::map<std::string, std::pair<std::uint64_t, std::string>>
       left_;  // The line and the reason, by key.
   Tally tally_;

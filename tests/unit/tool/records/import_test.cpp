@@ -471,6 +471,17 @@ TEST_F(ImportTest, APipeOverwritesOnlyItsOwnWrites) {
   EXPECT_EQ(ok({"get", "orders", "K"}), "\"hold\"\n");
 }
 
+TEST_F(ImportTest, APipedListMayReturnToAnEarlierValue) {
+  std::string notices;
+  for (const std::string price : {"10", "12", "10", "12"}) {
+    const Ran ran = tool({"import", "orders", "-"}, "key,value\nP," + price + "\n");
+    EXPECT_EQ(ran.code, 0) << ran.err;
+    EXPECT_EQ(ok({"get", "orders", "P"}), '"' + price + "\"\n");
+    notices = ran.err;
+  }
+  EXPECT_THAT(notices, HasSubstr("line 2 (P) restores"));
+}
+
 TEST_F(ImportTest, ATableKeepsTheTypesAndFieldsOfStoredRecords) {
   const std::string record = R"({"on":false,"n":12,"tags":["x"],"none":null,"code":"007"})";
   ok({"put", "orders", "A", record});
