@@ -131,6 +131,20 @@ class SpreadsheetsTest(unittest.TestCase):
         self.assertEqual(records, {"A": {"due": "3.1.2025"}})
         self.assertIn("column 'due' has '3.1.2025' as text", run.stderr)
 
+    def test_a_calculated_quantity_is_posted_and_a_merged_count_is_not_doubled(self):
+        tool, file = self.node.cluster.run_tool, self.directory / "counts.xlsx"
+        tool("collection", "declare", "moves", '{"kind":"ledger","ledger":{"dimensions":["at"],"scale":3}}')
+        book_of([["id", "quantity", "from", "to", "time"], ["M1", 100.3 - 100.1, '{"at":"S"}', '{"at":"R"}', "3.1.2025"]]).save(file)
+        self.assertIn("'time' is not imported", tool("import", "moves", file, check=False).stderr)
+        self.assertIn('"0.200"', tool("export", "moves"))
+        tool("collection", "declare", "stock_observations", "--standard")
+        book = book_of([["observation", "item", "location", "quantity", "unit"],
+                        ["C1", "A", "R1", 50, "C62"], ["C2", "A", "R2", None, "C62"]])
+        book.active.merge_cells("D2:D3")
+        book.save(file)
+        self.assertIn("merged", tool("import", "stock_observations", file, "--key", "observation", "--restart", check=False).stderr)
+        self.assertEqual(1, len(tool("export", "stock_observations").splitlines()))
+
     def test_each_of_two_sheets_is_imported_on_request(self):
         for writer in WRITERS:
             self.assertIn("'Parts', 'More'. Choose the sheet with --sheet", self.imported(writer, "two")[0].stderr)
