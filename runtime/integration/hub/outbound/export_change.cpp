@@ -91,7 +91,10 @@ bool ExportChange::was_sent(const MappedEffect& effect) const {
 
 bool ExportChange::is_held(const Mapped& mapped) const {
   return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
-    return was_sent(one) && (!one.revisions || has_content_of(*operation_of(one), one));
+    // Another export of the adapter may use the same keys.
+    const auto sent = operation_of(one);
+    return sent && sent->mapping.starts_with(plan.mapping.name() + "@") && was_sent(one) &&
+           (!one.revisions || has_content_of(*sent, one));
   });
 }
 

@@ -147,27 +147,52 @@ class InstructionExport {
            (has_line_with("shipped") || (change_.is_derived() && is_repetition()));
   }
 
+  // Whether an operation is from another version of the mapping, so its content cannot be compared.
+  bool has_older_mapping(const Mapped& mapped) const {
+    return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
+      const auto sent = change_.operation_of(one);
+      return sent && sent->type == one.type && sent->mapping != plan_.mapping.label() &&
+             sent->mapping.starts_with(plan_.mapping.name() + "@");
+    });
+  }
+
   // The receiver may have got the order under an earlier filter. The write that sends the order to
   // its new receiver also withdraws it here.
   std::optional<ExportReport> leave_earlier_filter() const {
     if (!plan_.version.collection.ends_with("orders") || !previous_ ||
         previous_->mapping.is_selected() || change_.is_derived())
       return std::nullopt;
+    // Several exports may share a mapping, each with a filter of its own.
+    for (const ExportDefinition& other : change_.definition.exports)
+      if (&other != &change_.exported && other.collection == plan_.version.collection &&
+          other.mapping->name() == plan_.mapping.name() &&
+          (draft_of(*change_.before, other).mapping.is_selected() ||
+           draft_of(plan_.version, other).mapping.is_selected()))
+        return std::nullopt;
     ExportDefinition unfiltered = change_.exported;
     unfiltered.where.clear();
     unfiltered.except.clear();
     Draft held = draft_of(*change_.before, unfiltered);
     if (!held.is_active() || held.status() == "closed" || !has_operations(held.mapped))
       return std::nullopt;
+    const Draft now = draft_of(plan_.version, unfiltered);
+    const bool is_off = plan_.version.record.tombstone || now.mapping.due() == Due::withdrawal;
+    const bool is_unclear = has_older_mapping(held.mapped);
     const auto is_held = [&](const RecordVersion& version) {
       held = draft_of(version, unfiltered);
       return change_.is_held(held.mapped);
     };
-    if (!change_.last_version(is_held, true)) return std::nullopt;
-    const Draft now = draft_of(plan_.version, unfiltered);
-    if (plan_.version.record.tombstone || now.mapping.due() == Due::withdrawal ||
-        (now.mapping.due() == Due::start && !has_begun()))
-      return withdraw(held);
+    if (!change_.last_version(is_held, true)) {
+      if (is_off && is_unclear) return change_.unsent_withdrawal(false);
+      return std::nullopt;
+    }
+    if (is_off) return withdraw(held);
+    // An order that has left the current filter was dealt with at that time.
+    const auto was_selected = [this](const RecordVersion& version) {
+      return change_.is_held(draft_of(version).mapped);
+    };
+    if (change_.last_version(was_selected, true)) return std::nullopt;
+    if (now.mapping.due() == Due::start && !has_begun()) return withdraw(held);
     if (!now.is_active() || change_.is_held(now.mapped)) return std::nullopt;
     return change_.unsent_withdrawal(true);
   }

@@ -391,9 +391,15 @@ class RecordExport {
     const auto last =
         change_.last_version([this](const RecordVersion& one) { return is_selected(one.value()); });
     const bool has_filter = !change_.exported.where.empty() || !change_.exported.except.empty();
+    const auto has_sent_it = [this](const ExportDefinition& other) {
+      return other.collection == collection_ && other.mapping->name() == plan_.mapping.name() &&
+             takes_part(earlier_value(), other.where, other.except);
+    };
     // It was sent under an earlier filter.
     if (has_filter && !last && is_called_off(value_) && change_.follows_before() &&
-        !is_called_off(earlier_value()) && change_.is_held(map_variant(plan_, earlier_value())))
+        !is_called_off(earlier_value()) &&
+        std::ranges::none_of(change_.definition.exports, has_sent_it) &&
+        change_.is_held(map_variant(plan_, earlier_value())))
       return change_.unsent_withdrawal(true);
     if (has_filter && !last && (!is_deleted || version_before(plan_.view, plan_.version)))
       return ExportReport{Kind::unchanged};

@@ -325,6 +325,52 @@ TEST_F(InstructionExportTest, AnOrderOfAnEarlierFilterIsWithdrawnOnce) {
   EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
 }
 
+std::string bare_order_mapping(const std::string& name, int version, const std::string& field) {
+  return fmt::format(R"({{"mapping":"{}","version":{},"input":"instruction","effects":[{{
+    "type":"order","key":"/order","revisions":true,"document":{{"value":"{}"}}}}]}})",
+                     name, version, field);
+}
+
+TEST_F(InstructionExportTest, AnExportDoesNotWithdrawTheOrderOfAnother) {
+  start("shop", R"(kind='file'
+    export=[{collection='orders',input='instruction',mapping='a',where={'/customer'='A'}},
+            {collection='orders',input='instruction',mapping='a',where={'/customer'='C'}},
+            {collection='orders',input='instruction',mapping='b',where={'/customer'='B'}}])",
+        [](const std::string& name) { return bare_order_mapping(name, 1, "/action"); });
+  put_order("erp", "A", R"("status":"confirmed","customer":"A")");
+  patch("orders", "erp/A", R"({"currency":"EUR"})");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("new")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, AnOrderThatLeavesTheFilterIsReportedOnce) {
+  start_own("orders", bare_order_mapping("m", 1, "/order"),
+            "input='instruction'\nwhere={'/customer'='A'}");
+  put_order("erp", "A", R"("status":"confirmed","customer":"A")");
+  patch("orders", "erp/A", R"({"customer":"B"})");
+  cluster.run(record::single(record::remove_action(hub::letters, letters(true).at(0))));
+  patch("orders", "erp/A", R"({"currency":"EUR"})");
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, ACancellationIsReportedAfterANewFilterAndMapping) {
+  start_own("orders", bare_order_mapping("m", 1, "/order"), "input='instruction'");
+  put_order("erp", "A");
+  start_own("orders", bare_order_mapping("m", 2, "/action"),
+            "input='instruction'\nwhere={'/customer'='B'}");
+  patch("orders", "erp/A", R"({"status":"cancelled"})");
+  EXPECT_THAT(notices(), ElementsAre(HasSubstr("cannot withdraw")));
+}
+
+TEST_F(InstructionExportTest, ADeletedLineHasNoFreeGoods) {
+  start_own("orders", example_file("postgres/wms_order.json"), "input='instruction'");
+  put("orders", "erp/A", R"({"order":"A","status":"confirmed","lines":[
+    {"line":"1","item":"A","quantity":"1","unit":"C62","extension":{"free":"KEPT"}},
+    {"line":"2","item":"B","quantity":"0","unit":"C62","status":"cancelled",
+     "extension":{"free":"GONE"}}]})");
+  EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr("KEPT"), Not(HasSubstr("GONE")))));
+}
+
 TEST_F(InstructionExportTest, AnotherOrderWithTheSameNumberIsNoRevision) {
   start_own("orders", example_file("postgres/wms_order.json"), "input='instruction'");
   put_order("shop", "A", R"("status":"confirmed","ship_to":"STORE")");
