@@ -6,6 +6,7 @@ import shutil
 import threading
 import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import quote
 
 from tests.system.crash_kit.kinds.edi_counterpart import interchange
 from tests.system.examples.examples_test import EXAMPLES, OPTIONS, main
@@ -107,6 +108,17 @@ class Retailers(unittest.TestCase):
             self.deliver(order(number), change(number, "POC*1*QD*5**EA", 2), text)
             self.assertEqual(self.line(number)["quantity"], "5")
             self.assertIn(cause, str([one["reason"] for one in self.hub.letters().values() if one.get("trace") == number]))
+
+    def test_a_change_that_repeats_its_destination_keeps_the_address(self) -> None:
+        self.deliver(order("I"), change("I", "N1*ST*Shop*92*7~POC*1*QD*5**EA"))
+        self.assertEqual(self.line("I")["quantity"], "5")
+        self.assertIn("Old Road", str(self.hub.records("orders")["edi/I"]))
+
+    def test_a_replay_confirms_an_unchanged_quantity(self) -> None:
+        self.deliver(order("J"), change("J", "POC*1*QD*9*9*EA~DTM*002*20261224"))
+        letter, = [key for key, one in self.hub.letters().items() if one.get("trace") == "J"]
+        self.hub.client.request("POST", f"/v1/adapters/edi/letters/{quote(letter.removeprefix('edi/'), safe='')}/replay")
+        wait_until(lambda: self.line("J").get("requested") == "2026-12-24", 30, "the rest of the change is applied")
 
     def test_a_resync_keeps_the_order_of_different_types(self) -> None:
         self.deliver(order("E"), change("E", "POC*1*QD*5**EA"), order("E", "05"))

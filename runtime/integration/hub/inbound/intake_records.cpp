@@ -58,12 +58,22 @@ void revive_lines(const Value& stored, Value& merged) {
   }
 }
 
+// A change may repeat the ID of the order's destination without its address.
+void keep_address(const Value& stored, Value& change) {
+  const Value* address = json::find(change, "/extension/ship_to");
+  const std::string place = text_of(change, "ship_to");
+  if (address != nullptr && address->is(Type::null) && !place.empty() &&
+      place == text_of(stored, "ship_to"))
+    change.find("extension")->erase("ship_to");
+}
+
 Value merged_record(const std::optional<Value>& stored, MappedRecord& mapped) {
   Value value = stored.value_or(mapped.initial.is(Type::object) ? mapped.initial : Value::object());
+  const bool amends_order = !mapped.lists.empty() && mapped.collection == "orders";
+  if (amends_order) keep_address(value, mapped.value);
   merge_lists(value, mapped);
   json::merge(value, mapped.value);
-  if (stored && !mapped.lists.empty() && mapped.collection == "orders")
-    revive_lines(*stored, value);
+  if (stored && amends_order) revive_lines(*stored, value);
   return value;
 }
 
@@ -74,9 +84,11 @@ struct UpdateReview {
 };
 
 UpdateReview review_of(const RecordUpdate& update, const Incoming& incoming) {
-  UpdateReview review{doubt_of_quantity(update), notices_of_update(update), {}};
+  UpdateReview review{"", notices_of_update(update), {}};
   if (incoming.letter && incoming.letter->kind == to_string(LetterClass::conflict)) return review;
-  if (const std::string doubt = doubt_of_identity(update); !doubt.empty())
+  std::string doubt = doubt_of_identity(update);
+  if (doubt.empty()) doubt = doubt_of_quantity(update);
+  if (!doubt.empty())
     review.doubt = fmt::format("{}. To apply the message, replay the dead letter", doubt);
   if (!incoming.letter && reads_files(update.definition))
     review.kept = edited_since_same_content(update);
