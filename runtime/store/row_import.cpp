@@ -220,11 +220,16 @@ Result<void> RowImport::Impl::settle_pairing() const {
 
 Result<void> RowImport::Impl::run(const LastActions& last_actions) const {
   TRY_ASSIGN(const TableWriter* view, writer());
-  constexpr std::size_t entry_commands_max = 16;
+  // Ordinary restores must stay one entry, so that the tools of all releases write the same state.
+  constexpr std::size_t entry_actions_max = 16 * limits::transaction_actions_max;
   record::Batch all = batch_of(last_actions(*view), view->counters()), some;
+  std::size_t actions = 0;
   for (record::Command& command : all.commands) {
+    actions += command.actions.size();
     some.commands.push_back(std::move(command));
-    if (some.commands.size() == entry_commands_max) TRY(run(std::exchange(some, {})));
+    if (actions < entry_actions_max) continue;
+    TRY(run(std::exchange(some, {})));
+    actions = 0;
   }
   return run(std::move(some));
 }

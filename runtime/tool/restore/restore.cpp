@@ -15,6 +15,7 @@
 #include "runtime/consensus/restored_formation.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_commands.hpp"
+#include "runtime/record/rows.hpp"
 #include "runtime/store/row_import.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/configuration.hpp"
@@ -215,6 +216,12 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
     tell_notice(
         run, "the log after the restore point was not read in full: " + log.error->message +
                  ". Check which tokens were revoked since then, and what the adapters have sent");
+  // The cluster itself removes the tokens of ended sessions.
+  std::erase_if(log.tokens, [&](const std::string& id) {
+    const auto token = record::find_value(restored, record::system_collection::tokens, id);
+    const auto expires = mainstay::time_of(text_of(token.value(), "expires"));
+    return expires && *expires <= run.world.clock.wall();
+  });
   for (const std::string& id : log.tokens)
     tell_notice(run, "token " + id +
                          " was revoked after the restore point, and works again. When the cluster "

@@ -5,6 +5,7 @@
 import argparse
 import json
 import pathlib
+import re
 import shutil
 import time
 import unittest
@@ -135,11 +136,16 @@ class UndoneTest(unittest.TestCase):
 
     def test_each_undone_operation_is_made_again_or_named(self) -> None:
         token = self.tool("token", "create", "importer", "--role", "writer").split("_")[1]
+        end = time.time() + 5 * SLOWNESS
+        expired = self.tool("token", "create", "visitor", "--role", "reader",
+                            "--expires", time.strftime("%FT%TZ", time.gmtime(end))).split("_")[1]
         self.mark()
-        self.tool("token", "revoke", token)
+        for one in (token, expired):
+            self.tool("token", "revoke", one)
         for file, key, amount in (("bad1", "A", 100), ("bad2", "A", 1000), ("bad3", "B", 7), ("typo", "C", 400), ("good", "D", 5)):
             self.pay(file, key, amount)
-        self.assertIn(f"token revoke {token}", self.go_back())
+        self.expect(lambda: time.time() > end, True)
+        self.assertEqual([token], re.findall(r"token revoke (\w+)", self.go_back()))
         for path in list(self.place.glob("bank/archive/*bad*")):
             path.unlink()
         next(self.place.glob("bank/archive/*typo*")).write_text('{"id": "C", "amount": 4}', encoding="utf-8")

@@ -91,6 +91,20 @@ class RowImportTest : public StoreTest {
   consensus::Formed formed_;
 };
 
+TEST_F(RowImportTest, ManyDeclarationsStayInOneEntry) {
+  consensus::Index before = 0;
+  const auto last = restore([&before](const record::StateReader& view) {
+    before = view.counters().applied_index;
+    std::vector<record::Action> actions;
+    for (int i = 0; i < 20; ++i)
+      actions.push_back({record::ActionKind::declare, record::system_collection::collections,
+                         "rows" + std::to_string(i), Bytes{"{}"}});
+    return actions;
+  });
+  ASSERT_TRUE(last);
+  EXPECT_EQ(last->applied_index, before + 1);
+}
+
 // The log pairs the cluster, and then asks for a version without regions, which has no effect.
 class PairedImportTest : public RowImportTest {
  protected:
