@@ -1,15 +1,29 @@
 // What restoring a record means for the integration hub, whose own rows stay as they are.
 #pragma once
 
+#include <map>
+#include <vector>
+
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {
 
-// Whether a purge has removed a record under this key.
-Result<bool> was_purged(Run& run, const std::string& collection, const std::string& key);
+// Collects the consequences by their cause, because one bad import can change thousands of records.
+class RestoreEffects {
+ public:
+  RestoreEffects(Run& run, std::string collection)
+      : run_{run}, collection_{std::move(collection)} {}
 
-// Names the message and the conversion factors that replacing `now` by `then` undoes.
-void tell_undone(const Run& run, const std::string& collection, const std::string& key,
-                 const json::Value& now, const json::Value& then);
+  // Whether a purge has removed the record after `revision`.
+  Result<bool> was_purged(const std::string& key, std::uint64_t revision);
+  // Notes the message and the conversion factors that replacing `now` by `then` undoes.
+  void add(const std::string& key, const json::Value& now, const json::Value& then);
+  void tell() const;
+
+ private:
+  Run& run_;
+  const std::string collection_;
+  std::map<std::string, std::vector<std::string>> keys_;  // By the text of their notice.
+};
 
 }  // namespace mainstay::tool

@@ -43,7 +43,8 @@ struct Returning {
 // What the records of a collection were, without those that are the same now.
 struct Past {
   std::map<std::string, json::Value> others;
-  std::uint64_t created = 0;  // records that were not there; they stay
+  std::uint64_t created = 0;   // records that were not there; they stay
+  std::uint64_t revision = 0;  // of the restore point; 0: unknown
 };
 
 std::string shown(const std::string& value) {
@@ -226,8 +227,9 @@ Result<int> restore_record(Run& run, const RecordsOptions& options) {
   }
   TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
   TRY(check_undone_turns(run, options.collection, options.key, check));
-  tell_undone(run, options.collection, options.key,
-              json::parse(returning->now).value_or(json::Value{}), *then);
+  RestoreEffects effects{run, options.collection};
+  effects.add(options.key, json::parse(returning->now).value_or(json::Value{}), *then);
+  effects.tell();
   if (run.plan)
     return tell_plan(run, (returning->version == 0 ? "create " + name + " as "
                                                    : "replace " + name + ", which is at version " +
@@ -249,6 +251,7 @@ Result<Past> past_by_history(Run& run, const RecordsOptions& options,
   TRY_ASSIGN(const std::uint64_t revision, revision_at(run, moment));
   TRY_ASSIGN(const auto keys, keys_changed(run, options.collection, revision));
   Past past;
+  past.revision = revision;
   for (const auto& [key, is_there] : keys) {
     TRY_ASSIGN(auto then, record_at(run, options.collection, key, revision));
     if (then)
@@ -284,6 +287,8 @@ Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
   };
   TRY(look_at_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
     view.scan_records(options.collection, "", "", visit);
+    // A named cluster may be the other region, which has its own revisions.
+    if (options.source.place.cluster.empty()) past.revision = view.counters().revision;
   }));
   TRY(read);
   return past;
@@ -381,20 +386,18 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
   for (const auto& [key, then] : past.others)
     TRY(check_undone_turns(run, options.collection, key, check));
   WriteBack back{run, options.collection};
+  RestoreEffects effects{run, options.collection};
+  std::vector<Returning> returning;
   json::Array rows;
   std::uint64_t count = 0;
   for (const auto& [key, then] : past.others) {
     TRY_ASSIGN(auto record, compare(run, options.collection, key, then));
     if (!record) continue;
     if (record->version == 0) {
-      TRY_ASSIGN(const bool is_purged, was_purged(run, options.collection, key));
-      if (is_purged) {
-        tell_notice(run, options.collection + "/" + key + " was purged, and is not restored");
-        continue;
-      }
+      TRY_ASSIGN(const bool is_purged, effects.was_purged(key, past.revision));
+      if (is_purged) continue;
     }
-    tell_undone(run, options.collection, key, json::parse(record->now).value_or(json::Value{}),
-                then);
+    effects.add(key, json::parse(record->now).value_or(json::Value{}), then);
     ++count;
     if (run.plan)
       rows.push_back(json::Value::object(
@@ -402,8 +405,10 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
            {"now", text(run.json ? record->now : shown_beside(record->now, record->then))},
            {"then", text(run.json ? record->then : shown_beside(record->then, record->now))}}));
     else
-      TRY(back.add(*std::move(record)));
+      returning.push_back(*std::move(record));
   }
+  effects.tell();
+  for (Returning& record : returning) TRY(back.add(std::move(record)));
   const std::string tally = std::to_string(count) + " records of " + options.collection +
                             " as of " + moment_text(moment) + "; " + std::to_string(past.created) +
                             " that were created since then stay";

@@ -178,14 +178,19 @@ class UndoneTest(unittest.TestCase):
     def test_a_restored_collection_keeps_purges_and_names_what_it_undoes(self) -> None:
         box = {"item": "HINGE", "unit": "C62", "conversions": [{"unit": "BX", "quantity": "12"}]}
         self.client.put("items", "HINGE", box)
-        self.client.put("marks", "private", {})
+        self.client.put("marks", "reused", {})
+        self.tool("purge", "marks", "--key", "reused", "--archive", self.place / "purged")
+        for key in ("private", "reused", "secret"):
+            self.client.put("marks", key, {})
         self.mark()
+        self.client.request("DELETE", "/v1/collections/marks/records/reused")
         self.client.put("items", "HINGE", {**box, "conversions": [{"unit": "BX", "quantity": "120"}]})
         self.pay("later", "A", 3)
-        self.tool("purge", "marks", "--key", "private", "--archive", self.place / "purged")
-        for collection, told in (("marks", "private was purged"), ("items", "BX=120"), ("payments", "later.json")):
+        for key in ("private", "secret"):
+            self.tool("purge", "marks", "--key", key, "--archive", self.place / "purged")
+        for collection, told in (("marks", "not restored. Keys: private, secret"), ("items", "BX=120"), ("payments", "later.json")):
             self.assertIn(told, self.tool("restore", "collection", collection, "--before", "undone", check=False).stderr)
-        self.assertEqual(404, self.client.get("marks", "private").status)
+        self.assertEqual([404, 200], [self.client.get("marks", key).status for key in ("private", "reused")])
 
 
 if __name__ == "__main__":
