@@ -119,8 +119,7 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
 Result<RestoreSource> SiteRebuild::furthest_source(const sys::Path& folder,
                                                    const std::string& cluster) const {
   TRY_ASSIGN(const auto all, backups_in(folder, settings.backup));
-  const bool is_forced = !settings.backup.url.empty() && options.source.accept_loss;
-  if (all.size() == 1 || is_forced) return source_of(all.front(), cluster);
+  if (all.size() == 1) return source_of(all.front(), cluster);
   std::vector<RepositoryReach> found;
   std::string doubts;
   for (const SiteBackup& one : all) {
