@@ -135,12 +135,19 @@ class Deployment:
             outcomes = client.batch([Transaction().put("scans", key, 1) for key in "A?B"])
         self.assertEqual([True, False, True], [one.error is None for one in outcomes])
 
-    def test_declaring_a_ledger_keeps_its_minimum(self):
+    def test_declaring_a_ledger_reports_a_removed_minimum(self):
         ledger = {"dimensions": ["bin"], "scale": 0, "never_below": "0", "except": [{"bin": "S"}]}
         node = self.node(lambda asked: written() if asked.body else answer(200, {"version": 2, "declaration": {"ledger": ledger}}))
-        with self.make(node.address) as client:
+        with self.make(node.address) as client, self.assertLogs("mainstay") as logged:
             client.ledger("stock").declare(["bin"])
-        self.assertEqual(ledger, json.loads(node.asked[-1].body)["ledger"])
+        self.assertIn("'never_below': '0'", logged.output[0])
+        self.assertEqual({"dimensions": ["bin"], "scale": 0}, json.loads(node.asked[-1].body)["ledger"])
+
+    def test_a_ledger_is_declared_without_the_right_to_read_it(self):
+        node = self.node(lambda asked: written() if asked.body else problem(403, "forbidden"))
+        with self.make(node.address) as client, self.assertLogs("mainstay") as logged:
+            client.ledger("stock").declare(["bin"])
+        self.assertIn("may have removed", logged.output[0])
 
     def test_a_declaration_is_patched(self):
         node = self.node(lambda _: written())

@@ -342,18 +342,6 @@ def declare(name: str, declaration: Mapping[str, JSON],
                         operation=checked_operation(operation)), _written)
 
 
-def with_indexes(declaration: dict[str, JSON], stored: dict[str, JSON]) -> dict[str, JSON]:
-    indexes = {one["name"]: one for part in (stored, declaration) for one in part.get("indexes", ())}
-    return {**declaration, "indexes": list(indexes.values())} if indexes else declaration
-
-
-def with_minimum(declaration: dict[str, JSON], stored: dict[str, JSON]) -> dict[str, JSON]:
-    before = stored.get("ledger") or {}
-    if "never_below" not in before:
-        return declaration
-    return {**declaration, "ledger": {"never_below": before["never_below"], "except": before["except"], **declaration["ledger"]}}
-
-
 def patch_declaration(name: str, patch: Mapping[str, JSON], version: int | None,
                       operation: str | None) -> Call[model.Written]:
     headers = {**_conditions(version, None), "Content-Type": "application/merge-patch+json"}

@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import time
-from typing import Callable, Mapping, Sequence, TypeVar
+from typing import Mapping, Sequence, TypeVar
 
 from . import _calls, errors
 from .model import JSON, Level, Written
@@ -37,18 +37,18 @@ class AdminCalls:
     def _administer(self, method: str, segments: Sequence[str], body: Mapping[str, JSON] | None, timeout: float | None) -> str:
         return self._run(_calls.administer(method, segments, body), timeout)
 
-    def _declare_keeping(
-        self, name: str, declaration: dict[str, JSON], operation: str | None, timeout: float | None,
-        keep: Callable[[dict[str, JSON], dict[str, JSON]], dict[str, JSON]]
+    def _declare_keeping_indexes(
+        self, name: str, declaration: dict[str, JSON], operation: str | None, timeout: float | None
     ) -> Written:
-        """A declaration replaces the stored one, so `keep` adds settings that others have declared."""
+        """A declaration replaces all indexes, so this adds those that others have declared."""
         until = time.monotonic() + (self._timeout if timeout is None else timeout)
         while True:
             try:
                 stored = self._run(_calls.declaration(name, Level.LINEARIZABLE), until - time.monotonic())
             except errors.NotFound:
                 stored = {"version": 0, "declaration": {}}
-            merged = keep(declaration, stored["declaration"])
+            indexes = {one["name"]: one for part in (stored["declaration"], declaration) for one in part.get("indexes", ())}
+            merged = {**declaration, "indexes": list(indexes.values())} if indexes else declaration
             # A retry under the caller's key must be the same request, so it cannot name a version.
             call = _calls.declare(name, merged, operation, None if operation else stored["version"])
             try:

@@ -1,6 +1,7 @@
 """The client for asyncio. client.py is made from this file by make_sync.py: the same for threads."""
 from __future__ import annotations
 
+import logging
 import random
 import ssl
 import time
@@ -403,7 +404,7 @@ class AsyncCollection:
         if description is not None:
             declaration["description"] = description
         if keep_indexes:
-            return await self.client._declare_keeping(self.name, declaration, operation, timeout, _calls.with_indexes)
+            return await self.client._declare_keeping_indexes(self.name, declaration, operation, timeout)
         return await self.client._run(_calls.declare(self.name, declaration, operation), timeout)
 
     async def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
@@ -519,7 +520,7 @@ class AsyncLedger:
                       operation: str | None = None, timeout: float | None = None,
                       **more: JSON) -> Written:
         """`never_below`: no entry may bring a balance below this, but for those with all the values
-        of one of `unguarded`. Without it, a stored minimum stays. To remove that, use patch_declaration()."""
+        of one of `unguarded`. Without it, a stored minimum is removed, and a warning is logged."""
         ledger: dict[str, JSON] = {"dimensions": list(dimensions), "scale": scale}
         if never_below is not None:
             ledger["never_below"] = decimal_text(never_below)
@@ -527,9 +528,23 @@ class AsyncLedger:
         if excepted:
             ledger["except"] = excepted
         declaration: dict[str, JSON] = {"kind": "ledger", "ledger": ledger, **more}
-        if never_below is None:
-            return await self.client._declare_keeping(self.name, declaration, operation, timeout, _calls.with_minimum)
-        return await self.client._run(_calls.declare(self.name, declaration, operation), timeout)
+        call = _calls.declare(self.name, declaration, operation)
+        if never_below is not None:
+            return await self.client._run(call, timeout)
+        until = time.monotonic() + (self.client._timeout if timeout is None else timeout)
+        try:
+            stored = await self.client._run(_calls.declaration(self.name, Level.LINEARIZABLE), (until - time.monotonic()) / 2)
+            before = stored.get("declaration", {}).get("ledger") or {}
+            loss = f"removed the minimum balance of {before}" if "never_below" in before else ""
+        except errors.NotFound:
+            loss = ""
+        except errors.MainstayError as error:
+            loss = f"may have removed a minimum balance (the check failed: {error})"
+        written = await self.client._run(call, until - time.monotonic())
+        if loss:
+            logging.getLogger("mainstay").warning(
+                "declaring the ledger %r %s. To restore it, declare the ledger with never_below and unguarded", self.name, loss)
+        return written
 
     async def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
                                 operation: str | None = None, timeout: float | None = None) -> Written:
