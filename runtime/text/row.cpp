@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "runtime/text/spaces.hpp"
-
 namespace mainstay::text {
 
 namespace {
@@ -53,7 +51,7 @@ class RowScanner {
     if (end == nowhere && !ended_) return false;
     at_ = std::min(end, text_.size());
     std::string_view field = text_.substr(std::min(begin, at_), at_ - std::min(begin, at_));
-    if (!form_.keep_spaces) field = without_outer_spaces(field);
+    if (!form_.keep_spaces) field = field.substr(0, field.find_last_not_of(' ') + 1);
     row_.fields.emplace_back(field);
     return true;
   }

@@ -7,7 +7,6 @@
 #include "runtime/text/header.hpp"
 #include "runtime/text/row.hpp"
 #include "runtime/text/shape.hpp"
-#include "runtime/text/spaces.hpp"
 
 namespace mainstay::text {
 
@@ -308,7 +307,7 @@ std::string table_line(const std::vector<std::string>& fields, char separator, s
     if (i != 0) line += separator;
     // A single empty field would be an empty line, which is no row.
     const bool is_plain = field.find_first_of(special) == std::string::npos &&
-                          without_outer_spaces(field).size() == field.size() &&
+                          !field.starts_with(' ') && !field.ends_with(' ') &&
                           !(field.empty() && fields.size() == 1);
     if (quote == '\0' || is_plain) {
       line += field;

@@ -10,7 +10,6 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/text/spaces.hpp"
 
 namespace mainstay::workbook {
 
@@ -269,7 +268,7 @@ SheetCell text_cell(std::string stored, const CellForm& form) {
     if (has_combining_mark(stored)) stored = composed(stored);
     if (!form.keep_spaces) replace_each(stored, "\u00A0", " ");
   }
-  if (!form.keep_spaces) stored = std::string{text::without_outer_spaces(stored)};
+  if (!form.keep_spaces) stored = std::string{trimmed(stored)};
   return {.text = std::move(stored)};
 }
 

@@ -39,6 +39,22 @@ constexpr std::size_t replans_max = 8;
 constexpr std::size_t letters_tried_max = 200;
 constexpr std::size_t letters_tried_bytes_max = 8 * limits::mib;
 
+bool is_padded_code(std::string_view code) {
+  return code.starts_with("\u00A0") || code.ends_with("\u00A0") || code.starts_with("\u3000") ||
+         code.ends_with("\u3000");
+}
+
+bool has_padded_code(const Value& value) {
+  if (value.is(json::Type::array)) return std::ranges::any_of(value.items(), has_padded_code);
+  if (!value.is(json::Type::object)) return false;
+  for (const auto& [name, field] : value.members()) {
+    const bool is_code =
+        field.is(json::Type::string) && (name == "item" || name == "lot" || name == "location");
+    if (is_code ? is_padded_code(field.text()) : has_padded_code(field)) return true;
+  }
+  return false;
+}
+
 const std::string& subject_of(const RawMessage& message) {
   return message.subject.empty() ? message.id : message.subject;
 }
@@ -308,6 +324,12 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
         return refuse(
             fmt::format("the message produces the record '{}' twice in the collection '{}'",
                         record.key, record.collection));
+      if (definition_.kind == "file" &&
+          (is_padded_code(record.key) || has_padded_code(record.value)))
+        plan.notice({"padded_code", record.key,
+                     "a key, item, lot or location has an outer no-break or full-width space, so "
+                     "it is a separate code. If that is wrong, delete the record or reverse the "
+                     "entry, and correct the source"});
       const MappedRecord name = without_value(record);
       const std::size_t skipped = plan.stale;
       if (!plan_record(view, incoming, mapping, std::move(record), plan)) return;

@@ -14,7 +14,7 @@ def import_report(world, dice):
     for _ in range(2):
         world.command("import", collection, file, "--key", "sku", "--columns", "期末 数量")
     stored = {one["key"]: one["value"] for one in world.read(f"{path}/records")["records"]}
-    if stored != {"A-1": {"期末 数量": first}, "A-2": {"期末 数量": str(second)}}:
+    if stored != {"A-1": {"期末 数量": first}, "A-2\u3000": {"期末 数量": str(second)}}:
         world.violation(TRUE, collection, f"the report was imported as {stored}")
     world.wait_replicated()
     return collection
