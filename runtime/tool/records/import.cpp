@@ -7,7 +7,6 @@
 #include <set>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "runtime/base/limits.hpp"
 #include "runtime/config/values.hpp"
@@ -45,23 +44,17 @@ int print_tally(const Run& run, const ImportCommand& options, const ImportWriter
   return tally.refused == 0 ? 0 : exit_code_of(Errc::conflict);
 }
 
-// Returns why the item must not replace the stored record, or "".
-Result<std::string> fit_item(ImportItem& item, ImportSource& source, StoredShapes& shapes,
-                             bool overwrites) {
-  if (!source.is_table() || item.write.find("put") == nullptr) return std::string{};
+Result<void> fit_item(ImportItem& item, ImportSource& source, StoredShapes& shapes) {
+  if (!source.is_table() || item.write.find("put") == nullptr) return {};
   TRY_ASSIGN(const json::Value* stored, shapes.find(item.key));
-  const std::vector<std::string> lost = source.fit_to_stored(item, stored);
-  if (lost.empty()) return std::string{};
-  if (!overwrites)
-    return fmt::format("the row would erase stored fields that have no imported column: {}",
-                       fmt::join(lost, ", "));
-  for (const std::string& name : lost)
+  for (const std::string& name : source.fit_to_stored(item, stored))
     source.note(
         "lost " + name,
         fmt::format(
-            "the stored field '{}' has no imported column, so it is erased, starting at line {}",
+            "the stored field '{}' has no imported column, so it is erased, starting at line {}. "
+            "To keep it, import that column too. `mainstay history` shows the earlier values",
             name, item.line));
-  return std::string{};
+  return {};
 }
 
 // The lines before `position` whose records differ from them by a change after `since`, by key.
@@ -78,7 +71,7 @@ Result<std::map<std::string, std::uint64_t>> changed_lines(Run& run, const Impor
     TRY_ASSIGN(auto item, source.next());
     if (!item) break;
     if (!item->fault.empty() || item->is_skipped) continue;
-    TRY(fit_item(*item, source, shapes, true));
+    TRY(fit_item(*item, source, shapes));
     TRY_ASSIGN(const bool differs, changes.undid(since, item->key, item->value()));
     if (differs)
       lines[item->key] = item->line;
@@ -134,19 +127,17 @@ class Import {
     while (true) {
       TRY_ASSIGN(auto item, source_.next());
       if (!item) break;
-      TRY_ASSIGN(const std::string loss, fit_item(*item, source_, shapes_, reached_.overwrites));
+      TRY(fit_item(*item, source_, shapes_));
       if (!item->fault.empty()) {
         TRY(options_.keep_going ? send() : send_all());
         TRY(writer_.refuse(item->line, item->key, {Errc::invalid_argument, item->fault}));
-      } else if (!loss.empty()) {
-        writer_.leave(item->key, item->line, loss);
       } else if (depends_on_order(*item)) {
         item->write = text(json::to_text(item->write));  // Text takes far less memory.
         held_.push_back(std::move(*item));
       } else if (!item->is_skipped) {
         TRY(add(std::move(*item)));
       }
-      if (held_.empty() && !writer_.has_left_lines()) go_to(source_.position());
+      if (held_.empty()) go_to(source_.position());
     }
     return send_all();
   }
@@ -274,13 +265,11 @@ Result<int> plan_import(Run& run, const ImportCommand& options, ImportSource sou
     TRY_ASSIGN(auto item, source.next());
     if (!item) break;
     if (item->is_skipped) continue;
-    TRY_ASSIGN(std::string why, fit_item(*item, source, shapes, options.restart));
+    TRY(fit_item(*item, source, shapes));
     if (item->fault.empty())
       if (const auto fits = check_import_item(*item, options.source.declaration); !fits)
-        why = fits.error().message;
-    if (!why.empty())
-      item->fault =
-          "line " + std::to_string(item->line) + " (" + on_one_line(item->key) + "): " + why;
+        item->fault = "line " + std::to_string(item->line) + " (" + on_one_line(item->key) +
+                      "): " + fits.error().message;
     ++(item->fault.empty() ? count : faults);
     if (!item->fault.empty()) tell_problem(run, {Errc::invalid_argument, item->fault});
   }

@@ -26,6 +26,17 @@ bool is_protected_cell(const std::string& field) {
          (is_digit(field[1]) || text::as_text_cell(field.substr(1)) == field);
 }
 
+bool has_invisible_outer_space(const std::string& field) {
+  return field.starts_with("\u00A0") || field.ends_with("\u00A0") || field.starts_with("\u3000") ||
+         field.ends_with("\u3000");
+}
+
+std::string repair_advice(const ImportOptions& options) {
+  return std::string{". Check the later lines too. "} +
+         (options.ledger ? "Reverse wrong entries, and import their lines with new IDs"
+                         : "Delete records with a wrong key, and import again with --restart");
+}
+
 }  // namespace
 
 bool ImportSource::is_number_cell(const std::string& column) const {
@@ -69,9 +80,14 @@ Result<void> ImportSource::check_text(const std::string& column, const std::stri
     is_code = (options_.ledger && column != "data") || column == "item" || column == "lot";
   } else if (!has_text_cells_ && is_protected_cell(field)) {
     what =
-        "starts with an apostrophe, as in a list for spreadsheets. To remove the first apostrophe "
-        "of each cell, put one before the name of the first column";
-    is_code = is_digit(field[1]) ? field.find(' ') == std::string::npos : field == "'-";
+        "keeps its apostrophe. To remove the first apostrophe of each cell, put one before the "
+        "name of the first column" +
+        repair_advice(options_);
+  } else if (has_invisible_outer_space(field)) {
+    what =
+        "keeps its outer no-break or full-width space, so it differs from the same text without "
+        "it. If that is wrong, remove the space" +
+        repair_advice(options_);
   }
   if (is_code)
     return fail(Errc::invalid_argument,
@@ -86,8 +102,14 @@ Result<void> ImportSource::read_cells(json::Value& row) {
       continue;
     const ColumnKind kind = kind_of_column(options_, column);
     const bool is_read = std::ranges::count(options_.json_columns, column) != 0;
-    if (kind == ColumnKind::quantity && !(is_read && cell.is(json::Type::string)))
-      TRY(read_quantity(column, cell));
+    if (kind == ColumnKind::quantity && !(is_read && cell.is(json::Type::string))) {
+      if (const auto read = read_quantity(column, cell); !read) {
+        if (!Decimal::parse(cell.text())) return read;
+        note("quantity " + column, "line " + std::to_string(position_.lines) +
+                                       " is read with a decimal point, but " +
+                                       read.error().message + repair_advice(options_));
+      }
+    }
     if (kind == ColumnKind::quantity || is_read) continue;
     if (kind == ColumnKind::typed && column != options_.key) {
       TRY_ASSIGN(cell, value_of_cell(column, cell.text()));

@@ -35,11 +35,6 @@ bool Changes::is_gone_or_newer(const std::string& key, std::uint64_t revision) c
          (found->second.value == Hash128{} || found->second.revision > revision);
 }
 
-bool Changes::is_imported(const std::string& key) const {
-  const auto found = last_.find(key);
-  return found != last_.end() && found->second.is_imported;
-}
-
 void Changes::add(const std::string& key, std::uint64_t revision, const json::Value& value) {
   if (Change& last = last_[key]; last.revision <= revision) last = {revision, hash_of(value)};
 }
@@ -55,10 +50,10 @@ Result<void> Changes::read(std::uint64_t after, std::uint64_t until) {
     for (const json::Value& change : items_at(*page, "changes")) {
       const std::string key = text_of(change, "key");
       const std::uint64_t revision = number_at(change, "revision");
-      const json::Value* value = change.find("value");
-      if (Change& last = last_[key]; last.revision <= revision)
-        last = {revision, value != nullptr ? hash_of(*value) : Hash128{},
-                text_of(change, "operation").starts_with("import-")};
+      if (const json::Value* value = change.find("value"))
+        add(key, revision, *value);
+      else if (Change& last = last_[key]; last.revision <= revision)
+        last = {revision, {}};
     }
     const std::uint64_t next = number_at(*page, "next");
     if (next <= after) return {};  // a page may be empty and go on

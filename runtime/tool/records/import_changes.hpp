@@ -23,8 +23,6 @@ class Changes {
   bool unknown() const { return unknown_; }
   // Whether the record was deleted, or was last written after `revision`.
   bool is_gone_or_newer(const std::string& key, std::uint64_t revision) const;
-  // Whether an import made the last change that the feed showed for this record.
-  bool is_imported(const std::string& key) const;
   // Whether the feed was read, so that later writes must be added.
   bool is_read() const { return from_ != UINT64_MAX; }
   void add(const std::string& key, std::uint64_t revision, const json::Value& value);
@@ -37,7 +35,6 @@ class Changes {
   struct Change {
     std::uint64_t revision = 0;
     Hash128 value{};  // zero: deleted
-    bool is_imported = false;
   };
   std::unordered_map<std::string, Change> last_;  // by key
   std::uint64_t from_ = UINT64_MAX;               // what is behind it was read

@@ -105,22 +105,19 @@ std::string ImportWriter::fate_of_others(const std::vector<ImportItem>& items) c
          ", so do not give those new keys";
 }
 
-void ImportWriter::leave(const std::string& key, std::uint64_t line, std::string why) {
-  left_[key] = {line, std::move(why)};
-}
-
 void ImportWriter::finish() {
-  if (returned_ > lines_named_max)
-    tell_notice(run_, "in total, " + count_text(returned_, "line") + " had such an earlier value");
+  if (overwritten_ != 0)
+    tell_notice(run_,
+                "overwrote later changes with " + count_text(overwritten_, "line") +
+                    ". To get a change back, find it with `mainstay history` and write it again");
   if (left_.empty()) return;
   std::size_t named = 0;
-  for (const auto& [key, left] : left_)
+  for (const auto& [key, line] : left_)
     if (++named <= lines_named_max)
-      tell_problem(run_, {Errc::conflict, "line " + std::to_string(left.first) + " (" +
-                                              on_one_line(key) + "): " + left.second});
+      tell_notice(run_, "line " + std::to_string(line) + " (" + on_one_line(key) +
+                            "): the record has changed since this line was imported");
   tell_notice(run_, "did not overwrite " + count_text(left_.size(), "record") +
                         ". Use --restart to replace them with the file's contents");
-  tally_.refused += std::exchange(left_, {}).size();
 }
 
 Result<void> ImportWriter::send(const Items& items, Round round) {
@@ -203,25 +200,21 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
   }
   const std::uint64_t revision = number_at(outcome, "revision");
   const bool is_of_earlier_import = revision <= began_.first;
-  tally_.unchanged += left_.erase(item.key);
+  left_.erase(item.key);
   // The receipt of an earlier run says nothing about the record as it is now.
   if (!options_.ledger && round != Round::anew && revision <= began_.again) {
     TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
-    if (undone) {
-      if ((began_.overwrites && is_of_earlier_import) ||
-          changes_.is_gone_or_newer(item.key, began_.again)) {
-        again_.push_back(&item);
-      } else if (is_of_earlier_import && changes_.is_imported(item.key)) {
-        // A list that is imported regularly may return to an earlier value.
-        again_.push_back(&item);
-        if (++returned_ <= lines_named_max)
-          tell_notice(run_, "line " + std::to_string(item.line) + " (" + on_one_line(item.key) +
-                                ") restores a value that a later import had replaced");
-      } else {
-        leave(item.key, item.line);
-      }
+    const bool rewrites =
+        undone && (is_of_earlier_import || changes_.is_gone_or_newer(item.key, began_.again));
+    if (rewrites) {
+      again_.push_back(&item);
+      if (!began_.overwrites && !changes_.is_gone_or_newer(item.key, began_.again) &&
+          ++overwritten_ <= lines_named_max)
+        tell_notice(run_, "line " + std::to_string(item.line) + " (" + on_one_line(item.key) +
+                              ") restores a value that was changed after an earlier import");
       return {};
     }
+    if (undone) leave(item.key, item.line);
   } else if (changes_.is_read()) {
     changes_.add(item.key, revision, item.value());
   }

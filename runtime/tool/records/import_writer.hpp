@@ -36,11 +36,9 @@ class ImportWriter {
   // Errors: as told, unless it keeps going.
   Result<void> refuse(std::uint64_t line, const std::string& key, Error why,
                       const std::string& others = "All earlier lines were imported");
-  // Keeps the stored record, unless a later line has the same key. finish() refuses these lines.
-  void leave(const std::string& key, std::uint64_t line,
-             std::string why = "the record has changed since this line was imported");
+  // Keeps the stored record, unless a later line has the same key. finish() names these lines.
+  void leave(const std::string& key, std::uint64_t line) { left_[key] = line; }
   void finish();
-  bool has_left_lines() const { return !left_.empty(); }
   const Tally& tally() const { return tally_; }
 
  private:
@@ -65,9 +63,8 @@ class ImportWriter {
   Items again_;
   std::vector<std::pair<const ImportItem*, Error>> refused_;  // Of the batch.
   std::uint64_t retries_ = 0;
-  std::uint64_t returned_ = 0;  // Lines that bring back a value that another import replaced.
-  std::map<std::string, std::pair<std::uint64_t, std::string>>
-      left_;  // The line and the reason, by key.
+  std::uint64_t overwritten_ = 0;  // Lines that replace a later change without --restart.
+  std::map<std::string, std::uint64_t> left_;  // The line, by key.
   Tally tally_;
 };
 

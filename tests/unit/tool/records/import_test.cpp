@@ -178,7 +178,8 @@ TEST_F(ImportTest, ARunThatGoesOnDoesNotUndoWhatOthersDidMeanwhile) {
   ok({"put", "strict", "A", "{\"n\":5}"});
   write_file("a.ndjson", good + "{\"key\":\"B\",\"n\":2}\n");
   const Ran resumed = tool({"import", "strict", file});
-  EXPECT_EQ(resumed.code, 4);
+  EXPECT_EQ(resumed.code, 0);
+  EXPECT_THAT(resumed.out, HasSubstr("imported 2"));
   EXPECT_THAT(resumed.err, HasSubstr("line 1 (A): the record has changed"));
   EXPECT_EQ(ok({"get", "strict", "A"}), "{\"n\":5}\n");
   EXPECT_EQ(ok({"get", "strict", "B"}), "{\"n\":2}\n");
@@ -447,28 +448,32 @@ TEST_F(ImportTest, MeasurementsAndNamesThatLookLikeOtherThings) {
               HasSubstr("its last digits are lost"));
 }
 
+std::string notices_of(const auto& ran) {
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  return ran.err;
+}
+
 TEST_F(ImportTest, AResumedRunNamesEarlierLinesThatWereUndone) {
   EXPECT_EQ(tool({"import", "orders", write_file("a.csv", "key,n\nA,1\n,2\n")}).code, 2);
   ok({"delete", "orders", "A"});
   const std::string file = write_file("a.csv", "key,n\nA,1\nB,2\n");
-  EXPECT_THAT(tool({"import", "orders", file}).err, HasSubstr("line 2 (A)"));
-  EXPECT_EQ(tool({"import", "orders", file}).code, 4);
+  EXPECT_THAT(notices_of(tool({"import", "orders", file})), HasSubstr("line 2 (A)"));
   ok({"import", "orders", file, "--restart"});
   ok({"get", "orders", "A"});
   EXPECT_THAT(tool({"import", "orders", file, "--key", "n"}).err, HasSubstr("other options"));
 }
 
-TEST_F(ImportTest, APipeOverwritesOnlyItsOwnWrites) {
+TEST_F(ImportTest, APipeNamesTheChangesThatItOverwrites) {
   const auto pipe = [this](const std::string& rows) {
-    return tool({"import", "orders", "-", "--batch", "1"}, "key,value\nK,k\n" + rows).code;
+    return tool({"import", "orders", "-", "--batch", "1"}, "key,value\nK,k\n" + rows);
   };
   for (const char* rows : {"B,b\nA,last\n", "A,first\nA,last\n", "A,first\nA,last\n"}) {
-    EXPECT_EQ(pipe(rows), 0);
+    EXPECT_EQ(pipe(rows).code, 0);
     EXPECT_EQ(ok({"get", "orders", "A"}), "\"last\"\n");
   }
   ok({"put", "orders", "K", "\"hold\""});
-  EXPECT_EQ(pipe(""), 4);
-  EXPECT_EQ(ok({"get", "orders", "K"}), "\"hold\"\n");
+  EXPECT_THAT(notices_of(pipe("")), HasSubstr("line 2 (K) restores"));
+  EXPECT_EQ(ok({"get", "orders", "K"}), "\"k\"\n");
 }
 
 TEST_F(ImportTest, APipedListMayReturnToAnEarlierValue) {
@@ -482,7 +487,7 @@ TEST_F(ImportTest, APipedListMayReturnToAnEarlierValue) {
   EXPECT_THAT(notices, HasSubstr("line 2 (P) restores"));
 }
 
-TEST_F(ImportTest, ATableKeepsTheTypesAndFieldsOfStoredRecords) {
+TEST_F(ImportTest, ATableKeepsStoredTypesAndNamesErasedFields) {
   const std::string record = R"({"on":false,"n":12,"tags":["x"],"none":null,"code":"007"})";
   ok({"put", "orders", "A", record});
   ok({"put", "orders", "B", R"({"note":"x"})"});
@@ -490,19 +495,18 @@ TEST_F(ImportTest, ATableKeepsTheTypesAndFieldsOfStoredRecords) {
               HasSubstr("--as-json n,on,tags"));
   ok({"import", "orders", path("a.csv")});
   const std::string part = write_file("b.csv", "key,n\nA,13\n");
-  EXPECT_THAT(tool({"import", "orders", part}).err, HasSubstr("on, tags, none, code"));
   EXPECT_EQ(ok({"get", "orders", "A"}), record + "\n");
-  EXPECT_THAT(tool({"import", "orders", part, "--restart"}).err, HasSubstr("'tags' has no"));
+  EXPECT_THAT(notices_of(tool({"import", "orders", part})), HasSubstr("'tags' has no"));
   EXPECT_EQ(ok({"get", "orders", "A"}), "{\"n\":13}\n");
 }
 
 TEST_F(ImportTest, ACountSheetGivesPlainCodesAndQuantities) {
   const std::string name = "stock_observations";
   ok({"collection", "declare", name, "--standard"});
-  const std::string sheet =
-      "item;observation;location;quantity;unit\n'4711;C;R\u00A0\u3000;12,5;KGM\n";
+  const std::string sheet = "item;observation;location;quantity;unit\n'4711;C;R;12,5;KGM\n";
   const std::vector<std::string> words{"import", name, "-", "--key", "observation"};
-  EXPECT_THAT(tool(words, sheet).err, HasSubstr("apostrophe"));
+  EXPECT_THAT(notices_of(tool(words, sheet)), HasSubstr("apostrophe"));
+  EXPECT_THAT(ok({"get", name, "C"}), HasSubstr("'4711"));
   EXPECT_EQ(tool(words, "'" + sheet).code, 0);
   EXPECT_THAT(ok({"list", name, "--index", "item", "--value", "4711"}),
               HasSubstr(R"("location":"R","quantity":"12.5")"));
@@ -526,7 +530,6 @@ struct LedgerImportTest : ToolTest {
 
 TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
   declare_guarded("a");
-  EXPECT_THAT(load(row("1;L;1.200")).err, HasSubstr("may be 1.200 or 1200"));
   EXPECT_THAT(load(row("1;2.02611E+11;1")).err, HasSubstr("shortened"));
   EXPECT_EQ(load(row("1;L;0") + row("2;L;1")).code, 2);
   EXPECT_EQ(ok({"export", "a"}), "");
@@ -535,6 +538,15 @@ TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
   EXPECT_THAT(ok({"export", "a"}), AllOf(HasSubstr("1200.000"), HasSubstr(R"("data":{"n":1})")));
   EXPECT_THAT(load(row("2;M;1", "R", "T") + row("3;L;1")).err,
               HasSubstr("1 of the later lines up to line 3"));
+}
+
+TEST_F(LedgerImportTest, DoubtfulCellsArePostedAsWrittenAndNamed) {
+  declare_guarded("a");
+  EXPECT_THAT(notices_of(load(row("1\u00A0;\u3000L;1.200"))),
+              AllOf(HasSubstr("may be 1.200 or 1200"), HasSubstr("column 'id'"),
+                    HasSubstr("column 'lot'"), HasSubstr("Reverse")));
+  EXPECT_THAT(ok({"export", "a"}),
+              AllOf(HasSubstr("\"1\u00A0\""), HasSubstr("\"\u3000L\""), HasSubstr("\"1.200\"")));
 }
 
 TEST_F(LedgerImportTest, AnExportIsPostedInItsOriginalOrder) {
