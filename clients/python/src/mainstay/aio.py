@@ -524,8 +524,7 @@ class AsyncLedger:
         ledger: dict[str, JSON] = {"dimensions": list(dimensions), "scale": scale}
         if never_below is not None:
             ledger["never_below"] = decimal_text(never_below)
-        excepted = [dict(one) for one in unguarded]
-        if excepted:
+        if excepted := [dict(one) for one in unguarded]:
             ledger["except"] = excepted
         declaration: dict[str, JSON] = {"kind": "ledger", "ledger": ledger, **more}
         call = _calls.declare(self.name, declaration, operation)

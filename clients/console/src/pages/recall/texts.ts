@@ -23,7 +23,8 @@ export const useTexts = defineTexts(
     remainders: 'Quantities not accounted for',
     missing: 'What is missing',
     remainderCodes: {
-      untraced_lots: 'The lot of the product', unlisted_deliveries: 'The shipment to the customer', unbooked_shipments: 'The stock movement',
+      untraced_lots: 'The lot of the product', unlisted_deliveries: 'The shipment to the customer',
+      unbooked_shipments: 'The stock movement',
     },
     document: 'Document',
     balanced: 'The documents account for all stock that went to production or to customers.',
