@@ -277,7 +277,7 @@ bool LotGraph::is_leftover(const std::string& number, const std::string& name) {
   for (const std::string& item : lot(name).items) {
     if (known.items.contains(item)) return false;
     if (!makers.contains({item, number})) continue;
-    const std::string prefix = name + '\0' + item + '\0';
+    const std::string prefix = (name + '\0').append(item) + '\0';
     bool is_taken = false;
     for (auto at = known.taken.lower_bound(prefix);
          at != known.taken.end() && at->first.starts_with(prefix); ++at) {

@@ -103,7 +103,7 @@ Result<void> ImportSource::read_cells(json::Value& row) {
     const ColumnKind kind = kind_of_column(options_, column);
     const bool is_read = std::ranges::count(options_.json_columns, column) != 0;
     if (kind == ColumnKind::quantity && !(is_read && cell.is(json::Type::string))) {
-      if (const auto read = read_quantity(column, cell); !read) {
+      if (auto read = read_quantity(column, cell); !read) {
         if (!Decimal::parse(cell.text())) return read;
         note("quantity " + column, "line " + std::to_string(position_.lines) +
                                        " is read with a decimal point, but " +

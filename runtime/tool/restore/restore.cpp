@@ -5,6 +5,7 @@
 #include <iterator>
 #include <optional>
 
+#include <fmt/format.h>
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -223,10 +224,11 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
     return expires && *expires <= run.world.clock.wall();
   });
   for (const std::string& id : log.tokens)
-    tell_notice(run, "token " + id +
-                         " was revoked after the restore point, and works again. When the cluster "
-                         "has started, run `mainstay token revoke " +
-                         id + "`");
+    tell_notice(
+        run, fmt::format(
+                 "token {0} was revoked after the restore point, and works again. When the cluster "
+                 "has started, run `mainstay token revoke {0}`",
+                 id));
   std::vector<record::Action> rows;
   // Release 0.7.0 must restore the same state from any backup that it can read.
   constexpr std::uint32_t data_format_of_version_5 = 6;

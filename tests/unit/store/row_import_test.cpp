@@ -96,6 +96,7 @@ TEST_F(RowImportTest, ManyDeclarationsStayInOneEntry) {
   const auto last = restore([&before](const record::StateReader& view) {
     before = view.counters().applied_index;
     std::vector<record::Action> actions;
+    actions.reserve(20);
     for (int i = 0; i < 20; ++i)
       actions.push_back({record::ActionKind::declare, record::system_collection::collections,
                          "rows" + std::to_string(i), Bytes{"{}"}});
