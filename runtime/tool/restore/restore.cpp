@@ -215,7 +215,8 @@ backup::Clusters successors_of(backup::Place& repository, ClusterId origin) {
 
 // Names the tokens that work again, and returns the rows of the operations that were sent later.
 // Revoking the tokens could lock the operator out, because their successors are lost.
-// The other region's delayed writes are added to `loss`.
+// The other region's delayed writes are added to `loss`. They need no consent, because the state at
+// the restore point is intact, and the backups keep them.
 Result<std::vector<record::Action>> review_undone_log(const Run& run, const OpenedSource& source,
                                                       const RestoreSource& options,
                                                       const record::StateReader& restored,
@@ -296,8 +297,6 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   if (options != nullptr && !joins) {
     TRY_ASSIGN(undone, review_undone_log(run, source, *options, *saved, offered.entry,
                                          plan == nullptr || plan->nodes.size() == 1, loss));
-    // A plan is made without reading the log, so it cannot have accepted this loss.
-    if (plan == nullptr) TRY(check_loss(*options, loss));
   }
   if (joins) TRY(rebuilt.import->join_as(options->as_region, origin));
   std::uint64_t user_records = 0;

@@ -163,7 +163,7 @@ class RegionsTest(unittest.TestCase):
         self.north.run_tool(*restore, "--at", good_at)
         self.assertEqual(self.north.records("orders"), {"A": "good", "B": "good", "C": "old", "new": "good", "extra": "bad"})
 
-    def test_a_cluster_restore_refuses_to_drop_writes_that_an_outage_delayed(self):
+    def test_a_cluster_restore_names_the_writes_that_an_outage_delayed(self):
         self.make_pair(short_lease=True)
         self.pair.start()
         self.north.declare("orders")
@@ -188,8 +188,9 @@ class RegionsTest(unittest.TestCase):
             return self.south.run_tool("restore", "cluster", *self.source, "--config", self.south.node_directory(1) / "mainstayd.toml",
                                        "--json", *words, check=False)
         for moment in (["--at", good_at], ["--before", "own"], ["--before", "peers"]):
-            self.refused(restore(*moment), "would lose data: region south made 1 write to orders")
-        self.assertFalse(json.loads(restore("--at", good_at, "--accept-loss").stdout)["complete"])
+            restored = restore(*moment)
+            self.assertEqual((0, False), (restored.returncode, json.loads(restored.stdout)["complete"]))
+            self.assertIn("region south made 1 write to orders", restored.stderr)
         self.assertTrue(json.loads(restore("--at", quiet_at).stdout)["complete"])
 
     def test_unsent_writes_are_recovered_from_the_backup_of_a_destroyed_region(self):
