@@ -90,12 +90,15 @@ std::string reversed_key(std::string_view key, const Move& entry) {
   return std::string{key.substr(0, key.find('/') + 1)} + integration::key_part(number);
 }
 
-bool Reversals::add(std::string_view key, const record::Record& stored) {
+bool Reversals::add(const record::StateReader& view, const std::string& ledger,
+                    std::string_view key, const record::Record& stored) {
   if (!may_be_reversal(stored)) return false;
   Move entry;
   entry.read(stored.value.view());
   const std::string original = reversed_key(key, entry);
-  if (original.empty() || original.size() > limits::record_key_bytes_max) return false;
+  if (original.empty() || original.size() > limits::record_key_bytes_max ||
+      !view.find_record(ledger, original))
+    return false;
   originals_.emplace(key, original);
   by_original_.emplace(original, std::pair{std::string{key}, entry.quantity()});
   return true;

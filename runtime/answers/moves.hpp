@@ -46,8 +46,9 @@ inline bool may_be_reversal(const record::Record& entry) {
 // Entries are permanent, so only a reversal can end a doubt about one.
 class Reversals {
  public:
-  // Returns whether the entry is a reversal, and therefore takes memory.
-  bool add(std::string_view key, const record::Record& stored);
+  // Returns whether the entry reverses one of the ledger, and therefore takes memory.
+  bool add(const record::StateReader& view, const std::string& ledger, std::string_view key,
+           const record::Record& stored);
   std::optional<record::Record> original_of(const record::StateReader& view,
                                             const std::string& ledger, std::string_view key) const;
   // Whether the entry is a reversal, or was taken back in full by reversals that still count.

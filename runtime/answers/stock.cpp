@@ -161,7 +161,8 @@ class Stock final : public Question {
     }
     reads_entries_ = true;
     then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
-      if (entry.revision <= revision_ && reversals_.add(id, entry)) keep(row_cost);
+      if (entry.revision <= revision_ && reversals_.add(view(), query_.ledger, id, entry))
+        keep(row_cost);
     });
     then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
       if (entry.revision > revision_) return;

@@ -246,6 +246,10 @@ class Answers(Plant):
         self.move("SUPPLIER", "A", 3, reverses=last)
         self.assertEqual(gaps(self.client.stock(at="2020-01", zone="UTC")), {"undated_entries": [undated]})
 
+    def test_the_reversal_of_a_missing_entry_counts_as_an_entry(self):
+        undated = self.move("SUPPLIER", "A", 5, reason="opening", extension={"reverses": "before-go-live"})
+        self.assertEqual(gaps(self.client.stock(at="2020-01", zone="UTC")), {"undated_entries": [undated]})
+
     def test_names_match_in_any_case(self):
         self.send("PUT", "collections/notes", {"description": "Notes"})
         for number, name in enumerate(("Łódź", "Groß Jörg", "Şahin Yıldız", "Nguyễn", "Ёлкин", "Νικος")):
