@@ -25,7 +25,7 @@ settings=/etc/mainstay
 configuration=$settings/mainstayd.toml
 drop_in=/etc/systemd/system/mainstayd.service.d/data-directory.conf
 manifest=$settings/.deploy/definitions # the definition files that this script has installed
-hashes=$settings/.deploy/hashes        # their SHA-256 sums at that time
+hashes=$settings/.deploy/hashes        # the SHA-256 sums of the deployed versions
 edited=$settings/.deploy/edited        # the last replaced version of each definition file that was edited on this host
 undo=$settings/.deploy/undo            # exists during a change: "list" names the changed paths, and "files" has their old contents
 cd "$(dirname "$0")"
@@ -286,17 +286,20 @@ was_edited() {
   fi
 }
 
-# Backups that went to a retired key or repository cannot be called back, so a warning would come too late.
+# An edited backup service leaves the list of changes, because backups that went to a retired key or repository cannot be called back.
 find_edits() {
-  touch "$work/edits"
+  mv "$work/changes" "$work/differences" && touch "$work/changes" "$work/edits"
   while read -r action path; do
-    was_edited "$path" || continue
-    printf '%s\n' "$path" >>"$work/edits"
-    if [ "$action" = write ] && grep -qsxF "$name" $manifest && grep -qE "^ *kind *= *[\"']backup[\"']" "$path"; then
-      refuse "$path was edited on this host, and replacing it could bring back old recipients or an old repository. To keep the edit, \
-copy the file to services/ in the deployment directory. To discard the edit, delete the file on this host"
+    if was_edited "$path"; then
+      if [ "$action" = write ] && grep -qsxF "$name" $manifest && grep -qE "^ *kind *= *[\"']backup[\"']" "$path"; then
+        say "warning: $path was edited on this host and is not replaced, because that could bring back old recipients or an old \
+repository. To keep the edit, copy the file to services/ in the deployment directory. To discard it, delete the file on this host"
+        continue
+      fi
+      printf '%s\n' "$path" >>"$work/edits"
     fi
-  done <"$work/changes"
+    printf '%s %s\n' "$action" "$path" >>"$work/changes"
+  done <"$work/differences"
 }
 
 keep_edit() {
@@ -329,13 +332,18 @@ undo_changes() {
 # Removing the list ends the change in one step.
 forget_undo() { rm -f $undo/list && rm -rf $undo; }
 
+# Reads names of definitions. The deployment's version counts, so that an edit which stays on the host remains an edit.
+hash_definitions() {
+  while IFS= read -r name; do (if [ -e "etc/$name" ]; then cd etc; else cd $settings; fi && sha256sum -- "$name"); done
+}
+
 record_definitions() {
   install -d -m 0700 "${manifest%/*}" && touch $manifest
   {
     (cd etc && find . -mindepth 2 -type f -printf '%P\n')
     while IFS= read -r name; do [ ! -e "$settings/$name" ] || printf '%s\n' "$name"; done <$manifest
   } | sort -u >$manifest.new
-  (cd $settings && xargs -r -d '\n' sha256sum --) <$manifest.new >$hashes.new
+  hash_definitions <$manifest.new >$hashes.new
   mv $hashes.new $hashes
   mv $manifest.new $manifest
 }
@@ -574,7 +582,7 @@ if [ -n "$start" ]; then
   say "$start"
 elif [ -e $undo/list ] && [ ! -s "$work/changes" ]; then
   say "finish an interrupted deployment"
-elif [ ! -s "$work/changes" ] && [ -s $hashes ] && ! (cd $settings && sha256sum --status --check $hashes 2>/dev/null); then
+elif [ ! -s "$work/changes" ] && [ -s $hashes ] && ! hash_definitions <$manifest 2>/dev/null | cmp -s - $hashes; then
   say "record the definitions that were edited on this host"
 fi
 [ "$mode" = apply ] || exit 0

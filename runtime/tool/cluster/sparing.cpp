@@ -67,6 +67,20 @@ cluster::Sparing can_spare_and_rejoin(const Run& run, const Look& seen, NodeId n
   return answer;
 }
 
+// Only the node itself can check its files.
+Result<cluster::Sparing> can_spare_and_restart(Run& run, const Look& seen, NodeId node) {
+  const cluster::Sparing answer = can_spare_and_rejoin(run, seen, node);
+  const NodeStatus* own = responding_node(seen, node);
+  if (!answer.ok() || own == nullptr) return answer;
+  TRY_ASSIGN(client::Session * session, run.session());
+  TRY_ASSIGN(const config::Endpoint endpoint, config::parse_endpoint(own->address));
+  const auto reply = session->ask_each({{endpoint, "/sparez"}}, run.look_wait())[0];
+  if (!reply) return answer;
+  const json::Value said = object_of(*reply).value_or(json::Value::object());
+  if (!json::flag_at(said, "certificate_unusable")) return answer;
+  return cluster::Sparing{cluster::SpareReason::quorum_at_risk, text_of(said, "detail")};
+}
+
 Result<cluster::Sparing> ask_cluster(Run& run, NodeId node) {
   TRY_ASSIGN(const Look seen, look_at_cluster(run));
   const cluster::ClusterView* leader = view_of_leader(seen);
@@ -76,18 +90,7 @@ Result<cluster::Sparing> ask_cluster(Run& run, NodeId node) {
                 fmt::format("node {} is not a member of the cluster. To see the members, run "
                             "`mainstay member list`",
                             node.value));
-  cluster::Sparing answer = can_spare_and_rejoin(run, seen, node);
-  const NodeStatus* own = responding_node(seen, node);
-  if (!answer.ok() || own == nullptr) return answer;
-  // Only the node itself can check its files.
-  TRY_ASSIGN(client::Session * session, run.session());
-  TRY_ASSIGN(const config::Endpoint endpoint, config::parse_endpoint(own->address));
-  const auto reply = session->ask_each({{endpoint, "/sparez"}}, run.look_wait())[0];
-  if (!reply) return answer;
-  const json::Value said = object_of(*reply).value_or(json::Value::object());
-  if (json::flag_at(said, "certificate_unusable"))
-    answer = {cluster::SpareReason::quorum_at_risk, text_of(said, "detail")};
-  return answer;
+  return can_spare_and_restart(run, seen, node);
 }
 
 std::optional<cluster::SpareReason> reason_named(std::string_view name) {
@@ -231,7 +234,7 @@ Result<void> wait_until_spare(Run& run, NodeId node, Millis longest, bool accept
   TRY_ASSIGN(const StopDecision decision,
              decide_stop(run, longest, accept_gap, [&run, node]() -> Result<cluster::Sparing> {
                TRY_ASSIGN(const Look seen, look_at_cluster(run));
-               return can_spare_and_rejoin(run, seen, node);
+               return can_spare_and_restart(run, seen, node);
              }));
   if (!decision.allowed) return stop_refused(decision.answer);
   return {};

@@ -87,9 +87,11 @@ class DeployTest(unittest.TestCase):
         site.file(2, "etc/mainstay/services/password").write_text("new")
         installed = site.file(3, "etc/mainstay/services/backup.toml")
         installed.write_text(installed.read_text() + 'full = "Friday 03:00"\n')
-        self.deploy(4, "backup.toml was edited on this host", "no host was changed")
+        self.deploy(0, "warning: /etc/mainstay/services/password was edited", "backup.toml was edited on this host and is not replaced")
+        self.deploy(0, "backup.toml was edited on this host and is not replaced")
+        self.assertIn("Friday", installed.read_text())
         shutil.copy(installed, services)
-        self.deploy(0, "warning: /etc/mainstay/services/password was edited", "record the definitions")
+        self.deploy(0, "record the definitions")
         self.assertEqual("new", site.file(2, "etc/mainstay/.deploy/edited/services/password").read_text())
         self.shell("sed -i s/Friday/Sunday/ plant/services/backup.toml")
         self.deploy(0, "the cluster is backed up", words=["--backup", share])
@@ -99,7 +101,15 @@ class DeployTest(unittest.TestCase):
         self.deploy(0, "write /etc/mainstay/services/backup.toml")
         site.file(3, "etc/mainstay/.deploy/hashes").unlink()
         installed.write_text(installed.read_text().replace("Monday", "Friday"))
-        self.deploy(4, "backup.toml was edited on this host")
+        for _ in range(2):
+            self.deploy(0, "backup.toml was edited on this host and is not replaced")
+            self.assertIn("Friday", installed.read_text())
+
+        # A deployment with release 0.7 replaces definitions, but leaves their hashes.
+        self.shell("sed -i s/Monday/Tuesday/ plant/services/backup.toml")
+        site.file(3, "etc/mainstay/.deploy/definitions").touch()
+        self.deploy(0, "write /etc/mainstay/services/backup.toml")
+        self.assertIn("Tuesday", installed.read_text())
 
     def test_only_a_new_backup_confirms_a_repository(self):
         share = self.protect()
@@ -116,6 +126,8 @@ class DeployTest(unittest.TestCase):
             self.wait_for(text, "doctor")
         for refusal in (site.tool("can-stop", "1"), site.on(1, f"mainstay can-stop --ca plant/ca.pem --endpoint {HOSTS[1]}:7400")):
             self.assertEqual((5, True), (refusal.returncode, "certificate files are unusable" in refusal.stdout), refusal)
+        restart = site.tool("restart", "--rolling", "--wait", "1s", "--command", "false {host}")
+        self.assertIn("certificate files are unusable", restart.stderr)
         site.add(JSON_LOG, 1)
         self.deploy(0, "restart the node", "all nodes are ready")
         wait_until(lambda: "certificate" not in site.tool("doctor").stdout, 30 * SLOWNESS, "the end of the findings")
