@@ -123,6 +123,32 @@ std::string first_of(std::initializer_list<std::string> texts) {
   return {};
 }
 
+bool share_an_endpoint(const std::string& list, const std::string& other_list) {
+  Context one, other;
+  if (!add_endpoints(list, one) || !add_endpoints(other_list, other)) return false;
+  return std::ranges::find_first_of(one.prefixes, other.prefixes) != one.prefixes.end();
+}
+
+// Variables must not lead --context to another cluster. Other addresses may still be those of the
+// same cluster, so the token stays unless the CA differs too.
+config::Settings without_other_cluster(config::Settings environment, Values& context) {
+  if (context["endpoints"].empty()) return environment;
+  const std::string endpoints = variable(environment, "MAINSTAY_ENDPOINTS");
+  if (endpoints.empty() || share_an_endpoint(endpoints, context["endpoints"])) return environment;
+  const auto content_of = [&environment](const std::string& path) {
+    return sys::read_file(expand_home(path, environment), file_bytes_max).value_or("");
+  };
+  const std::string ca = variable(environment, "MAINSTAY_CA");
+  const bool has_other_ca =
+      !ca.empty() && !context["ca"].empty() && content_of(ca) != content_of(context["ca"]);
+  const bool has_token = !context["token"].empty() || !context["token_file"].empty();
+  std::erase_if(environment, [&](const auto& one) {
+    return one.first == "MAINSTAY_ENDPOINTS" || (has_other_ca && one.first == "MAINSTAY_CA") ||
+           (has_other_ca && has_token && one.first.starts_with("MAINSTAY_TOKEN"));
+  });
+  return environment;
+}
+
 }  // namespace
 
 std::string variable(const config::Settings& environment, std::string_view name) {
@@ -147,12 +173,15 @@ Result<Context> find_context(const ContextFlags& flags, const config::Settings& 
   if (!path.empty()) {
     TRY_ASSIGN(file, read_context(path, name, !name.empty()));
   }
+  const config::Settings variables = flags.context.empty() || !flags.endpoints.empty()
+                                         ? environment
+                                         : without_other_cluster(environment, file);
   Context context;
-  context.ca = expand_home(first_of({flags.ca, variable(environment, "MAINSTAY_CA"), file["ca"]}),
+  context.ca = expand_home(first_of({flags.ca, variable(variables, "MAINSTAY_CA"), file["ca"]}),
                            environment);
   std::string endpoints;
   for (const std::string& text : flags.endpoints) endpoints += text + ",";
-  endpoints = first_of({endpoints, variable(environment, "MAINSTAY_ENDPOINTS"), file["endpoints"]});
+  endpoints = first_of({endpoints, variable(variables, "MAINSTAY_ENDPOINTS"), file["endpoints"]});
   if (endpoints.empty()) {
     const LocalApi local = find_local_api(flags.configurations, environment);
     endpoints = first_of({local.endpoints, standard_endpoint});
@@ -164,7 +193,7 @@ Result<Context> find_context(const ContextFlags& flags, const config::Settings& 
   // A token is taken from the first place that has one, as text or as a file.
   const std::pair<std::string, std::string> tokens[] = {
       {flags.token, flags.token_file},
-      {variable(environment, "MAINSTAY_TOKEN"), variable(environment, "MAINSTAY_TOKEN_FILE")},
+      {variable(variables, "MAINSTAY_TOKEN"), variable(variables, "MAINSTAY_TOKEN_FILE")},
       {file["token"], file["token_file"]}};
   for (const auto& [text, from] : tokens) {
     context.token = text;

@@ -44,6 +44,16 @@ class ContextTest(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "plant-c"):
             find_context(None, name="plant-c", environment=environment)
 
+    def test_a_named_context_wins_over_the_variables_of_another_cluster(self):
+        environment = {**self.with_file('[south]\nendpoints = "s:1,s:2"\nca = "~/south.pem"\ntoken = "south"\n'), "MAINSTAY_TOKEN": "mine"}
+        for name in ("north", "south"):
+            (self.home / f"{name}.pem").write_text(name, encoding="ascii")
+        for listed, ca, nodes, token in (("n:1", "north", ["s:1", "s:2"], "south"), ("balancer:1", "south", ["s:1", "s:2"], "mine"),
+                                         ("s:2", "south", ["s:2"], "mine")):
+            environment.update(MAINSTAY_ENDPOINTS=listed, MAINSTAY_CA=f"~/{ca}.pem")
+            found = find_context(None, name="south", environment=environment)
+            self.assertEqual((nodes, token, f"{self.home}/south.pem"), (found.nodes, found.token, found.ca))
+
     def test_nodes_of_the_program_keep_their_scheme(self):
         environment = self.with_file('ca = "/ca.pem"\n')
         self.assertFalse(find_context(["a:1"], environment=environment).secure)

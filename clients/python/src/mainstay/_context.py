@@ -50,6 +50,9 @@ def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: s
         if of_file:
             raise
         file = {}
+    if name and nodes is None:
+        environment = _without_other_cluster(environment, file)
+        listed = environment.get("MAINSTAY_ENDPOINTS")
     said = ca or environment.get("MAINSTAY_CA")
     authority = said or file.get("ca")
     wants_tls = own_tls or bool(authority if of_file else said)
@@ -60,6 +63,29 @@ def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: s
     return Context([address for address, _ in addresses],
                    _is_secure({scheme for _, scheme in addresses}, wants_tls),
                    token, _at_home(authority, environment) if authority else None, token_file)
+
+
+def _without_other_cluster(environment: Mapping[str, str], file: Mapping[str, str]) -> Mapping[str, str]:
+    """Variables must not lead a named context to another cluster. Other addresses may still be those
+    of the same cluster, so the token stays unless the CA differs too."""
+    def addresses(listed: str) -> set[str]:
+        return {address_of(node)[0] for node in listed.split(",") if node.strip()}
+
+    def content(path: str) -> bytes:
+        try:
+            return pathlib.Path(_at_home(path, environment)).read_bytes()
+        except OSError:
+            return b""
+
+    listed, ca = environment.get("MAINSTAY_ENDPOINTS"), environment.get("MAINSTAY_CA")
+    if not listed or not file.get("endpoints") or addresses(listed) & addresses(file["endpoints"]):
+        return environment
+    ignored = {"MAINSTAY_ENDPOINTS"}
+    if ca and file.get("ca") and content(ca) != content(file["ca"]):
+        ignored.add("MAINSTAY_CA")
+        if file.get("token") or file.get("token_file"):
+            ignored |= {"MAINSTAY_TOKEN", "MAINSTAY_TOKEN_FILE"}
+    return {name: value for name, value in environment.items() if name not in ignored}
 
 
 def _is_secure(schemes: set[str], wants_tls: bool) -> bool:
