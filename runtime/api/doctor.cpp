@@ -88,7 +88,7 @@ class LocalReader {
 
 // Only an admin may list tokens, but monitoring runs as a reader and must see an expiry coming. So
 // every caller learns IDs and times, and those who may read the audit log also learn the names.
-// The token of a sign-in is meant to expire.
+// The token of a sign-in, and one that was created for less than a day, is meant to expire.
 void collect_tokens(const Call& call, doctor::Evidence& evidence) {
   const auto view = call.backend().view();
   if (!view) return evidence.unseen.push_back({"/v1/tokens", view.error().message});
@@ -99,7 +99,9 @@ void collect_tokens(const Call& call, doctor::Evidence& evidence) {
     if (!token)
       evidence.unseen.push_back({"/v1/tokens", token.error().message});
     else if (const auto expires = mainstay::time_of(token->expires.value_or(""));
-             expires && token->subject.empty())
+             expires && token->subject.empty() &&
+             *expires - mainstay::time_of(token->created).value_or(WallTime{}) >=
+                 std::chrono::days{1})
       evidence.tokens.push_back(
           {std::string{id}, knows_names || id == call.principal.id ? token->name : "", *expires});
     return true;

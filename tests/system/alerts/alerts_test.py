@@ -131,7 +131,8 @@ class AlertsTest(unittest.TestCase):
         self.prepare(1)
         self.cluster.start()
         web, name = self.web, "扫码枪 <at user_id=all>"
-        expires = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86400))
+        expires = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 2 * 86400))
+        self.cluster.run_tool("token", "create", "visitor", "--expires", time.strftime("%FT%TZ", time.gmtime(time.time() + 8 * 3600)))
         self.cluster.run_tool("token", "create", name, "--role", "reader", "--expires", expires)
         write_whole(self.services / "secret", SIGNING_SECRET)
         web.errors["wecom"] = {"errcode": 45009, "errmsg": "too frequent"}

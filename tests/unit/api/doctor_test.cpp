@@ -74,11 +74,11 @@ TEST_F(DoctorRouteTest, OnlyStrictAsksForBackups) {
 TEST_F(DoctorRouteTest, WarnsOfATokensExpiryUntilItIsRevoked) {
   const std::string id =
       text_of(send(http::Method::post, "/v1/tokens",
-                   R"({"name":"scanner","role":"writer","expires":"2023-11-15T06:13:21+08:00"})"),
+                   R"({"name":"scanner","role":"writer","expires":"2023-11-16T06:13:21+08:00"})"),
               "id");
   EXPECT_THAT(diagnosis(),
               HasSubstr(R"("token-expiring","severity":"warning","subject":"token scanner)"));
-  clock.passed = Millis{1000};
+  clock.passed = std::chrono::hours{24} + Millis{1000};
   use_limited_token();
   EXPECT_THAT(diagnosis(),
               HasSubstr(R"("token-expired","severity":"warning","subject":"token )" + id));
