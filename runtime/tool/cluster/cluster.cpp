@@ -88,6 +88,16 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
                    plan.description + (kind == RequestKind::end_drain ? "" : members_now(view)));
 }
 
+// A removed or isolated node has an outdated member list, and cannot tell what became of a change.
+// The session stays with the endpoint that responds here. If none is ready, the first must do.
+Result<void> prefer_ready_node(Run& run) {
+  TRY_ASSIGN(client::Session * session, run.session());
+  if (session->endpoints().size() > 1)
+    static_cast<void>(session->seek({http::Method::get, "/readyz"},
+                                    {.deadline = std::min(run.deadline, look_wait_max)}));
+  return {};
+}
+
 Result<int> command(Run& run, http::Method method, std::string target,
                     const json::Value& body = json::Value::object()) {
   http::Call call{method, std::move(target)};
@@ -95,6 +105,7 @@ Result<int> command(Run& run, http::Method method, std::string target,
     call.headers.emplace_back("Content-Type", "application/json");
     call.body = Bytes{json::to_text(body)};
   }
+  TRY(prefer_ready_node(run));
   auto reply = run.ask(call, client::Repeat::unless_sent);
   if (!reply && reply.error().code == Errc::outcome_unknown)
     return fail(
@@ -107,10 +118,14 @@ Result<int> command(Run& run, http::Method method, std::string target,
 }
 
 Result<int> list_members(Run& run) {
+  TRY(prefer_ready_node(run));
   TRY_ASSIGN(const json::Value cluster, run.get("/v1/cluster"));
   const json::Value* members = cluster.find("members");
   if (members == nullptr || !members->is(json::Type::array))
     return fail(Errc::internal, "the node's response contains no member list");
+  if (const auto view = mainstay::cluster::view_of(cluster); view && !view->leader)
+    tell_notice(run, "this list may be outdated, because node " + to_string(view->self) +
+                         " knows no leader");
   if (run.json) return print(run, *members, "");
   return print_rows(run, members->items(),
                     {{"NODE", "id"},
