@@ -71,6 +71,8 @@ void backup_rivals(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups)
     for (const std::string& rival : backup.rivals)
       found.add(name_of(backup), "the repository also holds the related cluster " + rival,
+                "if this cluster has started empty because its data volumes were missing, stop all "
+                "nodes and mount the volumes. Otherwise, "
                 "shut down the cluster that is not production, then run `mainstay backup retire "
                 "REPOSITORY --cluster ID` with its ID",
                 {{"service", backup.name}, {"cluster", rival}});
@@ -223,8 +225,10 @@ constexpr std::array backup_table{
               "the cluster may have lost acknowledged writes, and new writes are not backed up",
               backup_diverged},
     Condition{"backup-rivals", Severity::warning,
-              "two clusters in a backup repository continue the same history",
-              "a restore must be told which cluster to use", backup_rivals},
+              "two clusters in a backup repository continue the same history, or an empty one has "
+              "replaced the other",
+              "this cluster may lack data, and a restore must be told which cluster to use",
+              backup_rivals},
     Condition{"backup-definitions-differ", Severity::warning,
               "the nodes have different definitions of a backup service",
               "if the service moves to another node, it may use different encryption keys or a "

@@ -7,6 +7,7 @@
 
 #include "runtime/backup/archive/mark.hpp"
 #include "runtime/backup/lineage.hpp"
+#include "runtime/backup/repository.hpp"
 #include "runtime/base/mutant.hpp"
 
 namespace mainstay::backup {
@@ -17,6 +18,34 @@ namespace {
 
 // The last segment of a writer that has crashed may have no receipt.
 constexpr std::size_t marks_compared_max = 3;
+// After this time, somebody would have missed the data of a displaced cluster.
+constexpr std::chrono::days displaced_notice_max{7};
+
+// Nodes that all start without their data volumes form an empty cluster. It has the keys of the
+// real one, whose archive ends before the new one begins.
+Result<std::vector<ClusterId>> find_displaced(Place& place, ClusterId cluster,
+                                              const std::vector<std::string>& recipients) {
+  std::vector<ClusterId> displaced;
+  TRY_ASSIGN(const auto ids, list_clusters(place));
+  if (ids.size() < 2) return displaced;
+  TRY_ASSIGN(const ClusterSeen own, survey_cluster(place, cluster));
+  if (!own.has_backup || !own.ancestry.clusters.empty() ||
+      own.last_activity - own.first_backup > displaced_notice_max)
+    return displaced;
+  TRY_ASSIGN(const Clusters all, survey_clusters(place));
+  for (const ClusterSeen& one : all) {
+    // The names of backups have whole seconds.
+    if (one.cluster == cluster || !one.has_backup || !is_current(all, one) ||
+        std::chrono::floor<std::chrono::seconds>(one.last_activity) > own.first_backup)
+      continue;
+    TRY_ASSIGN(const ClaimsByService claims, read_other_claims(place, one.cluster, ""));
+    if (std::ranges::any_of(claims, [&recipients](const auto& claim) {
+          return claim.second.recipients == recipients;
+        }))
+      displaced.push_back(one.cluster);
+  }
+  return displaced;
+}
 
 }  // namespace
 
@@ -64,6 +93,8 @@ Result<RepositorySession::Seen> RepositorySession::look() {
   TRY(read_marks(head));
   // The folders of other clusters must not keep this one from being saved.
   if (auto rivals = find_rivals(*place_, cluster_)) seen.rivals = *std::move(rivals);
+  if (seen.rivals && seen.rivals->empty())
+    seen.rivals = find_displaced(*place_, cluster_, recipients_).value_or(std::vector<ClusterId>{});
   return seen;
 }
 

@@ -36,6 +36,21 @@ Result<void> check_peer_allows_start(const Run& run, const DeployedSite& site) {
   return {};
 }
 
+// A restore or a wipe also changes the ID, so only a person can tell whether data is missing.
+void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const DeployedSite& site) {
+  if (site.cluster.empty() || !site.unfinished.empty() || holds_cluster(hosts, site.cluster))
+    return;
+  const auto other = std::ranges::find_if(hosts, [](const HostSurvey& each) {
+    return each.cluster.find_first_not_of('0') != std::string::npos;
+  });
+  if (other == hosts.end()) return;
+  tell_notice(run, "warning: the hosts have the cluster " + other->cluster + ", but " +
+                       site.directory.string() + " was deployed to the cluster " + site.cluster +
+                       ". If the hosts have started without their data volumes, stop all nodes "
+                       "and mount the volumes. If you have restored or replaced the cluster, "
+                       "deploy with --backup to record the new ID");
+}
+
 // Nodes that all start without data form a new, empty cluster, whose adapters import everything
 // again.
 Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
@@ -49,6 +64,7 @@ Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
     return fail(Errc::conflict, "a deployment with " + site.unfinished +
                                     " was interrupted. Run that command again");
   if (!site.peer.empty() && own.is_repair()) TRY(check_peer_allows_start(run, site));
+  warn_of_other_cluster(run, hosts, site);
   if (std::ranges::any_of(hosts, &HostSurvey::has_data)) return {};
   if (is_new) {
     TRY_ASSIGN(const bool has_served, has_own_backup(site, own.folder()));
