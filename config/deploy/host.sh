@@ -2,7 +2,8 @@
 # host.sh plan|apply NODE DATA-DIRECTORY API-ADDRESS [running|none|certificates]: installs or updates a Mainstay node on this host.
 # Run it as root. With "running", a stopped node stays stopped. With "none", the node is not restarted either.
 # With "certificates", it only replaces the certificates and keys of a running node.
-# Its own directory holds data.sh, etc/ (the files for /etc/mainstay), and peers (a line "ID API-ADDRESS" for each other node). It may hold:
+# Its own directory holds data.sh, edits.sh, etc/ (the files for /etc/mainstay), and peers (a line "ID API-ADDRESS" for each other node).
+# It may hold:
 #   packages/
 #   unit.conf       settings for the systemd unit
 #   services        the path of services.directory
@@ -26,9 +27,10 @@ configuration=$settings/mainstayd.toml
 drop_in=/etc/systemd/system/mainstayd.service.d/data-directory.conf
 manifest=$settings/.deploy/definitions # the definition files that this script has installed
 hashes=$settings/.deploy/hashes        # the SHA-256 sums of the deployed versions
-edited=$settings/.deploy/edited        # the last replaced version of each definition file that was edited on this host
 undo=$settings/.deploy/undo            # exists during a change: "list" names the changed paths, and "files" has their old contents
 cd "$(dirname "$0")"
+# shellcheck source=config/deploy/edits.sh
+. ./edits.sh
 shares=$(cat share 2>/dev/null || true)
 actors=$(realpath -sm "$(cat services 2>/dev/null || echo $settings/services)/actors")
 
@@ -150,6 +152,7 @@ list_changes() {
 for_unit() { printf '%s\n' "$1" | sed 's/["\\]/\\&/g; s/%/%%/g'; }
 
 unit_settings() {
+  if $is_outdated; then sed 1d $drop_in 2>/dev/null || true; return; fi
   case $data/ in
     /var/lib/mainstay/*) ;;
     *) printf '[Unit]\nRequiresMountsFor="%s"\n[Service]\nReadWritePaths="%s"\n' "$(for_unit "$data")" "$(for_unit "$data")" ;;
@@ -273,41 +276,6 @@ release_actors() {
   rm "$actors/.deploying"
 }
 
-# Whether a definition file has changed since this script installed it. Releases before 0.8.0 update only the manifest.
-was_edited() {
-  name=${1#"$settings"/}
-  case $1 in "$settings"/*/*) ;; *) return 1 ;; esac
-  [ -f "$1" ] && ! cmp -s "$1" "etc/$name" && ! grep -qsxF "$1" $undo/list || return 1
-  grep -qsxF "$name" $manifest || return 0
-  if [ -e $hashes ] && [ -z "$(find $manifest -newer $hashes)" ]; then
-    [ "$( (cd $settings && sha256sum -- "$name") | grep -cxF -f - $hashes)" = 0 ]
-  else
-    [ -n "$(find "$1" -newer $manifest)" ]
-  fi
-}
-
-# An edited backup service leaves the list of changes, because backups that went to a retired key or repository cannot be called back.
-find_edits() {
-  mv "$work/changes" "$work/differences" && touch "$work/changes" "$work/edits"
-  while read -r action path; do
-    if was_edited "$path"; then
-      if [ "$action" = write ] && grep -qsxF "$name" $manifest && grep -qE "^ *kind *= *[\"']backup[\"']" "$path"; then
-        say "warning: $path was edited on this host and is not replaced, because that could bring back old recipients or an old \
-repository. To keep the edit, copy the file to services/ in the deployment directory. To discard it, delete the file on this host"
-        continue
-      fi
-      printf '%s\n' "$path" >>"$work/edits"
-    fi
-    printf '%s %s\n' "$action" "$path" >>"$work/changes"
-  done <"$work/differences"
-}
-
-keep_edit() {
-  copy=$edited${1#"$settings"}
-  [ "$mode" = plan ] || { install -d -m 0700 "${edited%/*}" && install -D -m 0600 "$1" "$copy"; }
-  say "warning: $1 was edited on this host. That version is kept as $copy"
-}
-
 make_changes() {
   hold_actors
   [ "$mode" = plan ] || is_half_written=true
@@ -331,22 +299,6 @@ undo_changes() {
 
 # Removing the list ends the change in one step.
 forget_undo() { rm -f $undo/list && rm -rf $undo; }
-
-# Reads names of definitions. The deployment's version counts, so that an edit which stays on the host remains an edit.
-hash_definitions() {
-  while IFS= read -r name; do (if [ -e "etc/$name" ]; then cd etc; else cd $settings; fi && sha256sum -- "$name"); done
-}
-
-record_definitions() {
-  install -d -m 0700 "${manifest%/*}" && touch $manifest
-  {
-    (cd etc && find . -mindepth 2 -type f -printf '%P\n')
-    while IFS= read -r name; do [ ! -e "$settings/$name" ] || printf '%s\n' "$name"; done <$manifest
-  } | sort -u >$manifest.new
-  hash_definitions <$manifest.new >$hashes.new
-  mv $hashes.new $hashes
-  mv $manifest.new $manifest
-}
 
 # A new or empty data directory, such as the root of a new file system, is given to the node's user.
 prepare_data_directory() {
@@ -509,6 +461,7 @@ roll_back() {
   [ $# = 1 ] || say "$2" >&2
   problem=$1 advice="Check its log with: journalctl -u mainstayd"
   if [ ! -s $undo/list ] || { grep -qxF $configuration $undo/list && [ ! -e $undo/files$configuration ]; }; then
+    [ "$(ready_peers)" = 0 ] || advice="If it is a new member, run 'mainstay member add' for it, and deploy again. $advice"
     refuse "$problem. $advice"
   fi
   undo_changes
@@ -566,6 +519,7 @@ if [ "$starts" = certificates ]; then
 fi
 install_packages
 check_certificates
+keep_credentials_retired
 printf '%s\n' "$shares" | LC_ALL=C sort -u >"$work/shares"
 while IFS= read -r share; do prepare_share; done <"$work/shares"
 list_changes >"$work/changes"
@@ -588,5 +542,5 @@ fi
 [ "$mode" = apply ] || exit 0
 if [ -n "$start" ]; then { restart && wait_until_ready; } || roll_back "node $node did not become ready"; fi
 wait_for_actors
-record_definitions
+$is_outdated || record_definitions
 forget_undo

@@ -7,7 +7,7 @@ add_custom_command(OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp
                    COMMAND Python3::Interpreter -B ${embed} ${monitoring} ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp
                    DEPENDS ${monitoring} ${embed} VERBATIM)
 
-foreach(name host.sh data.sh playbook.yaml ../examples/haproxy-regions.cfg)
+foreach(name host.sh edits.sh data.sh playbook.yaml ../examples/haproxy-regions.cfg)
   get_filename_component(variable ${name} NAME_WE)
   file(READ ${CMAKE_SOURCE_DIR}/config/deploy/${name} ${variable}_text)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/config/deploy/${name})

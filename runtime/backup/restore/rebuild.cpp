@@ -107,6 +107,18 @@ Result<Rebuild> Rebuild::prepare(Place& place, std::vector<SecretKey> keys,
     rebuild.moment_.entry = found - 1;
   }
   TRY(rebuild.choose());
+  // If the newest backup is for other keys, the end of the log is too. A dry run must show that.
+  while (rebuild.damage_ && rebuild.damage_->code == Errc::unauthorized && !rebuild.moment_.at &&
+         !rebuild.moment_.entry) {
+    const std::vector<SegmentName>& segments = rebuild.plan_.segments;
+    const auto closed = std::ranges::partition_point(segments, [&](const SegmentName& name) {
+      const auto segment = read_segment(place, name, rebuild.keys_);
+      return segment || segment.error().code != Errc::unauthorized;
+    });
+    if (closed == segments.end()) break;
+    rebuild.drop(*closed);
+    TRY(rebuild.choose());
+  }
   return rebuild;
 }
 

@@ -6,6 +6,7 @@
 namespace mainstay::tool {
 
 std::string_view host_script();
+std::string_view edits_script();
 std::string_view playbook();
 std::string_view data_script();
 std::string_view balancer_example();  // config/examples/haproxy-regions.cfg

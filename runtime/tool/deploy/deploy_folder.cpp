@@ -337,6 +337,7 @@ Result<void> pack(const fs::path& folder, const DeployHost& host,
   TRY_ASSIGN(const std::string peers, peers_text(folder, host.node));
   TRY(sys::write_file_durably(parcel / "peers", peers));
   TRY(sys::write_file_durably(parcel / "host.sh", host_script()));
+  TRY(sys::write_file_durably(parcel / "edits.sh", edits_script()));
   TRY(sys::write_file_durably(parcel / "data.sh", data_script()));
   for (const fs::path& file :
        {tls::authority_file(folder), folder / "api.key", folder / "api.pem",

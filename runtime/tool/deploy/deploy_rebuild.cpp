@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/backup/format/catalogue.hpp"
 #include "runtime/tool/cluster/look.hpp"
 #include "runtime/tool/deploy/deploy_clients.hpp"
 #include "runtime/tool/deploy/site_client.hpp"
@@ -49,6 +50,19 @@ Result<void> check_all_vote(const Run& run, const DeployedSite& site) {
   if (seen.whole() && voters == std::ssize(site.hosts)) return {};
   return fail(Errc::not_ready, fmt::format("of {} nodes, {} are ready and {} are voters",
                                            site.hosts.size(), seen.ready(), voters));
+}
+
+// The public keys that the service last used. Empty if the repository does not tell.
+json::Array last_recipients(const RestoreSource& source, const std::string& service) {
+  json::Array recipients;
+  const auto repository = backup::open_place(source.place.repository);
+  if (!repository) return recipients;
+  const auto sets = sets_of(**repository, source);
+  if (!sets || sets->empty()) return recipients;
+  const auto claim = backup::read_last_claim(**repository, sets->front().cluster, service);
+  if (claim && *claim)
+    for (const std::string& key : (*claim)->recipients) recipients.push_back(text(key));
+  return recipients;
 }
 
 struct RepositoryReach {
@@ -112,7 +126,18 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
   RestoreSource source = options.source;
   source.place.repository = backup.place;
   if (source.place.cluster.empty()) source.place.cluster = cluster;
-  TRY_ASSIGN(source.place.identity, find_recovery_key(source.place.identity, site, backup));
+  const SiteBackup last{backup.service, backup.place, last_recipients(source, backup.service)};
+  if (options.restore && !last.recipients.empty() &&
+      !std::ranges::is_permutation(last.recipients, backup.recipients))
+    tell_notice(run, fmt::format("warning: the latest backups are encrypted for {}, but {}.toml "
+                                 "has other recipients, which the restored cluster will use. If "
+                                 "this directory is an older copy, it also brings back disabled "
+                                 "tokens and old definitions. Use the current directory",
+                                 json::to_text(json::Value::array(last.recipients)),
+                                 (site.directory / "services" / backup.service).string()));
+  auto key = find_recovery_key(source.place.identity, site, last);
+  if (!key) key = find_recovery_key(source.place.identity, site, backup);
+  TRY_ASSIGN(source.place.identity, std::move(key));
   return source;
 }
 

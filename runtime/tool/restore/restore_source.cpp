@@ -269,7 +269,11 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   const auto damage = std::make_shared<std::string>();
   backup::Watcher watcher = watcher_of(run, look);
   watcher.damaged = [damage, tell = std::move(watcher.damaged)](const Error& error) {
-    if (damage->empty()) *damage = error.message;
+    if (damage->empty())
+      *damage = error.message +
+                (error.code == Errc::unauthorized
+                     ? ". If the recovery key was replaced, give the new key with --identity"
+                     : "");
     tell(error);
   };
   TRY_ASSIGN(backup::Rebuild rebuild,

@@ -1,5 +1,7 @@
 """`mainstay deploy` changes a running cluster without taking it down."""
 import argparse
+import hashlib
+import json
 import pathlib
 import shutil
 import time
@@ -110,6 +112,74 @@ class DeployTest(unittest.TestCase):
         site.file(3, "etc/mainstay/.deploy/definitions").touch()
         self.deploy(0, "write /etc/mainstay/services/backup.toml")
         self.assertIn("Tuesday", installed.read_text())
+
+    def test_a_token_that_was_disabled_on_the_hosts_stays_disabled(self):
+        site = self.site
+        self.shell(*(f"sed -i /bootstrap_token_hash/d {host}/{CONFIGURATION}" for host in HOSTS.values()))
+        site.file(3, "etc/mainstay/.deploy/history").unlink()  # as after a deployment with release 0.7
+        site.add(JSON_LOG)
+        for _ in range(2):
+            self.deploy(0, *(f"the bootstrap token in node-{node}.toml stays disabled" for node in HOSTS))
+            self.assertEqual([(True, False)] * 3, [(JSON_LOG in text, "bootstrap" in text) for text in map(self.installed, HOSTS)])
+        self.assertEqual(7, site.tool("token", "list").returncode)
+
+        (site.plant / "token").write_text("a new token")
+        self.shell(f"sed -i 's/sha256:[0-9a-f]*/sha256:{hashlib.sha256(b'a new token').hexdigest()}/' plant/node-?.toml")
+        self.deploy(0, "all nodes are ready")
+
+    def test_an_older_directory_brings_no_retired_key_back(self):
+        site, installed = self.site, self.site.file(1, "etc/mainstay/services")
+        share = self.protect()
+        self.shell("cp -a plant old", "touch plant/services/notes")
+        self.deploy(0)
+        self.deploy(0, "warning: these files undo a later deployment", "remove /etc/mainstay/services/notes", words=["--directory", "old"])
+
+        retired = tomllib.loads((installed / "backup.toml").read_text())["settings"]["recipients"][0]
+        self.shell(f"sed -i s/{retired}/$(mainstay backup keygen --out new.key)/ plant/services/backup.toml")
+        self.deploy(0, "the cluster is backed up", words=["--backup", share])
+        self.shell("mainstay certs rotate 1 --directory old")
+        self.deploy(0, "only certificates are deployed", "write /etc/mainstay/node-1.pem", words=["--directory", "old"])
+        self.assertTrue((installed / "notes").exists())
+        self.shell("touch old/services/other")
+        self.deploy(0, "has a retired recipient", "write /etc/mainstay/services/other", words=["--directory", "old"])
+        self.assertNotIn(retired, (installed / "backup.toml").read_text())
+
+        site.tool("collection", "declare", "parts")
+        site.tool("backup", "run", "--full", "--wait")
+        site.close()
+        restore = ["--directory", "old", "--restore", "--replace", "--dry-run"]
+        self.deploy(0, "backup.toml has other recipients", "would restore", words=restore)  # with spare.key
+        self.deploy(4, "would lose data", "give the new key with --identity", words=[*restore, "--identity", "old/recovery.key"])
+
+    def test_hosts_that_start_without_their_data_are_reported(self):
+        site, share = self.site, self.protect()
+        original = json.loads((site.plant / "deployment.json").read_text())["cluster"]
+        site.close()
+        for node in HOSTS:
+            site.on(node, "find /var/lib/mainstay -mindepth 1 -delete && systemctl restart mainstayd")
+        self.wait_for(f"the related cluster {original}", "doctor")
+        self.deploy(0, f"was deployed to the cluster {original}")
+        self.shell(f"mainstay backup retire {share} --cluster {original}")
+        self.deploy(0, "the cluster is backed up", words=["--backup", share])
+        self.assertNotIn("warning", site.deploy().stderr)
+        self.assertNotIn("backup-rivals", site.tool("doctor").stdout)
+
+    def test_a_removed_node_does_not_speak_for_the_cluster(self):
+        site = self.site
+        self.assertEqual(0, site.tool("member", "remove", "1").returncode)
+        wait_until(lambda: site.tool("member", "list").stdout.count("voter") == 2, 30 * SLOWNESS, "two voters")
+        added = site.tool("member", "add", "4", "127.0.0.24:7401", "127.0.0.24:7400", "--incarnation", "7")
+        self.assertEqual(0, added.returncode, added.stderr)
+        self.wait_for("127.0.0.24", "member", "list")
+
+    def test_a_named_context_wins_over_the_variables_of_another_cluster(self):
+        self.protect()
+        self.shell("mainstay certs init-ca --directory other")
+        other, own = "MAINSTAY_ENDPOINTS=127.0.0.99:7400", f"MAINSTAY_ENDPOINTS={HOSTS[2]}:7400"
+        for code, *variables in ((0, other), (0, other, "MAINSTAY_CA=other/ca.pem", "MAINSTAY_TOKEN=other"), (7, "MAINSTAY_TOKEN=own"),
+                                 (7, own, "MAINSTAY_TOKEN=own"), (7, other, "MAINSTAY_CA=plant/ca.pem", "MAINSTAY_TOKEN=own")):
+            done = self.site.run("env", *variables, "mainstay", "--context", "plant", "token", "list")
+            self.assertEqual(code, done.returncode, done)
 
     def test_only_a_new_backup_confirms_a_repository(self):
         share = self.protect()
