@@ -143,6 +143,7 @@ Result<Looked> Look::run() {
     TRY(compare_balances(*view, observed));
   } else {
     TRY(find_unseen(*view));
+    check_origin(*view);
     looked_.cut = known_until;
   }
   find_waiting(*view);
@@ -252,6 +253,25 @@ Result<void> Look::find_unseen(const record::StateReader& view) {
                       return failed.has_value();
                     });
   return failed;
+}
+
+// A filter by status may rightly select nothing. One by an origin that no record has usually names
+// an adapter that is called otherwise here.
+void Look::check_origin(const record::StateReader& view) {
+  Where origin = where_;
+  std::erase_if(origin, [](const auto& one) { return !one.first.ends_with("/origin/system"); });
+  if (origin.empty() || seen_.empty() || looked_.equal != 0 || !looked_.differences.empty()) return;
+  const Where own{{origin.front().first, definition_.name}};
+  bool has_origin = false, has_own = false;
+  scan_rows(view, what_.collection, "", [&](std::string_view, const Value& value) {
+    has_origin = integration::takes_part(value, origin);
+    has_own = has_own || integration::takes_part(value, own);
+    return !has_origin;
+  });
+  looked_.lacks_origin = !has_origin;
+  looked_.skips_own_records =
+      !has_origin && has_own &&
+      std::ranges::count(definition_.exports, what_.collection, &ExportDefinition::collection) == 0;
 }
 
 std::string Look::group_of(const record::Dimensions& dimensions) const {

@@ -33,6 +33,10 @@ struct Looked {
   std::uint64_t pending = 0;  // differs, and is on its way
   std::uint64_t held = 0;     // of these: by an open effect or a letter, however old
   std::map<std::string, Difference> differences;  // by key
+  // Set if nothing was compared although the external system has items, and no record comes from
+  // the system that `where` names.
+  bool lacks_origin = false;
+  bool skips_own_records = false;  // The filter has thereby left out all that the adapter imports.
 };
 
 class Look {
@@ -68,6 +72,7 @@ class Look {
   bool takes_part(const json::Value& value) const;
   Result<void> add(Difference difference);
   Result<void> find_unseen(const record::StateReader& view);
+  void check_origin(const record::StateReader& view);
   Result<void> sum_balances(const record::StateReader& view);
   bool is_later_entry(const json::Value& data, const record::Record& stored) const;
   Result<void> undo_later_entries(const record::StateReader& view, WallTime time);

@@ -14,6 +14,7 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {
@@ -27,6 +28,9 @@ constexpr std::size_t rows_at_once = 100;       // of one commit
 constexpr Millis commands_pause{1'000};         // then commands are looked for
 constexpr Millis row_kept_fresh{3'600'000};     // an unchanged difference is written so often
 constexpr Millis runs_contiguous_min{300'000};  // runs at most so far apart, or four periods
+constexpr const char* unknown_origin =
+    "the reconciliation compared nothing, because no record comes from the system that its 'where' "
+    "names. An adapter's name is that of its definition file. Check the name in 'where'";
 
 Value text(std::string_view value) {
   return Value::string(std::string{value});
@@ -85,8 +89,8 @@ ReconciliationRow judged(const ReconcileDefinition& what, const Looked& looked,
   row.open = looked.differences.size() - explained;
   row.compared = looked.equal + looked.pending + looked.differences.size();
   row.accuracy = accuracy_text(row.equal, row.compared);
-  row.passed = row.open == 0;
-  row.detail.clear();
+  row.passed = row.open == 0 && !looked.skips_own_records;
+  row.detail = looked.skips_own_records ? unknown_origin : "";
   const Millis apart = std::max(4 * what.every, runs_contiguous_min);
   const bool contiguous = first || MUTANT(mark_over_failed_window) ||
                           (before.passed && !is_older(before.cut, looked.cut, apart));
@@ -224,7 +228,15 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
     TRY_ASSIGN(const auto view, port_.view());
     before = known(*view, what);
   }
-  std::vector<Action> actions = row_changes(what, looked, std::move(before), row);
+  std::vector<Action> actions;
+  {
+    TRY_ASSIGN(const auto view, port_.view());
+    actions = notice_changes(
+        *view, tenure_.adapter,
+        {{"empty_reconciliation", what.name, looked.lacks_origin ? unknown_origin : ""}});
+  }
+  for (Action& action : row_changes(what, looked, std::move(before), row))
+    actions.push_back(std::move(action));
   for (std::size_t from = 0; from < actions.size(); from += rows_at_once) {
     const std::size_t to = std::min(from + rows_at_once, actions.size());
     TRY(write({std::make_move_iterator(actions.begin() + static_cast<std::ptrdiff_t>(from)),
