@@ -31,6 +31,13 @@ std::string verdict_line(const json::Value& summary) {
   return status + ": " + (verdict != nullptr ? text_of(*verdict, "text") : "");
 }
 
+// An operation that is merely queued has no detail.
+bool is_held_up(const json::Value& summary) {
+  const json::Value* params = json::find(summary, "/verdict/params");
+  return text_of(summary, "status") == "blocked" ||
+         (params != nullptr && !text_of(*params, "detail").empty());
+}
+
 int print_trace_summary(const Run& run, const json::Value& summary) {
   if (!run.json)
     print_rows(run, items_at(summary, "steps"),
@@ -48,8 +55,7 @@ Result<int> trace_document(Run& run, const TraceOptions& options) {
   if (!story && story.error().code != Errc::not_found) return Failure{story.error()};
   // The summary also finds a dead letter that has no trace ID. Release 0.5 has no summary.
   if (const auto summary = run.get(target + "/summary");
-      summary && (text_of(*summary, "status") == "blocked" ||
-                  (!story && !json::flag_at(*summary, "complete", true))))
+      summary && (is_held_up(*summary) || (!story && !json::flag_at(*summary, "complete", true))))
     tell_notice(run, verdict_line(*summary));
   if (!story) return Failure{story.error()};
   json::Array events = items_at(*story, "events");
