@@ -169,6 +169,27 @@ std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& coll
   return std::make_shared<const WholeInstruction>(collection, units);
 }
 
+bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinition& exported) {
+  if (dynamic_cast<const WholeInstruction*>(exported.mapping.get()) == nullptr) return false;
+  const std::string& kind = definition.kind;
+  const char* tables = kind == "odbc" ? "write" : kind == "postgres" ? "inbox" : "out";
+  for (const Value& table : items_at(definition.settings, tables)) {
+    if (text_of(table, "type") != exported.collection) continue;
+    const auto has = [&table](const char* name) { return table.find(name) != nullptr; };
+    const auto names = [text = json::to_text(table)](const char* source) {
+      return text.find(source) != std::string::npos;
+    };
+    if (names("/action") || names("$document")) return false;
+    // Replacing a document removes its lines.
+    if (kind == "odbc") return !has("replace") || !has("lines");
+    if (kind == "postgres") return has("document") && text_of(table, "document").empty();
+    if (kind == "file") return has("columns") && !names("\"action\"");
+    // A body may still carry the lists of lines, but nothing says what an empty one means.
+    return kind == "http" && (has("body") || text_of(table, "form") == "empty");
+  }
+  return false;
+}
+
 bool sends_shipping_orders(const ExportDefinition& exported) {
   return exported.takes_instruction && moved_field(exported.collection) != nullptr &&
          selects_status(exported, announced_name(exported.collection));

@@ -14,6 +14,10 @@ namespace mainstay::integration {
 std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& collection,
                                                          const json::Value& units);
 
+// Whether an export without a mapping writes only some fields of the instruction, so that its
+// receiver would take a withdrawal for another posting.
+bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinition& exported);
+
 // Whether the export asks a warehouse to ship or to expect goods, before they have moved.
 bool sends_shipping_orders(const ExportDefinition& exported);
 

@@ -100,6 +100,7 @@ class InstructionExport {
     const Instructed withdrawing = draft.mapping.with_action("withdraw");
     const Mapped changed = map(draft.mapping.with_action("change")).value_or(Mapped{});
     Mapped told = map(withdrawing).value_or(Mapped{});
+    if (hides_withdrawal(change_.definition, change_.exported)) told.effects.clear();
     std::erase_if(told.effects, [&](const MappedEffect& one) {
       if (has_effect_like(draft.mapped, one) || has_effect_like(changed, one)) return true;
       if (!has_effect_key(draft.mapped, one.key)) return !kept.effects.empty();
