@@ -1,8 +1,10 @@
 // Decides whether a lookup's 404 proves that an operation was not applied. One thread.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "actors/adapters/http/http_calls.hpp"
@@ -26,6 +28,15 @@ struct LookupEvidence {
   };
   std::map<std::string, FailedCall> failed = {};  // The last call of each operation, by its key.
   mutable bool removes = false;  // An applied operation has vanished from the external system.
+
+  // An operation that got a 2xx status, and that the lookup has not found yet.
+  struct Unconfirmed {
+    integration::Effect effect;
+    std::string wording;  // Of its response.
+    MonotonicTime sent, due;
+  };
+  std::deque<Unconfirmed> unconfirmed = {};  // The oldest is first.
+  std::set<std::string> successes = {};  // The wordings of responses that a lookup has confirmed.
 };
 
 // Call this before an operation is sent. The first call records

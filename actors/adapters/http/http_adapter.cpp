@@ -302,6 +302,11 @@ Result<std::optional<Value>> HttpAdapter::lookup(const Effect& effect) {
 
 // Whoever refuses the question has been reached, as with an effect.
 Result<void> HttpAdapter::probe() {
+  std::vector<integration::Notice> confirmed;
+  for (const HttpOut& out : options_.out)
+    for (std::string& key : confirm_late(*calls_, out, evidence_[out.type]))
+      confirmed.push_back({integration::unconfirmed_operation, std::move(key)});
+  if (!confirmed.empty()) TRY(report(confirmed));
   if (!options_.place || options_.place->probe.empty()) return Adapter::probe();
   const auto reply = calls_->call({.target = options_.place->probe});
   if (reply && reply->status < 300 && is_page(reply->body)) return {};  // it has one at "/", say

@@ -13,6 +13,7 @@
 #include "actors/adapters/http/pages.hpp"
 #include "actors/adapters/http/webhook.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -55,7 +56,9 @@ struct HttpAdapterOptions {
   bool idempotent = false;
 };
 
-class HttpAdapter final : public integration::Adapter, public integration::TestsLookups {
+class HttpAdapter final : public integration::Adapter,
+                          public integration::TestsLookups,
+                          public integration::ReportsNotices {
  public:
   // `clock` must outlive this.
   HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock);

@@ -21,6 +21,12 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
+constexpr std::size_t unconfirmed_max = 1'000;  // Older ones keep their notices.
+constexpr std::size_t successes_max = 100;
+constexpr std::size_t wording_bytes_max = 1'024;
+constexpr Millis confirming_time{500};  // Of one heartbeat.
+constexpr Millis lookup_lag_max{60'000};
+
 Value receipt_of(const http::Reply& reply) {
   Value receipt = Value::object();
   receipt.set("status", Value::number(reply.status));
@@ -179,7 +185,83 @@ EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& ef
   return result;
 }
 
+bool looks_up_key(const HttpOut& out) {
+  return (out.lookup + json::to_text(out.lookup_body)).find("{key}") != std::string::npos;
+}
+
+// Unlike look_up_operation, this draws no conclusion from an absence, because the lookup may lag.
+bool is_visible(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
+  const auto call = lookup_call(out, effect);
+  if (!call) return false;
+  const auto reply = calls.call(*call);
+  return reply && check_answer(*reply, calls.place().answers, "") &&
+         !tells_error(reply->body, calls.place().answers) &&
+         was_applied(out, effect, reply->body).value_or(false);
+}
+
+// A response without its IDs and times. Short numbers stay, because they may be result codes.
+std::string wording_of(const Value& receipt) {
+  const Value* body = receipt.find("body");
+  const std::string text = body != nullptr ? json::to_text(*body) : text_at(receipt, "/text");
+  if (text.empty() || text.size() > wording_bytes_max) return {};
+  std::string wording = text_at(receipt, "/status");
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find_first_of(" \r\n\",<>", at), text.size());
+    const std::string_view word = std::string_view{text}.substr(at, end - at);
+    wording += std::ranges::count_if(word, is_digit) > 3 ? std::string_view{"#"} : word;
+    at = end + 1;
+  }
+  return wording;
+}
+
+// Any other lookup may have found the work of another operation.
+void learn_success(const HttpOut& out, const std::string& wording, LookupEvidence& evidence) {
+  if (wording.empty() || !looks_up_key(out)) return;
+  if (evidence.successes.size() == successes_max) evidence.successes.clear();
+  evidence.successes.insert(wording);
+}
+
+// Many APIs report a failure in the body of a 200, in words of their own. Unless a rule explains
+// the body, only the lookup can tell. Its answer may come late, so the operation stays done.
+void confirm(HttpCalls& calls, const HttpOut& out, const Effect& effect, Value& receipt,
+             LookupEvidence& evidence) {
+  const std::string status = text_at(receipt, "/status");
+  const bool is_json = receipt.find("body") != nullptr;
+  const bool is_empty =
+      !is_json && receipt.find("text") == nullptr && receipt.find("body_bytes") == nullptr;
+  if (is_empty || status == "201" || status == "202" || !out.answers.success.empty() ||
+      (is_json && !out.answers.refused.empty()))
+    return;
+  std::string wording = wording_of(receipt);
+  if (evidence.successes.contains(wording)) return;
+  if (is_visible(calls, out, effect)) return learn_success(out, wording, evidence);
+  receipt.set(integration::unconfirmed_operation, Value::boolean(true));
+  if (evidence.unconfirmed.size() == unconfirmed_max) evidence.unconfirmed.pop_front();
+  const MonotonicTime now = calls.clock().monotonic();
+  evidence.unconfirmed.push_back({effect, std::move(wording), now, now});
+}
+
 }  // namespace
+
+std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
+                                      LookupEvidence& evidence) {
+  std::vector<std::string> keys;
+  const MonotonicTime now = calls.clock().monotonic();
+  for (auto at = evidence.unconfirmed.begin();
+       at != evidence.unconfirmed.end() && calls.clock().monotonic() < now + confirming_time;) {
+    const bool is_due = at->due <= now;
+    if (is_due) at->due = now + (now - at->sent);
+    if (!is_due || !is_visible(calls, out, at->effect)) {
+      ++at;
+      continue;
+    }
+    // Later, a person may have entered what the external system had rejected.
+    if (now - at->sent < lookup_lag_max) learn_success(out, at->wording, evidence);
+    keys.push_back(at->effect.key);
+    at = evidence.unconfirmed.erase(at);
+  }
+  return keys;
+}
 
 Result<http::Call> lookup_call(const HttpOut& out, const Effect& effect) {
   if (out.lookup.empty())
@@ -195,19 +277,26 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
 EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                             LookupEvidence& evidence) {
   const bool had_form = !evidence.absent_form.empty();
+  std::optional<http::Reply> failure;
   EffectResult result = calls.together([&] {
     learn_absence(calls, out, effect, evidence);
-    std::optional<http::Reply> failure;
     EffectResult sent = send_in_time(calls, out, effect, &failure);
     learn_outcome(calls, out, effect, sent, failure ? &*failure : nullptr, evidence);
     return sent;
   });
+  // 303 See Other may lead to the new object, or to a login page.
+  if (result.verdict == Verdict::unparsable && failure && failure->status == 303 &&
+      looks_up_key(out) && is_visible(calls, out, effect)) {
+    evidence.applied = effect;
+    return EffectResult::done(receipt_of(*failure));
+  }
   if (result.verdict == Verdict::done) {
     // The operation is not repeated, because the external system may still be working on it.
     const Value* body = result.receipt.find("body");
-    if (body != nullptr && out.answers.success.empty() &&
-        hints_at_failure(*body, effect.document) &&
-        !look_up_operation(calls, out, effect, evidence).value_or(std::nullopt))
+    const bool looks_failed =
+        body != nullptr && out.answers.success.empty() && hints_at_failure(*body, effect.document);
+    if (!looks_failed) confirm(calls, out, effect, result.receipt, evidence);
+    if (looks_failed && !look_up_operation(calls, out, effect, evidence).value_or(std::nullopt))
       result.receipt.set(
           std::string{integration::receipt_warning},
           Value::string(

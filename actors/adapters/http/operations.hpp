@@ -2,6 +2,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "actors/adapters/http/http_adapter.hpp"
 
@@ -14,6 +16,10 @@ integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
 integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
                                          const integration::Effect& effect,
                                          LookupEvidence& evidence);
+
+// Looks some unconfirmed operations up again, and returns the keys of those that it finds.
+std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
+                                      LookupEvidence& evidence);
 
 // Errors: unsupported if the type has no lookup; invalid_argument.
 Result<http::Call> lookup_call(const HttpOut& out, const integration::Effect& effect);

@@ -61,21 +61,21 @@ bool reports_shipments(const AdapterDefinition& definition) {
          });
 }
 
-// The values that fill the placeholders of the operation's topic.
-json::Array topic_values(const AdapterDefinition& definition, const MappedEffect& effect) {
+}  // namespace
+
+json::Array topic_values(const AdapterDefinition& definition, const std::string& type,
+                         const Value& document) {
   json::Array values;
   for (const Value& dispatch : items_at(definition.settings, "dispatch")) {
-    if (text_of(dispatch, "type") != effect.type) continue;
+    if (text_of(dispatch, "type") != type) continue;
     const std::string topic = text_of(dispatch, "topic");
     for (auto at = topic.find("{/"); at != topic.npos; at = topic.find("{/", at + 1)) {
       const std::string pointer = topic.substr(at + 1, topic.find('}', at) - at - 1);
-      if (const Value* value = json::find(effect.document, pointer)) values.push_back(*value);
+      if (const Value* value = json::find(document, pointer)) values.push_back(*value);
     }
   }
   return values;
 }
-
-}  // namespace
 
 bool has_line_with(const Value& order, const char* pointer) {
   return std::ranges::any_of(items_at(order, "lines"), [pointer](const Value& line) {
@@ -204,7 +204,9 @@ Mapped ExportChange::left_behind(Mapped earlier, const Mapped& now) const {
   std::erase_if(earlier.effects, [&](const MappedEffect& one) {
     const auto next = std::ranges::find(now.effects, one.key, &MappedEffect::key);
     return !one.revisions || next == now.effects.end() ||
-           topic_values(definition, one) == topic_values(definition, *next) || !was_sent(one) ||
+           topic_values(definition, one.type, one.document) ==
+               topic_values(definition, next->type, next->document) ||
+           !was_sent(one) ||
            covers(plan.view, operation_of(one).value_or(EffectRow{}), plan.version.record);
   });
   return earlier;

@@ -94,6 +94,9 @@ class ExportChange {
   void note(const std::string& detail) const;
 };
 
+// The values that fill the placeholders of an operation's MQTT topic.
+json::Array topic_values(const AdapterDefinition& definition, const std::string& type,
+                         const json::Value& document);
 // Whether a line of the order has a quantity above 0 at this pointer.
 bool has_line_with(const json::Value& order, const char* pointer);
 bool has_effect_like(const Mapped& mapped, const MappedEffect& effect);

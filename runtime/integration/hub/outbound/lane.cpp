@@ -316,8 +316,22 @@ std::vector<Lane::Place> Lane::ready() const {
     if (effects_.at(first).due <= now) places.push_back(first);
   }
   std::sort(places.begin(), places.end());
-  if (places.size() > batch_) places.resize(batch_);
   return places;
+}
+
+// Operations normally go by age. Old ones that keep failing would then use up every call, so they
+// take turns after such a failure, and untried ones come first. A lookup keeps its place: if it
+// fails too, the whole external system is down, and more calls would only leave more outcomes open.
+void Lane::keep_next(std::vector<Place>& places) const {
+  const MonotonicTime now = port_.monotonic();
+  const bool is_trial = breaker_.state(now) == Breaker::State::half_open;
+  if (is_trial || now < take_turns_until_)
+    std::ranges::stable_sort(
+        places, {}, [this, looks = !adapter_.traits().idempotent](const Place& place) {
+          const Waiting& waiting = effects_.at(place);
+          return waiting.failures == 0 || (looks && waiting.look) ? MonotonicTime{} : waiting.due;
+        });
+  places.resize(std::min(places.size(), is_trial ? 1 : batch_));
 }
 
 // Plans the writes of the later steps. The caller writes the refused one.
@@ -407,8 +421,7 @@ Result<Step> Lane::step() {
   }
   auto places = ready();
   if (heartbeat_is_next(places)) return pass_heartbeat();
-  // Half-open: one call tries.
-  if (breaker_.state(now) == Breaker::State::half_open && places.size() > 1) places.resize(1);
+  keep_next(places);
   if (!places.empty()) return work(places);
   pause_ = idle_pause;
   if (heartbeat_)

@@ -109,6 +109,7 @@ class Lane {
   void take_heartbeat(const record::StateReader& view);
   bool is_ours(const std::string& subject) const;
   std::vector<Place> ready() const;
+  void keep_next(std::vector<Place>& places) const;
   bool heartbeat_is_next(const std::vector<Place>& places) const;
   Result<Step> pass_heartbeat();
   Result<ActionGroups> release_asked();
@@ -123,6 +124,7 @@ class Lane {
   void call(Waiting& waiting, std::vector<record::Action>& after);
   void call_succeeded();
   bool fails_too_often(const Waiting& waiting, std::uint32_t otherwise) const;
+  bool strands_moved_job(const Waiting& waiting) const;
   void settle(Waiting& waiting, const EffectResult& result, std::vector<record::Action>& after);
   bool meets_other_document(Waiting& waiting, std::vector<record::Action>& after);
   bool is_overtaken(const Waiting& waiting);
@@ -163,6 +165,7 @@ class Lane {
   // How many effects are written down at once: as many as are called in time. Those that are not
   // must be looked at if this worker dies.
   std::size_t batch_ = 1;
+  MonotonicTime take_turns_until_{};  // Set when an operation fails again. See keep_next().
   std::string trouble_;
 };
 

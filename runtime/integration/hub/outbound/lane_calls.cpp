@@ -9,6 +9,7 @@
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/postings.hpp"
@@ -27,6 +28,7 @@ using record::Action;
 
 constexpr Millis conflict_pause{500};
 constexpr std::uint32_t conflicts_max = 20;  // then somebody must look
+constexpr std::uint32_t unanswered_max = 5;  // for a line from which a job has been moved
 constexpr std::size_t receipt_bytes_max = 60 * limits::kib;
 constexpr std::size_t detail_bytes_max = 4 * limits::kib;
 // One that was acknowledged and is repeated for a repair may be refused then: it has a receipt, and
@@ -43,9 +45,10 @@ Value kept_receipt(Value receipt) {
 }
 
 // Operations are kept for ever, so only a result has the whole of a long HTTP response.
-void drop_long_response(Value& receipt) {
+void drop_long_response(Value& receipt, bool keeps_short_text) {
   if (!receipt.is(json::Type::object)) return;
-  receipt.erase("text");
+  if (!keeps_short_text || text_of(receipt, "text").size() > detail_bytes_max)
+    receipt.erase("text");
   const Value* body = receipt.find("body");
   if (body != nullptr && json::to_text(*body).size() > detail_bytes_max) receipt.erase("body");
 }
@@ -304,12 +307,23 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
         hub::letters, letter_key(tenure_.adapter, "export", waiting.row.key + "@warning"),
         to_value(
             letter_about_key(waiting.row, beginning_of(warning, detail_bytes_max), port_.wall()))));
+  const bool is_unconfirmed = json::flag_at(receipt, unconfirmed_operation);
+  if (is_unconfirmed) {
+    receipt.erase(unconfirmed_operation);
+    if (const auto view = port_.view())
+      note_operation(
+          **view, waiting.row, unconfirmed_operation,
+          "the call got a 2xx status, but the lookup has not found the operation. Read the "
+          "response with `mainstay flow trace`, and enter any missing data in the external "
+          "system. Add a 'success' rule to decide such cases",
+          after);
+  }
   waiting.row.state = EffectState::acknowledged;
   waiting.row.finished = time_text(port_.wall());
   waiting.row.receipt = kept_receipt(std::move(receipt));
   waiting.row.detail.clear();
   note_result(waiting);
-  if (definition_.kind == "http") drop_long_response(waiting.row.receipt);
+  if (definition_.kind == "http") drop_long_response(waiting.row.receipt, is_unconfirmed);
   after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
   const std::string letter = letter_key(tenure_.adapter, "out", waiting.row.key);
   if (!released_.contains(letter)) return;
@@ -375,6 +389,26 @@ bool Lane::fails_too_often(const Waiting& waiting, std::uint32_t otherwise) cons
   return waiting.failures > (most != 0 ? most : otherwise);
 }
 
+// A line that is gone would keep its job from the next line for ever. Only a person can tell
+// whether it has stopped. Exports of records predate this limit, and keep waiting.
+bool Lane::strands_moved_job(const Waiting& waiting) const {
+  const EffectRow& row = waiting.row;
+  const std::uint32_t most = definition_.effects.attempts_max;
+  const auto instructs = [&row](const ExportDefinition& exported) {
+    return exported.takes_instruction && exported.collection == row.source_collection;
+  };
+  if (definition_.kind != "mqtt" || row.source_collection != "production_orders" ||
+      waiting.failures - waiting.declined <= (most != 0 ? most : unanswered_max) ||
+      std::ranges::none_of(definition_.exports, instructs))
+    return false;
+  const json::Array topic = topic_values(definition_, row.type, row.document);
+  return std::ranges::any_of(subjects_.at(row.subject), [&](const Place& place) {
+    const EffectRow& later = effects_.at(place).row;
+    return later.type == row.type && later.source_key == row.source_key &&
+           topic_values(definition_, later.type, later.document) != topic;
+  });
+}
+
 // A new revision can equal the lost one of the same number, although later ones were sent too.
 bool Lane::is_overtaken(const Waiting& waiting) {
   const EffectRow& row = waiting.row;
@@ -428,6 +462,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
   if (failed) {
     breaker_.failed(now);
     trouble_ = detail;
+    if (waiting.failures > 0) take_turns_until_ = now + definition_.effects.call_timeout;
     if (const auto pause = wait_asked_by(result)) breaker_.rest_until(now + *pause);
   }
   const bool is_done = result.verdict == Verdict::done;
@@ -466,6 +501,13 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
       break;
     case Verdict::unknown:
       ++counts_.unknown;
+      if (strands_moved_job(waiting))
+        return park(
+            waiting, LetterClass::conflict,
+            "the job has moved, but its old line does not respond and may still run it. If "
+            "that line is back, replay the dead letter. Otherwise, make sure that it will not "
+            "run the job, and discard the dead letter",
+            after);
       waiting.row.state = EffectState::unknown;
       waiting.look = !MUTANT(unknown_repeated_blindly);
       // The call is over for us, but what it set off may still be under way.
