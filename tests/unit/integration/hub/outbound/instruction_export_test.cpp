@@ -1,3 +1,4 @@
+#include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "tests/unit/integration/hub/outbound/export_lab.hpp"
 
@@ -437,6 +438,60 @@ TEST_F(JobExportTest, TheLineThatHasAJobGetsItsAbort) {
   change(R"({"location":"L3","status":"planned"})");
   EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("abort","line":"L2")")));
   EXPECT_THAT(notices(), IsEmpty());
+}
+
+TEST_F(JobExportTest, AnOperatorDecidesWhetherAJobLeavesALineThatIsDown) {
+  start_example("mes", "mqtt/mes.toml");
+  definition.effects.lanes = 1;
+  Texts accepted;
+  counterpart.answer = [&accepted](const Effect& effect) {
+    if (text_of(effect.document, "line") == "L1")
+      return EffectResult::failed(Verdict::unknown, "no response");
+    accepted.push_back(effect.key);
+    return EffectResult::done();
+  };
+  LabAdapter adapter{counterpart, executioner};
+  Lane lane{definition, tenure, 0, adapter, cluster, random};
+  const auto deliver = [&] {
+    for (int i = 0; i < 300; ++i, cluster.advance(Millis{1'000})) ASSERT_TRUE(lane.step());
+  };
+  deliver();
+  EXPECT_THAT(letters(), IsEmpty()) << "a job that stays on its line waits";
+  change(R"({"location":"L2"})");
+  for (const std::string id : {"out/job%2FM%2F1", "out/job%2FM%2F1%2Fwithdrawal"}) {
+    deliver();
+    replay();
+    deliver();
+    ASSERT_THAT(letters(true), ElementsAre("mes/" + id));
+    EXPECT_THAT(accepted, IsEmpty());
+    cluster.run(
+        discard_letter(cluster.state, {"mes", id}, "ann", time_text(cluster.wall())).value());
+  }
+  deliver();
+  EXPECT_THAT(accepted, ElementsAre("job/M/2"));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(InstructionExportTest, AWithdrawalIsWrittenOnlyIfTheTableShowsIt) {
+  int number = 0;
+  for (const auto& [write, shows] : {std::pair{"columns={no='/order'}", false},
+                                     {"columns={no='/order'}\nreplace='no'", false},
+                                     {"columns={no='/order',what='/action'}", true},
+                                     {"parameters=['$document']", true},
+                                     {"replace='no'\nlines=[{each='/lines'}]", true}}) {
+    const std::string name = fmt::format("wms{}", ++number);
+    start(
+        name,
+        fmt::format(
+            "kind='odbc'\nexport=[{{collection='orders'}}]\n[[settings.write]]\ntype='orders'\n{}",
+            write),
+        {});
+    put_order("erp", name);
+    sent();
+    remove("orders", "erp/" + name);
+    EXPECT_THAT(sent(), SizeIs(shows ? 1 : 0)) << write;
+    EXPECT_THAT(letters(), testing::Contains(HasSubstr(name)).Times(shows ? 0 : 1)) << write;
+  }
 }
 
 TEST_F(JobExportTest, ProgressIsNotIgnored) {
