@@ -283,8 +283,9 @@ void reconciliation_old(const Evidence& evidence, Found& found) {
       if (seen.last_run != 0 && age <= allowed && seen.detail.empty()) continue;
       const std::string why = seen.detail.empty() ? "" : ": " + seen.detail;
       found.add(subject_of(adapter),
-                seen.last_run == 0
-                    ? seen.name + " has never run" + why
+                seen.last_run == 0 ? seen.name + " has never run" + why
+                : age <= allowed
+                    ? "the last run of the reconciliation " + seen.name + " failed" + why
                     : fmt::format(
                           "the reconciliation {} last ran {} s ago, but it should run every {} s{}",
                           seen.name, age, seen.every_ms / 1000, why),

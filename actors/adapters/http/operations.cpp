@@ -1,6 +1,7 @@
 #include "actors/adapters/http/operations.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "actors/adapters/http/gateways.hpp"
 #include "actors/adapters/http/proof.hpp"
@@ -199,24 +200,35 @@ bool is_visible(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
          was_applied(out, effect, reply->body).value_or(false);
 }
 
-// A response without its IDs and times. Short numbers stay, because they may be result codes.
+bool names_result(std::string_view word) {
+  const std::string name = lower(word);
+  return std::ranges::any_of(std::array{"code", "status", "result", "err", "ret"},
+                             [&name](const char* part) { return name.find(part) != name.npos; });
+}
+
+// A response without its IDs and times. Numbers that may be result codes stay.
 std::string wording_of(const Value& receipt) {
   const Value* body = receipt.find("body");
   const std::string text = body != nullptr ? json::to_text(*body) : text_at(receipt, "/text");
   if (text.empty() || text.size() > wording_bytes_max) return {};
   std::string wording = text_at(receipt, "/status");
+  bool follows_result = false;
   for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find_first_of(" \r\n\",<>", at), text.size());
+    const std::size_t end = std::min(text.find_first_of(" \r\n\",<>=", at), text.size());
     const std::string_view word = std::string_view{text}.substr(at, end - at);
-    wording += std::ranges::count_if(word, is_digit) > 3 ? std::string_view{"#"} : word;
+    const bool is_id = !follows_result && std::ranges::count_if(word, is_digit) > 3;
+    wording += is_id ? std::string_view{"#"} : word;
+    if (!word.empty() && word != ":") follows_result = names_result(word);
     at = end + 1;
   }
   return wording;
 }
 
-// Any other lookup may have found the work of another operation.
-void learn_success(const HttpOut& out, const std::string& wording, LookupEvidence& evidence) {
-  if (wording.empty() || !looks_up_key(out)) return;
+// Without its key, the lookup may have found another operation. After a retry, it may have found
+// the work of an earlier call.
+void learn_success(const HttpOut& out, const Effect& effect, const std::string& wording,
+                   LookupEvidence& evidence) {
+  if (wording.empty() || !looks_up_key(out) || effect.attempt > 1) return;
   if (evidence.successes.size() == successes_max) evidence.successes.clear();
   evidence.successes.insert(wording);
 }
@@ -234,8 +246,9 @@ void confirm(HttpCalls& calls, const HttpOut& out, const Effect& effect, Value& 
     return;
   std::string wording = wording_of(receipt);
   if (evidence.successes.contains(wording)) return;
-  if (is_visible(calls, out, effect)) return learn_success(out, wording, evidence);
-  receipt.set(integration::unconfirmed_operation, Value::boolean(true));
+  const bool is_found = is_visible(calls, out, effect);
+  receipt.set(integration::unconfirmed_operation, Value::boolean(!is_found));
+  if (is_found) return learn_success(out, effect, wording, evidence);
   if (evidence.unconfirmed.size() == unconfirmed_max) evidence.unconfirmed.pop_front();
   const MonotonicTime now = calls.clock().monotonic();
   evidence.unconfirmed.push_back({effect, std::move(wording), now, now});
@@ -256,7 +269,7 @@ std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
       continue;
     }
     // Later, a person may have entered what the external system had rejected.
-    if (now - at->sent < lookup_lag_max) learn_success(out, at->wording, evidence);
+    if (now - at->sent < lookup_lag_max) learn_success(out, at->effect, at->wording, evidence);
     keys.push_back(at->effect.key);
     at = evidence.unconfirmed.erase(at);
   }

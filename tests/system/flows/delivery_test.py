@@ -2,6 +2,7 @@
 import argparse
 import json
 import pathlib
+import time
 import unittest
 
 from tests.system.backup.take_over_test import CARRIER, MAPPINGS, Outside, Requests
@@ -112,6 +113,22 @@ class DeliveryTest(unittest.TestCase):
         self.assertNotIn("last", self.carrier.lookups, "the wording of its response was known")
         self.assertEqual(8, len(self.carrier.posts))
 
+    def test_a_long_result_code_is_part_of_the_wording(self):
+        self.carrier.replies = {"created": (200, '{"retCode":"0000"}'), "full": (200, '{"retCode":"1003"}')}
+        self.start()
+        self.sell("created", "full")
+        self.wait_acknowledged(2)
+        self.assertEqual({"full"}, self.noticed("unconfirmed_operation"))
+
+    def test_the_checks_count_toward_the_rate(self):
+        self.carrier.replies = {f"order-{number}": (200, "x" * 5000) for number in range(10)}
+        self.start(CARRIER.replace("[effects]", "[effects]\nrate_per_second = 4"))
+        began = time.monotonic()
+        self.sell(*self.carrier.replies)
+        self.wait_acknowledged(10)
+        self.assertGreater(time.monotonic() - began, 2 * 9 / 4 - 0.1, "each order but the last takes two calls")
+        self.assertIn("xxx", self.cluster.run_tool("flow", "trace", "order-0"))
+
     def test_a_lookup_that_lags_neither_stalls_nor_doubles(self):
         self.carrier.hidden = {"A", "B", "C"}
         self.start()
@@ -138,7 +155,7 @@ class DeliveryTest(unittest.TestCase):
 
     def test_a_withdrawal_without_its_action_is_not_posted(self):
         self.start(CARRIER.replace('mapping = "shipment.json"\n', "").replace('type = "shipment"', 'type = "sales"')
-                   .replace('form = "plain"', 'form = "plain"\nbody = {{order = "{{/order}}"}}'))
+                   .replace('form = "plain"', 'form = "plain"\nbody = {{order = "{{/order}}", via = "/actions"}}'))
         self.sell("A")
         self.wait_acknowledged(1)
         self.cluster.run_tool("delete", "sales", "A")

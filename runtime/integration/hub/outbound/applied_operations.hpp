@@ -10,7 +10,8 @@ namespace mainstay::integration {
 
 // A field of a receipt, and a kind of notice. The response does not prove that the operation was
 // applied, and a lookup has not found it yet. The hub acknowledges the operation and stores the
-// notice under its key. The adapter withdraws the notice when it finds the operation.
+// notice under its key. The adapter withdraws the notice when it finds the operation. The field is
+// false if the lookup has found it at once. In both cases, that lookup counts toward the rate.
 inline constexpr const char* unconfirmed_operation = "unconfirmed_operation";
 
 // Returns another operation of the same type that the hub has acknowledged, if it finds one.

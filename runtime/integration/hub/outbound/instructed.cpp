@@ -176,10 +176,12 @@ bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinitio
   for (const Value& table : items_at(definition.settings, tables)) {
     if (text_of(table, "type") != exported.collection) continue;
     const auto has = [&table](const char* name) { return table.find(name) != nullptr; };
-    const auto names = [text = json::to_text(table)](const char* source) {
+    Value head = table;
+    head.erase("lines");  // A withdrawal has none.
+    const auto names = [text = json::to_text(head)](const char* source) {
       return text.find(source) != std::string::npos;
     };
-    if (names("/action") || names("$document")) return false;
+    if (names(kind == "http" ? "{/action" : "\"/action\"") || names("$document")) return false;
     // Replacing a document removes its lines.
     if (kind == "odbc") return !has("replace") || !has("lines");
     if (kind == "postgres") return has("document") && text_of(table, "document").empty();

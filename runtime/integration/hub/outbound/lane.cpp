@@ -259,9 +259,14 @@ bool Lane::heartbeat_is_next(const std::vector<Place>& places) const {
          (heartbeat_->source < places.front().source || MUTANT(heartbeat_overtakes_effects));
 }
 
+bool Lane::take_call(MonotonicTime now) {
+  while (owed_calls_ != 0 && rate_.take(now)) --owed_calls_;
+  return owed_calls_ == 0 && rate_.take(now);
+}
+
 Result<Step> Lane::pass_heartbeat() {
   const MonotonicTime now = port_.monotonic();
-  if (!rate_.take(now)) {
+  if (!take_call(now)) {
     pause_ = rate_.wait();
     return Step::idle;
   }
@@ -321,7 +326,7 @@ std::vector<Lane::Place> Lane::ready() const {
 
 // Operations normally go by age. Old ones that keep failing would then use up every call, so they
 // take turns after such a failure, and untried ones come first. A lookup keeps its place: if it
-// fails too, the whole external system is down, and more calls would only leave more outcomes open.
+// fails too, the whole external system may be down, and more calls would leave more outcomes open.
 void Lane::keep_next(std::vector<Place>& places) const {
   const MonotonicTime now = port_.monotonic();
   const bool is_trial = breaker_.state(now) == Breaker::State::half_open;
@@ -485,7 +490,7 @@ Result<Step> Lane::work(const std::vector<Place>& places) {
   for (Waiting* waiting : chosen) {
     const bool looks = waiting->look && !adapter_.traits().idempotent;
     const bool stop = port_.monotonic() >= until || !breaker_.allows(port_.monotonic());
-    paced = paced || (!stop && !rate_.take(port_.monotonic()));
+    paced = paced || (!stop && !take_call(port_.monotonic()));
     if (stop || paced) {
       // Not called: back to where it was. An earlier call stays known until it is looked at.
       if (looks) continue;

@@ -111,6 +111,7 @@ class Lane {
   std::vector<Place> ready() const;
   void keep_next(std::vector<Place>& places) const;
   bool heartbeat_is_next(const std::vector<Place>& places) const;
+  bool take_call(MonotonicTime now);
   Result<Step> pass_heartbeat();
   Result<ActionGroups> release_asked();
   void map_posting_again(const record::StateReader& view, EffectRow& refused, ActionGroups& groups);
@@ -145,6 +146,7 @@ class Lane {
   Backoff backoff_;
   Breaker breaker_;
   RateLimit rate_;
+  std::uint32_t owed_calls_ = 0;  // Lookups that the adapter has added, and the rate has not seen.
   bool loaded_ = false;
   // The first revision since the last restore; 0: there was none. What changes before it ask for
   // may have been sent in the lost time.

@@ -45,12 +45,17 @@ Value kept_receipt(Value receipt) {
 }
 
 // Operations are kept for ever, so only a result has the whole of a long HTTP response.
-void drop_long_response(Value& receipt, bool keeps_short_text) {
+void drop_long_response(Value& receipt, bool keeps_beginning) {
   if (!receipt.is(json::Type::object)) return;
-  if (!keeps_short_text || text_of(receipt, "text").size() > detail_bytes_max)
-    receipt.erase("text");
-  const Value* body = receipt.find("body");
-  if (body != nullptr && json::to_text(*body).size() > detail_bytes_max) receipt.erase("body");
+  std::string text = text_of(receipt, "text");
+  receipt.erase("text");
+  if (const Value* body = receipt.find("body");
+      body != nullptr && json::to_text(*body).size() > detail_bytes_max) {
+    text = json::to_text(*body);
+    receipt.erase("body");
+  }
+  if (keeps_beginning && !text.empty())
+    receipt.set("text", Value::string(beginning_of(text, detail_bytes_max)));
 }
 
 void note_operation(const record::StateReader& view, const EffectRow& row, const char* kind,
@@ -308,8 +313,11 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
         to_value(
             letter_about_key(waiting.row, beginning_of(warning, detail_bytes_max), port_.wall()))));
   const bool is_unconfirmed = json::flag_at(receipt, unconfirmed_operation);
-  if (is_unconfirmed) {
+  if (receipt.find(unconfirmed_operation) != nullptr) {
     receipt.erase(unconfirmed_operation);
+    ++owed_calls_;
+  }
+  if (is_unconfirmed) {
     if (const auto view = port_.view())
       note_operation(
           **view, waiting.row, unconfirmed_operation,
@@ -404,7 +412,8 @@ bool Lane::strands_moved_job(const Waiting& waiting) const {
   const json::Array topic = topic_values(definition_, row.type, row.document);
   return std::ranges::any_of(subjects_.at(row.subject), [&](const Place& place) {
     const EffectRow& later = effects_.at(place).row;
-    return later.type == row.type && later.source_key == row.source_key &&
+    return (later.type == row.type || row.key.ends_with("/withdrawal")) &&
+           later.source_key == row.source_key &&
            topic_values(definition_, later.type, later.document) != topic;
   });
 }
