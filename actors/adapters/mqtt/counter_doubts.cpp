@@ -103,7 +103,7 @@ void CounterDoubts::judge_corrections(const CounterStep& step, std::vector<Notic
   peak_ = std::max(before, peak_.value_or(before));
   notices.push_back({"counter_corrected", step.label,
                      "the machine has lowered its count, but the mapping keeps the highest one. "
-                     "Add \"/corrected\" to the sum in the mapping's 'sequence'"});
+                     "Map 'cumulative' and 'extension.corrected' as the example does"});
 }
 
 // Pieces that are made without an order go to the next order, unless the counter is cleared first.

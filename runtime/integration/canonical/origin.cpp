@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "runtime/base/decimal.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -9,6 +12,37 @@ namespace mainstay::integration {
 
 using json::Type;
 using json::Value;
+
+namespace {
+
+Decimal corrections_of_count(const Value& report) {
+  if (!report.is(Type::object) || !json::flag_at(report, "cumulative")) return {};
+  const Value* extension = report.find("extension");
+  const Value* sum =
+      extension != nullptr && extension->is(Type::object) ? extension->find("corrected") : nullptr;
+  if (sum == nullptr || !sum->is(Type::number)) return {};
+  return Decimal::parse(sum->text()).value_or(Decimal{});
+}
+
+// A correction lowers a counter's sequence, and raises `extension.corrected` by more, so their sum
+// gives the order. They are stored apart, because release 0.7.0 compares plain counts with the
+// stored sequence.
+std::strong_ordering compare_with_stored(const MappedRecord& mapped, const Value& stored) {
+  const Decimal corrected = corrections_of_count(mapped.value);
+  Decimal known = corrections_of_count(stored);
+  // The sum starts again after an older release or mapping has run.
+  if (corrected < known && time_of(text_of(mapped.value, "time")).value_or(WallTime{}) >
+                               time_of(text_of(stored, "time")).value_or(WallTime{}))
+    known = {};
+  if (corrected == known) return compare_sequences(mapped.sequence, sequence_of(stored));
+  const auto plus = [](const std::string& sequence, const Decimal& more) {
+    const auto count = Decimal::parse(sequence);
+    return count ? count->plus(more).value_or(*count).to_string() : sequence;
+  };
+  return compare_sequences(plus(mapped.sequence, corrected), plus(sequence_of(stored), known));
+}
+
+}  // namespace
 
 std::string sequence_of(const Value& stored) {
   const Value* known = stored.is(Type::object) ? stored.find(origin_member) : nullptr;
@@ -33,15 +67,15 @@ std::string without_origin(Value value) {
 }
 
 bool is_stale(const MappedRecord& mapped, const Value& stored) {
-  const auto order = compare_sequences(mapped.sequence, sequence_of(stored));
+  const auto order = compare_with_stored(mapped, stored);
   if (order != 0) return order < 0;
   return goes_back(mapped.collection, text_of(stored, "status"), text_of(mapped.value, "status"));
 }
 
 bool moves_on(const MappedRecord& mapped, const Value& stored) {
   if (mapped.operation == MappedRecord::Operation::post) return false;
-  const std::string known = sequence_of(stored);
-  return known.empty() ? !mapped.sequence.empty() : compare_sequences(mapped.sequence, known) > 0;
+  return sequence_of(stored).empty() ? !mapped.sequence.empty()
+                                     : compare_with_stored(mapped, stored) > 0;
 }
 
 }  // namespace mainstay::integration

@@ -95,6 +95,18 @@ class DailyFiles(ExamplePlant):
             self.show("jobs", time.time(), order="J-1", item=item, quantity="5.000", unit="EA")
             self.expect_run("jobs", compared=1, equal=1 - differing, open=differing)
 
+    def test_a_corrected_count_keeps_the_sequence_that_older_releases_compare(self) -> None:
+        self.open_depot()
+        # The fourth count is late. The fifth lacks the sum of the corrections, as it does after an older release has run.
+        for second, good, corrected, total in ((1, 400, 0, 400), (3, 300, 200, 300), (4, 310, 200, 310), (2, 405, 0, 310),
+                                               (5, 350, 0, 350), (6, 340, 20, 340)):
+            self.read("depot", "count.json", json.dumps({"device": "d", "session": "s", "order": "J-1", "good": good,
+                                                         "time_ms": 1_700_000_000_000 + 1000 * second,
+                                                         **({"corrected": corrected} if corrected else {})}))
+            report, = self.hub.records("production_reports").values()
+            self.assertEqual((total, str(total)), (int(report["good"]), report["origin"]["sequence"]))
+            self.assertEqual(total in (300, 310, 340), "extension" in report)
+
     def material(self, *units: tuple[str, int, int]) -> None:
         rows = "".join("<E1MARMM><MEINH>{}</MEINH><UMREZ>{}</UMREZ><UMREN>{}</UMREN></E1MARMM>".format(*unit) for unit in units)
         self.read("sap", "MATMAS.xml", f"<MATMAS05><IDOC><EDI_DC40><DOCNUM>{next(SERIAL):016}</DOCNUM></EDI_DC40><E1MARAM>"
