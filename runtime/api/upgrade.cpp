@@ -10,7 +10,9 @@
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/cluster/mail.hpp"
+#include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/manual_status.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/retention.hpp"
@@ -234,7 +236,8 @@ void warn_about_new_settings(const Context& context, const std::string& release,
     planned.warnings.push_back(
         {"rejects_definitions",
          {{"release", Value::string(release)}, {"adapters", Value::string(adapters)}},
-         fmt::format("release {} rejects settings of these adapters: {}. Remove them first",
+         fmt::format("release {} rejects settings of these adapters: {}. Remove them first. If a "
+                     "mapping needs them, go back to the definitions and mappings for that release",
                      release, adapters)});
 }
 
@@ -257,8 +260,9 @@ void warn_about_held_lots(const Call& call, const record::StateReader& view,
   planned.warnings.push_back(
       {"releases_lots",
        {{"release", Value::string(release)}, {"lots", Value::string(lots)}},
-       fmt::format("in release {}, a passed test lifts the block on these lots: {}. To keep a "
-                   "block, write a failed quality result for the lot",
+       fmt::format("in release {}, a passed test lifts the block on these lots: {}. An earlier "
+                   "test can do so without a new one. To keep a block, write a failed quality "
+                   "result for the lot",
                    release, lots)});
 }
 
@@ -275,6 +279,47 @@ void warn_about_followers(const record::StateReader& view, const std::string& re
                        release, kind)});
 }
 
+// Releases before 0.8.0 show no notices, and do not look for what a restore has undone.
+void warn_about_open_reports(const Context& context, const record::StateReader& view,
+                             const std::string& release, PlannedChange& planned) {
+  if (!upgrade::is_older(release, "0.8.0")) return;
+  const auto definitions = adapter_definitions(context);
+  for (const auto& definition : definitions->usable) {
+    const std::string& adapter = definition->name;
+    const auto warn = [&](const char* code, std::string text) {
+      planned.warnings.push_back(
+          {code,
+           {{"release", Value::string(release)}, {"adapter", Value::string(adapter)}},
+           std::move(text)});
+    };
+    if (!integration::notices_of(view, adapter, 1).empty())
+      warn("hides_notices",
+           fmt::format("release {} does not show the open notices of the adapter '{}', which can "
+                       "name lost or undone documents. Save or resolve them first: {}",
+                       release, adapter, tool_command({"flow", "notices", adapter})));
+    if (integration::doubt_of(view, adapter))
+      warn("stops_verifying",
+           fmt::format("the adapter '{}' is still verifying after a restore or take-over, and "
+                       "release {} does not report lost or undone documents. Finish the "
+                       "verification first, or compare the external system yourself",
+                       adapter, release));
+  }
+}
+
+// The warnings that a downgrade and a rollback share.
+void warn_about_return_to(const Call& call, const record::StateReader& view,
+                          const std::string& release, PlannedChange& planned) {
+  if (const record::Pairing pairing = record::read_pairing(view); pairing.is_paired()) {
+    // The caller has the warnings about the change of release. This adds only the peer's.
+    for (auto& warning : upgrade::older_release_warnings(release, release, pairing.peer_version))
+      planned.warnings.push_back(std::move(warning));
+    warn_about_followers(view, release, planned);
+  }
+  warn_about_new_settings(*call.context, release, planned);
+  warn_about_held_lots(call, view, release, planned);
+  warn_about_open_reports(*call.context, view, release, planned);
+}
+
 Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateReader& view,
                                          const upgrade::Wish& wish) {
   const ClusterView cluster = call.backend().cluster();
@@ -285,15 +330,11 @@ Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateRe
     TRY_ASSIGN(const VersionPlan change, call.backend().plan_version(*version));
     lowering = upgrade::Lowering{*version, change.rows, change.lossy};
   }
-  const record::Pairing pairing = record::read_pairing(view);
   PlannedChange planned{upgrade_command_of(wish, lowering.has_value()),
                         upgrade::describe_start(plan, lowering),
-                        upgrade::older_release_warnings(
-                            plan.from, plan.to, pairing.is_paired() ? pairing.peer_version : 0)};
+                        upgrade::older_release_warnings(plan.from, plan.to)};
   warn_about_removed_data(view, plan.to, planned.warnings);
-  warn_about_new_settings(*call.context, plan.to, planned);
-  warn_about_held_lots(call, view, plan.to, planned);
-  if (pairing.is_paired()) warn_about_followers(view, plan.to, planned);
+  warn_about_return_to(call, view, plan.to, planned);
   return planned;
 }
 
@@ -362,8 +403,8 @@ void steer_upgrade(const CallPtr& call) {
         TRY_ASSIGN(const auto plan, last_upgrade_in(view));
         auto steering = upgrade::describe_steering(plan.value_or(upgrade::Plan{}), ask);
         PlannedChange planned{steering.command, {steering.effect}, steering.warnings};
-        if (plan && ask == upgrade::Ask::back)
-          warn_about_held_lots(*call, view, plan->from, planned);
+        if (plan && plan->is_open() && ask == upgrade::Ask::back)
+          warn_about_return_to(*call, view, plan->from, planned);
         return planned;
       });
 }

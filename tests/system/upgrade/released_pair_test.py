@@ -111,13 +111,21 @@ class ReleasedPairTest(unittest.TestCase):
         self.assertEqual(9000, self.declared("recipes")["retention"]["history_hours"])
 
         self.upgrade()
-        for region in self.both:
-            self.told(region, "upgrade", "finalize")
+        self.told(self.north, "upgrade", "finalize")
+        wait_until(lambda: "from the other region" in self.told(self.south, "upgrade", "rollback", "--dry-run"), PATIENCE_SECONDS,
+                   "a warning that the other region is finalized")
+        self.told(self.south, "upgrade", "finalize")
         for degrees in (80, 95):
             self.assertLess(self.south.put("recipes", "R", degrees).status, 300)
         self.check_works(CURRENT, THIS_VERSION)
         self.told(self.north, "collection", "patch", "recipes", '{"retention": {"history_hours": 100}}', "--accept-loss")
-        self.assertIn("from the other region", self.told(self.south, "downgrade", "--to", OLD, "--accept-gap", "--dry-run"))
+        preview = ("downgrade", "--to", OLD, "--accept-gap", "--dry-run")
+        self.assertIn("from the other region", self.told(self.south, *preview))
+        self.assertNotRegex(self.told(self.north, *preview), "notices|verifying")
+        (self.files / "in/link.json").symlink_to(self.place / "adapters/item.json")
+        wait_until(lambda: self.north.read("/v1/adapters/erp/notices")["notices"], PATIENCE_SECONDS, "a notice about the link")
+        self.assertIn("open notices of the adapter 'erp'", self.told(self.north, *preview))
+        (self.files / "in/link.json").unlink()
         self.assertEqual(200, self.north.call_patiently("POST", "/v1/cluster/version", {"to": OLD_VERSION}).status)
         for region in self.both:
             self.assertEqual(RESETS, WARNING in self.told(region, "downgrade", "--to", OLD, *QUICKLY))
