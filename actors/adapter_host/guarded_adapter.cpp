@@ -5,6 +5,7 @@
 #include "runtime/base/exceptions.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
+#include "runtime/integration/hub/inbound/deleted_items.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
@@ -24,6 +25,7 @@ class GuardedAdapter final : public integration::Adapter,
                              public integration::Numbered,
                              public integration::KeepsTruncated,
                              public integration::KeepsTotals,
+                             public integration::FindsDeleted,
                              public integration::SkipsUnreadable,
                              public integration::ObservesPast,
                              public integration::TestsLookups,
@@ -117,6 +119,15 @@ class GuardedAdapter final : public integration::Adapter,
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t most) override {
     return contain("backfill", Errc::invalid_argument, &Adapter::backfill, range, position, most);
+  }
+  Result<std::set<std::string>> deleted_among(const std::string& type,
+                                              std::set<std::string> ids) override {
+    auto* finder = dynamic_cast<integration::FindsDeleted*>(inner_.get());
+    if (finder == nullptr) return std::set<std::string>{};
+    return catching([finder, &type, &ids] { return finder->deleted_among(type, std::move(ids)); },
+                    [](const std::string& what) {
+                      return fail(Errc::internal, thrown_text("deleted_among", what));
+                    });
   }
   Result<integration::ObservedPage> observe(const std::string& kind,
                                             const std::string& after) override {

@@ -88,6 +88,17 @@ void finish_pass(const HttpPoll& poll, Value& state, const HttpPages::Piece& las
   if (!poll.since_field.empty()) state.erase("etag");  // of another question
 }
 
+std::vector<integration::Notice> notices_of_ambiguous(const HttpPoll& poll,
+                                                      const std::vector<std::string>& ids) {
+  std::vector<integration::Notice> notices;
+  notices.reserve(ids.size());
+  for (const std::string& id : ids)
+    notices.push_back({"ambiguous_id", poll.type + "/" + id,
+                       "one response has several different items with this ID, which may overwrite "
+                       "each other in every poll. Correct 'id', or set 'group_by' or 'version'"});
+  return notices;
+}
+
 }  // namespace
 
 HttpAdapter::HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock)
@@ -188,6 +199,7 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
     failing_ = poll.type;
     return Failure{std::move(piece).error()};
   }
+  if (!piece->ambiguous.empty()) TRY(report(notices_of_ambiguous(poll, piece->ambiguous)));
   page.messages = std::move(piece->messages);
   page.more = rewinds(poll, state, *piece);
   if (page.more) return {};
@@ -302,11 +314,11 @@ Result<std::optional<Value>> HttpAdapter::lookup(const Effect& effect) {
 
 // Whoever refuses the question has been reached, as with an effect.
 Result<void> HttpAdapter::probe() {
-  std::vector<integration::Notice> confirmed;
   for (const HttpOut& out : options_.out)
     for (std::string& key : confirm_late(*calls_, out, evidence_[out.type]))
-      confirmed.push_back({integration::unconfirmed_operation, std::move(key)});
-  if (!confirmed.empty()) TRY(report(confirmed));
+      confirmed_.push_back({integration::unconfirmed_operation, std::move(key)});
+  // A failed commit says nothing about the external system, and the next probe repeats it.
+  if (!confirmed_.empty() && report(confirmed_)) confirmed_.clear();
   if (!options_.place || options_.place->probe.empty()) return Adapter::probe();
   const auto reply = calls_->call({.target = options_.place->probe});
   if (reply && reply->status < 300 && is_page(reply->body)) return {};  // it has one at "/", say
@@ -317,8 +329,11 @@ Result<void> HttpAdapter::probe() {
 
 Result<Page> HttpAdapter::backfill(const integration::Range& range, const std::string& position,
                                    std::size_t messages_max) {
-  const auto at = std::find_if(options_.polls.begin(), options_.polls.end(),
-                               [&range](const HttpPoll& poll) { return poll.type == range.type; });
+  if (range.type.empty() && options_.polls.size() > 1)
+    return fail(Errc::invalid_argument, "the adapter polls several types. Name one with --type");
+  const auto at = std::ranges::find_if(options_.polls, [&range](const HttpPoll& poll) {
+    return range.type.empty() || poll.type == range.type;
+  });
   if (at == options_.polls.end())
     return fail(
         Errc::invalid_argument,

@@ -96,6 +96,7 @@ class HttpAdapter final : public integration::Adapter,
   std::optional<HttpPages> past_;
   std::optional<HttpPages> observed_;
   std::map<std::string, LookupEvidence> evidence_;  // by type
+  std::vector<integration::Notice> confirmed_;      // Notices that are still to be withdrawn.
   std::unique_ptr<Webhook> webhook_;
   const std::string boot_;  // of this adapter: numbers of webhooks are only worth something in it
 

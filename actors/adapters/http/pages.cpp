@@ -543,6 +543,10 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
       open_->since->add(read->since);
     else if (is_later(read->since, open_->counter))
       open_->counter = read->since;
+    if (const integration::RawMessage& message = read->message;
+        integration::is_state_version(message.version) &&
+        open_->states.try_emplace(message.id, message.version).first->second != message.version)
+      piece.ambiguous.push_back(message.id);
     bytes += read->message.body.size();
     piece.messages.push_back(std::move(read->message));
     if (!poll.details.empty() && calls_.clock().monotonic() >= until) break;

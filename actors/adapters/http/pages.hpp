@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -81,6 +82,7 @@ class HttpPages {
     std::string future;      // A since_field far in the future, which `since` leaves out.
     WallTime now = {};       // The server's time.
     bool unchanged = false;  // since that etag
+    std::vector<std::string> ambiguous;  // IDs with several contents in one response.
   };
   // `at` as the last piece gave it, "" at first. Where another object began a page, the page begins
   // again. Errors: those of calls and answers; invalid_argument also where it cannot go on as
@@ -118,6 +120,7 @@ class HttpPages {
     std::optional<HighWater> since = {};
     std::string counter = {};  // Instead of `since`, if since_is_counter.
     std::string etag = {};
+    std::map<std::string, std::string> states = {};  // The version of each ID that has no own one.
   };
 
   static Result<Request> request(const HttpPoll& poll, const Question& question, const Mark& mark);

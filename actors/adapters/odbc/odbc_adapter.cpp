@@ -7,6 +7,8 @@
 #include "actors/adapters/odbc/writer.hpp"
 #include "actors/adapters/sql/documents.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/hub/inbound/deleted_items.hpp"
+#include "runtime/integration/hub/inbound/unreadable.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
 #include "runtime/sys/clock.hpp"
@@ -30,6 +32,7 @@ std::string no_write_for(const Effect& effect) {
 
 class OdbcAdapter final : public integration::Adapter,
                           public integration::KeepsTruncated,
+                          public integration::FindsDeleted,
                           public integration::FindsKeys,
                           public integration::ChecksSetup,
                           public integration::SkipsUnreadable {
@@ -56,6 +59,8 @@ class OdbcAdapter final : public integration::Adapter,
     return poller_.fetch(position, messages_max);
   }
   Result<std::vector<json::Value>> decode(const integration::RawMessage& message) override {
+    if (message.content_type == integration::unreadable_content)
+      return fail(Errc::invalid_argument, message.body);
     return sql::decode_row(message);
   }
   Result<void> acknowledge(const std::string& position) override {
@@ -68,6 +73,13 @@ class OdbcAdapter final : public integration::Adapter,
   Result<Page> backfill(const integration::Range& range, const std::string& position,
                         std::size_t messages_max) override {
     return poller_.backfill(range, position, messages_max);
+  }
+  Result<std::set<std::string>> deleted_among(const std::string& type,
+                                              std::set<std::string> ids) override {
+    const Poll* poll = table_of(settings_.polls, type);
+    if (poll == nullptr) return std::set<std::string>{};
+    TRY_ASSIGN(const PolledTable table, PolledTable::open(connection_, *poll));
+    return table.without_rows(std::move(ids));
   }
 
   integration::EffectResult apply(const Effect& effect) override {
@@ -144,8 +156,8 @@ Result<ObservedPage> OdbcAdapter::observe(const std::string& kind, const std::st
                                   : query_page(kind, after));
   ObservedPage page{{}, rows.more ? rows.position : ""};
   for (const integration::RawMessage& message : rows.messages) {
-    TRY_ASSIGN(json::Value document, json::parse(message.body));
-    page.items.push_back({message.id, std::move(document)});
+    TRY_ASSIGN(std::vector<json::Value> documents, decode(message));
+    page.items.push_back({message.id, std::move(documents.front())});
   }
   return page;
 }

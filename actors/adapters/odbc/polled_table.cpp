@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/integration/hub/inbound/unreadable.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -16,6 +17,13 @@ namespace {
 constexpr std::size_t page_key_values_max = 1000;  // Oracle's limit for an IN list
 constexpr std::size_t page_lines_max = 20'000;
 constexpr std::size_t header_lines_max = 100'000;
+constexpr std::size_t single_rows_max = 100;  // of a page that is read row by row
+
+// PostgreSQL fails a whole query if it cannot convert one text to Unicode.
+bool is_about_encoding(const Result<RowPage>& page) {
+  return !page && (page.error().message.ends_with("(SQLSTATE 22021)") ||
+                   page.error().message.ends_with("(SQLSTATE 22P05)"));
+}
 
 std::vector<std::string> key_in(std::string_view parts) {
   std::vector<std::string> key{""};
@@ -217,9 +225,66 @@ Result<std::vector<PolledRow>> PolledTable::leading_rows(std::span<const Row> ro
   return polled;
 }
 
-Result<RowPage> PolledTable::page(Filter filter, RowOrder order,
+Result<RowPage> PolledTable::page(const Filter& filter, RowOrder order,
                                   const std::vector<std::string>& after,
                                   std::size_t rows_max) const {
+  if (auto whole = read_snapshot(filter, order, after, rows_max); !is_about_encoding(whole))
+    return whole;
+  PolledTable keys = *this;
+  keys.reads_only_keys_ = true;
+  keys.lines_.clear();
+  TRY(relation_.connection().open());
+  TRY_ASSIGN(RowPage page,
+             keys.read_page(filter, order, after, std::min(rows_max, single_rows_max)));
+  for (PolledRow& row : std::exchange(page.rows, {})) {
+    auto one = read_snapshot(with_key(filter, row.key), RowOrder::by_key, {}, 1);
+    if (!one && !is_about_encoding(one)) return one;
+    if (one) {
+      std::ranges::move(one->rows, std::back_inserter(page.rows));
+      continue;
+    }
+    TRY(relation_.connection().open());
+    row.is_readable = false;
+    row.message.content_type = integration::unreadable_content;
+    row.message.body = fmt::format(
+        "the row ({}) of {} has a text that the database cannot convert to Unicode. Correct the "
+        "row",
+        fmt::join(row.key, ", "), poll_->table);
+    row.message.version = integration::state_version(row.message.body);
+    page.rows.push_back(std::move(row));
+  }
+  return page;
+}
+
+Result<std::set<std::string>> PolledTable::without_rows(std::set<std::string> ids) const {
+  std::vector<std::vector<std::vector<std::string>>> batches;
+  for (auto id = ids.begin(); id != ids.end();) {
+    std::vector<std::string> key = key_in(id->substr(poll_->type.size() + 1));
+    // The setting 'key' has changed since this row was read.
+    if (key.size() != keys_.size()) {
+      id = ids.erase(id);
+      continue;
+    }
+    if (batches.empty() || batches.back().size() >= page_key_values_max / keys_.size())
+      batches.emplace_back();
+    batches.back().push_back(std::move(key));
+    ++id;
+  }
+  for (const auto& keys : batches) {
+    TRY_ASSIGN(const std::vector<Row> rows,
+               relation_.first_rows(keys_, filter().among(keys_, keys), {}, page_lines_max));
+    for (const Row& row : rows) {
+      std::vector<std::string> key;
+      for (const Cell& cell : row) key.push_back(cell.value_or(""));
+      ids.erase(message_id(poll_->type, key));
+    }
+  }
+  return ids;
+}
+
+Result<RowPage> PolledTable::read_snapshot(Filter filter, RowOrder order,
+                                           const std::vector<std::string>& after,
+                                           std::size_t rows_max) const {
   if (!lines_.empty()) rows_max = std::min(rows_max, page_key_values_max / keys_.size());
   const std::string snapshot{relation_.dialect().snapshot};
   if (lines_.empty() || snapshot.empty())
@@ -249,6 +314,8 @@ Result<RowPage> PolledTable::read_page(Filter filter, RowOrder order,
   for (const std::size_t place : places) sorted.push_back(selected_[place]);
   const Dialect& dialect = relation_.dialect();
   std::vector<Expression> expressions = expressions_of(dialect, selected_);
+  for (std::size_t i = 0; reads_only_keys_ && i < expressions.size(); ++i)
+    if (std::ranges::count(places, i) == 0) expressions[i] = {"null", column_of("", "text")};
   if (std::ranges::any_of(sorted, is_local_instant))
     for (const Column& column : sorted) {
       places.push_back(expressions.size());

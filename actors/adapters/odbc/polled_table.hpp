@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -22,6 +23,7 @@ struct PolledRow {
   std::vector<std::string> key;
   integration::RawMessage message;
   std::size_t lines = 0;
+  bool is_readable = true;  // If not, the message only says why, and becomes a dead letter.
 };
 
 struct RowPage {
@@ -46,8 +48,10 @@ class PolledTable {
   }
   const Column& first_key() const { return keys_.front(); }
 
-  Result<RowPage> page(Filter filter, RowOrder order, const std::vector<std::string>& after,
+  Result<RowPage> page(const Filter& filter, RowOrder order, const std::vector<std::string>& after,
                        std::size_t rows_max) const;
+  // Returns those message IDs that no row has, in whatever status.
+  Result<std::set<std::string>> without_rows(std::set<std::string> ids) const;
 
   // These ignore the setting 'where', because a row may enter it without a new version.
   Result<Survey> survey() const;  // without `behind`
@@ -74,6 +78,8 @@ class PolledTable {
   Result<std::vector<std::string>> key_of(const Row& row) const;
   Result<PolledRow> row_of(const Row& row, json::Object lines) const;
   Result<std::vector<PolledRow>> leading_rows(std::span<const Row> rows) const;
+  Result<RowPage> read_snapshot(Filter filter, RowOrder order,
+                                const std::vector<std::string>& after, std::size_t rows_max) const;
   Result<RowPage> read_page(Filter filter, RowOrder order, const std::vector<std::string>& after,
                             std::size_t rows_max) const;
   Failure key_is_ambiguous(const std::vector<std::string>& key) const;
@@ -89,6 +95,7 @@ class PolledTable {
   std::size_t column_place_ = 0;
   std::optional<std::size_t> subject_place_;
   std::vector<PolledLines> lines_;  // in the order of the poll's settings
+  bool reads_only_keys_ = false;    // and the polling column
 };
 
 }  // namespace mainstay::adapters::odbc

@@ -268,8 +268,8 @@ Result<integration::Page> Poller::fetch(const std::string& position, std::size_t
         TRY(skip(*poll, added.error()));
     next.read_type = poll->type;
     for (PolledRow& row : rows) {
-      const bool is_marked =
-          !poll->done.empty() && !truncated_.contains(row.message.id, row.message.version);
+      const bool is_marked = !poll->done.empty() && row.is_readable &&
+                             !truncated_.contains(row.message.id, row.message.version);
       if (is_marked) watch(*poll, row);
       if (is_marked) next.read.push_back({row.message.version, std::move(row.key)});
       if (is_marked) delivered_.erase(xxh3_128(row.message.id));
@@ -315,7 +315,10 @@ Result<void> Poller::acknowledge(const std::string& position) {
 
 Result<integration::Page> Poller::backfill(const integration::Range& range,
                                            const std::string& position, std::size_t messages_max) {
-  const Poll* poll = table_of(polls_, range.type);
+  if (range.type.empty() && polls_.size() > 1)
+    return fail(Errc::invalid_argument, "the adapter polls several types. Name one with --type");
+  const Poll* poll =
+      range.type.empty() && !polls_.empty() ? &polls_.front() : table_of(polls_, range.type);
   if (poll == nullptr)
     return fail(Errc::invalid_argument,
                 "the adapter definition has no [[settings.poll]] table for messages of type '" +

@@ -179,6 +179,9 @@ void AdapterCheck::check_waiting_messages() {
     for (const integration::RawMessage& message : page->messages)
       messages.push_back({message.id, message.version, message.type, adapter_.decode(message)});
     add_messages("source of " + type, messages);
+    if (std::ranges::any_of(messages, [](const auto& one) { return one.version == "=" + one.id; }))
+      add(CheckResult::warning, "source of " + type,
+          "an item has no ID, so its return to an earlier state would be dropped. Set 'id'");
   }
 }
 

@@ -73,6 +73,16 @@ class Mappings(unittest.TestCase):
                 self.assertEqual(made.stdout.count("violation:"), made.stdout.count(BALANCE), made.stdout)
                 self.assertEqual(made.stdout, expected.read_text(encoding="utf-8"))
 
+    def test_flags_and_order_numbers_may_have_another_type(self):
+        for name, field, value, expected in (
+                ("odbc/mysql_location", "locked", False, '"status":"active"'),
+                ("odbc/mysql_location", "locked", True, '"status":"blocked"'),
+                ("odbc/sqlserver_item", "IsActive", 1, '"status":"active"'), ("mqtt/mes_production", "order", 4712, '"order":"4712"')):
+            document = {**json.loads((SAMPLES / f"{name}.json").read_text(encoding="utf-8")), field: value}
+            made = subprocess.run([pathlib.Path(OPTIONS.build) / "bin" / "mainstay", "map", "test", EXAMPLES / f"{name}.json", "-"],
+                                  input=json.dumps(document), capture_output=True, text=True, timeout=30, check=True)
+            self.assertIn(expected, made.stdout)
+
 
 class Node:
     """One node, or more, with the examples (of all folders, or of some), their addresses and folders changed for this machine."""
@@ -161,6 +171,25 @@ class Web:
     def close(self):
         self.server.shutdown()
         self.server.server_close()
+
+
+class AmbiguousIds(unittest.TestCase):
+    def test_an_id_with_two_contents_in_one_response_is_named(self):
+        order = json.loads((SAMPLES / "http" / "odata_order.json").read_text(encoding="utf-8"))
+        web = Web([{**order, "key": key, "part": part} for key, part in (("same", 1), ("split", 1), ("same", 1), ("split", 2))])
+        self.addCleanup(web.close)
+        directory = scratch.make("examples")
+        self.addCleanup(scratch.remove, directory)
+        node = Node(directory, {}, OPTIONS.build, "")
+        self.addCleanup(node.cluster.stop)
+        shutil.copy(EXAMPLES / "http/odata_order.json", node.adapters)
+        (node.adapters / "erp.toml").write_text(f"""kind = "http"
+            source = {{messages_max = 1, types = {{order = "odata_order.json"}}}}
+            [settings]
+            url = "http://127.0.0.1:{web.port}"
+            poll = [{{type = "order", path = "/orders", items = "/value", id = "/key"}}]""")
+        notices = wait_until(lambda: (node.hub.ask("/v1/adapters/erp/notices") or {}).get("notices"), 60, node.story)
+        self.assertEqual([(one["kind"], one["document"]) for one in notices], [("ambiguous_id", "order/split")])
 
 
 class ThroughTheHub(unittest.TestCase):

@@ -223,6 +223,10 @@ void Intake::complete(const record::StateReader& view, const Incoming& incoming,
                  fmt::format("on {}, the hub applied content that it had already received long "
                              "before. If that was a stray copy, have the current data sent again",
                              plan.inbox.at.substr(0, plan.inbox.at.find('T')))});
+  add_notices(view, plan);
+}
+
+void Intake::add_notices(const record::StateReader& view, Plan& plan) const {
   for (Notice& notice : plan.notices)
     if (notice.document.empty())
       notice.document = plan.inbox.trace.empty() ? plan.inbox.id : plan.inbox.trace;
@@ -375,6 +379,9 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
       plan.was_read = true;
     } else if (known.is_same && !incoming.letter) {
       plan.end = Plan::End::duplicate;
+      if (known.is_other || known.is_replaced) return plan;
+      if (!incoming.is_of_past()) plan_repeated(view, incoming, plan);
+      add_notices(view, plan);
       return plan;
     }
     if (!known.is_same && known.is_other) {
@@ -382,10 +389,10 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
       plan.letter_key = conflict_letter_key(plan.inbox, key);
       if (find_value(view, hub::letters, plan.letter_key))
         plan.end = Plan::End::duplicate;
-      else
+      else if (!corrects_results(view, incoming, plan))
         park(incoming, LetterClass::conflict,
              "an earlier message had the same ID and version, but different content", plan);
-      return plan;
+      if (plan.end != Plan::End::accepted) return plan;
     }
   }
   if (known.first_hash != plan.inbox.hash) plan.inbox.first_hash = std::move(known.first_hash);

@@ -80,6 +80,9 @@ class Intake {
   };
   Preview preview(const record::StateReader& view, Incoming incoming);
 
+  // What the current mapping makes of a message. Errors: of the adapter and of the mapping.
+  Result<std::vector<MappedRecord>> records_in(const RawMessage& message, const std::string& at);
+
   const SourceCounts& counts() const { return counts_; }
   TruncatedMessages truncated() const { return letters_.truncated(); }
   std::map<std::string, LetterRow> truncated_replays() const {
@@ -108,6 +111,12 @@ class Intake {
                      const MappedRecord& mapped, const json::Value& result, Plan& plan);
   bool meets_other_topic(const Incoming& incoming, const MappedRecord& mapped, bool changes,
                          Plan& plan);
+  bool admits_reuse(const record::StateReader& view, const Incoming& incoming,
+                    const MappedRecord& mapped, const json::Value& stored, Plan& plan);
+  bool corrects_results(const record::StateReader& view, const Incoming& incoming,
+                        const Plan& plan);
+  void plan_repeated(const record::StateReader& view, const Incoming& incoming, Plan& plan);
+  void add_notices(const record::StateReader& view, Plan& plan) const;
   bool plan_record(const record::StateReader& view, const Incoming& incoming,
                    const Mapping& mapping, MappedRecord mapped, Plan& plan);
   void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,

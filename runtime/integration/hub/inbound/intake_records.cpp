@@ -3,11 +3,13 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
+#include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/inbound/removals.hpp"
 #include "runtime/integration/hub/inbound/rereading.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
@@ -30,14 +32,17 @@ std::string ordering_key_of(const MappedRecord& mapped) {
   return mapped.collection + ":" + key_part(mapped.key);
 }
 
+bool is_from_mapping(const Value& origin, const Mapping& mapping) {
+  return text_of(origin, "mapping").starts_with(mapping.name() + "@");
+}
+
 bool is_current_state(const AdapterDefinition& definition, const Incoming& incoming,
                       const Mapping& mapping, const Value& stored) {
   const Value* origin = stored.find(origin_member);
   const bool is_polled = is_state_version(incoming.message.version) ||
                          (only_polls(definition) && definition.settings.find("webhook") == nullptr);
   return is_polled && !incoming.letter && origin != nullptr &&
-         text_of(*origin, "id") == incoming.message.id &&
-         text_of(*origin, "mapping").starts_with(mapping.name() + "@");
+         text_of(*origin, "id") == incoming.message.id && is_from_mapping(*origin, mapping);
 }
 
 // A backfill and a replay are expected to bring old data, unless they recover lost messages.
@@ -82,6 +87,21 @@ Value merged_record(const std::optional<Value>& stored, MappedRecord& mapped) {
   json::merge(value, mapped.value);
   revive_lines(deleted, value);
   return value;
+}
+
+// The record that the update would leave, or null.
+Value updated_record(const record::StateReader& view, MappedRecord mapped, const Value& stored) {
+  if (mapped.operation == MappedRecord::Operation::remove) return {};
+  Value value = mapped.operation == MappedRecord::Operation::merge ? merged_record(stored, mapped)
+                                                                   : std::move(mapped.value);
+  fill_if_kept(view, mapped.collection, mapped.key, value);
+  return value;
+}
+
+bool says_the_same(const std::string& collection, const Value& one, const Value& other) {
+  return one.is(Type::object) && other.is(Type::object) &&
+         without_origin(without_derived(collection, one)) ==
+             without_origin(without_derived(collection, other));
 }
 
 struct UpdateReview {
@@ -196,6 +216,115 @@ bool Intake::meets_other_topic(const Incoming& incoming, const MappedRecord& map
   return true;
 }
 
+// An ID and a version prove neither that a message is new nor that it is a copy. The functions
+// below therefore also ask the record which message has written it.
+
+// Returns whether a new message may replace the record of an earlier one with its ID.
+bool Intake::admits_reuse(const record::StateReader& view, const Incoming& incoming,
+                          const MappedRecord& mapped, const Value& stored, Plan& plan) {
+  const RawMessage& message = incoming.message;
+  const Value origin = origin_in(stored);
+  if (incoming.letter || text_of(origin, "id") != message.id || reads_files(definition_) ||
+      is_state_version(message.version) || version_covers_content(message))
+    return true;
+  const Reuse reuse =
+      reuse_of(view, plan.inbox, mapped, text_of(origin, "version"), *definition_.source);
+  if (reuse == Reuse::none || (reuse == Reuse::version && is_later_result(mapped, stored)) ||
+      plan.records_of_other_topic.contains({mapped.collection, mapped.key}))
+    return true;
+  const Value value = updated_record(view, mapped, stored);
+  if (!value.is(Type::object) || says_the_same(mapped.collection, value, stored)) return true;
+  const bool is_result = mapped.collection == "quality_results";
+  const bool is_report = is_result || mapped.collection == "production_reports";
+  const char* const owner = is_result ? "lot" : "order";
+  const std::string before = text_of(stored, owner);
+  const bool is_moved = !before.empty() && before != text_of(value, owner);
+  if (reuse == Reuse::version && is_moved && (is_report || moved_field(mapped.collection))) {
+    park(incoming, LetterClass::conflict,
+         fmt::format("an earlier message with the same ID and version wrote the record '{}' for "
+                     "'{}'. If the sender reuses its IDs, have this message sent with a new ID",
+                     mapped.key, before),
+         plan);
+    return false;
+  }
+  // Some senders have a topic for each step of a document.
+  if (reuse == Reuse::version || is_report || is_moved)
+    plan.notice({"reused_id", mapped.collection + "/" + mapped.key,
+                 fmt::format("on {}, a message reused the ID of this record with a known version "
+                             "or on another topic. Unless it was a correction, one of the two "
+                             "documents is lost. Have it sent again with a new ID",
+                             plan.inbox.at.substr(0, plan.inbox.at.find('T')))});
+  return true;
+}
+
+Result<std::vector<MappedRecord>> Intake::records_in(const RawMessage& message,
+                                                     const std::string& at) {
+  std::vector<MappedRecord> records;
+  const auto type = definition_.source->types.find(message.type);
+  if (type == definition_.source->types.end()) return records;
+  TRY_ASSIGN(const auto documents, adapter_.decode(message));
+  for (const Value& document : documents) {
+    TRY_ASSIGN(Mapped mapped,
+               type->second->apply(document, context_of(tenure_.adapter, message, at)));
+    std::ranges::move(mapped.records, std::back_inserter(records));
+  }
+  return records;
+}
+
+// Returns whether a known ID and version with other content is only a later state of its tests.
+bool Intake::corrects_results(const record::StateReader& view, const Incoming& incoming,
+                              const Plan& plan) {
+  const auto records = records_in(incoming.message, plan.inbox.at);
+  if (!records || records->empty()) return false;
+  return std::ranges::all_of(*records, [&](const MappedRecord& mapped) {
+    const auto stored = find_value(view, mapped.collection, mapped.key);
+    return stored && text_of(origin_in(*stored), "id") == incoming.message.id &&
+           is_later_result(mapped, *stored);
+  });
+}
+
+// If a version only names the content, a late copy looks like a return to an earlier state. The
+// message stays a duplicate, but a person is told if another one has replaced its record since.
+void Intake::plan_repeated(const record::StateReader& view, const Incoming& incoming, Plan& plan) {
+  const RawMessage& message = incoming.message;
+  const auto type = definition_.source->types.find(message.type);
+  if (type == definition_.source->types.end() || message.version.empty()) return;
+  const bool has_no_id = (message.version == message.id && has_hash_version(plan.inbox)) ||
+                         message.version == "=" + message.id;
+  const bool is_hash = has_no_id || has_hash_version(plan.inbox);
+  if (!is_hash && std::ranges::count(type->second->collections(), "quality_results") == 0) return;
+  const auto records = records_in(message, plan.inbox.at);
+  if (!records) return;
+  for (const MappedRecord& mapped : *records) {
+    if (mapped.operation == MappedRecord::Operation::post ||
+        !(is_hash || text_of(mapped.value, "disposition") == message.version))
+      continue;
+    plan.inbox.records.emplace_back(mapped.collection, mapped.key);
+    const Value stored = find_value(view, mapped.collection, mapped.key).value_or(Value{});
+    const Value origin = origin_in(stored);
+    if (!is_from_mapping(origin, *type->second) || text_of(origin, "version") == message.version ||
+        !(has_no_id || file_in(text_of(origin, "id")) == file_in(message.id)) ||
+        is_stale(mapped, stored) || has_unresolved_letter(view, plan.inbox) ||
+        says_the_same(mapped.collection, updated_record(view, mapped, stored), stored))
+      continue;
+    if (!is_hash) {
+      plan.dispute = fmt::format(
+          "the message repeats an earlier decision about the result '{}', so the hub skipped it",
+          mapped.key);
+      plan.disputed_subject = ordering_key_of(mapped);
+      plan.letter_key = distinct_letter_key(plan.inbox);
+      plan.inbox.mapping = type->second->label();
+      return report_skipped(incoming, plan);
+    }
+    plan.notice(
+        {"returned_state",
+         reads_files(definition_) ? file_in(message.id) : mapped.collection + "/" + mapped.key,
+         "content came again that another message had replaced, and the hub dropped it as a "
+         "duplicate. If it is current, correct the record. To prevent this, give each message an "
+         "ID and a time, and set the mapping's 'sequence'"});
+  }
+}
+
 // Returns whether the update is skipped because its record was purged. News about such a record
 // gets a dead letter, and only the replay of that letter creates the record again.
 bool Intake::meets_purge(const record::StateReader& view, const Incoming& incoming,
@@ -253,6 +382,9 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   const RecordUpdate update{view, definition_, incoming.message.id, mapped,
                             stored ? *stored : none};
   const bool is_news = may_be_news(incoming) && !plan.was_read && !incoming.is_of_read_file;
+  if (is_news && stored && mapped.operation != Operation::post &&
+      !admits_reuse(view, incoming, mapped, *stored, plan))
+    return false;
   if (const auto notice = is_late && is_news ? notice_of_skipped_count(update) : std::nullopt)
     plan.notice(*notice);
   if (is_late && !admits_late(view,

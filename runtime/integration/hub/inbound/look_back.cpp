@@ -11,6 +11,7 @@
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/doubt.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
+#include "runtime/integration/hub/inbound/deleted_items.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
@@ -175,27 +176,22 @@ std::deque<Range> LookBack::begin(const record::StateReader& view) {
   for (const Range& range : all)
     if (lacks_old_rows(view, parts_.definition, range.type)) return {};
   for (const Range& range : all) {
-    // Rows are expected to leave a selection by status.
     const Value* poll = poll_of(parts_.definition, range.type);
-    if (poll == nullptr || poll->find("status_column") != nullptr) continue;
+    if (poll == nullptr) continue;
     const Mapping& mapping = *parts_.definition.source->types.at(range.type);
-    run_.mappings.insert(mapping.name());
     for (const std::string& collection : mapping.collections()) run_.collections.insert(collection);
+    if (poll->find("status_column") != nullptr) {
+      run_.selections.emplace(range.type, mapping.name());
+      continue;
+    }
+    run_.mappings.insert(mapping.name());
+    for (const std::string& collection : mapping.collections()) run_.listed.insert(collection);
   }
   return all;
 }
 
 Result<std::vector<MappedRecord>> LookBack::map(const RawMessage& message) {
-  const auto type = parts_.definition.source->types.find(message.type);
-  std::vector<MappedRecord> records;
-  if (type == parts_.definition.source->types.end()) return records;
-  const MapContext context =
-      context_of(parts_.tenure.adapter, message, time_text(parts_.port.wall()));
-  TRY_ASSIGN(const auto documents, parts_.adapter.decode(message));
-  for (const Value& document : documents) {
-    TRY_ASSIGN(Mapped mapped, type->second->apply(document, context));
-    std::ranges::move(mapped.records, std::back_inserter(records));
-  }
+  TRY_ASSIGN(auto records, parts_.intake.records_in(message, time_text(parts_.port.wall())));
   for (const MappedRecord& one : records) {
     run_.seen.insert(seen_hash(one.collection, one.key));
     if (std::string system = text_of(origin_or_that_of_data(one.value), "system"); !system.empty())
@@ -272,53 +268,84 @@ Result<Step> LookBack::settle(std::vector<RawMessage> held) {
   return parts_.intake.take(std::move(newer), {});
 }
 
-bool LookBack::has_vanished(const std::string& collection, std::string_view key,
-                            const record::Record& stored) const {
+// Returns the origin of an open record of this source that no item has produced, or null.
+Value LookBack::origin_of_unseen(const std::string& collection, std::string_view key,
+                                 const record::Record& stored) const {
   if (stored.tombstone || stored.created_revision > run_.began ||
       run_.seen.contains(seen_hash(collection, key)))
-    return false;
+    return {};
   const Value value = json::parse(stored.value.view()).value_or(Value{});
-  const Value origin = origin_or_that_of_data(value);
-  // The origin of a ledger entry names no mapping.
-  const std::string mapping = text_of(origin, "mapping"), status = text_of(value, "status");
-  const bool is_own =
-      run_.systems.contains(text_of(origin, "system")) &&
-      (mapping.empty() || run_.mappings.contains(mapping.substr(0, mapping.rfind('@'))));
+  Value origin = origin_or_that_of_data(value);
+  const std::string status = text_of(value, "status");
   // External systems archive finished orders.
   const bool is_finished =
       status == "cancelled" || status == "closed" || status == "completed" || status == "aborted";
-  return is_own && !is_finished && !run_.seen.contains(seen_hash("", text_of(origin, "id")));
+  if (!run_.systems.contains(text_of(origin, "system")) || is_finished ||
+      run_.seen.contains(seen_hash("", text_of(origin, "id"))))
+    return {};
+  return origin;
 }
 
 void LookBack::find_vanished(const record::StateReader& view) {
   const std::string collection = *run_.collections.begin();
+  const auto judge = [&](std::string_view key, const record::Record& stored) {
+    const Value origin = origin_of_unseen(collection, key, stored);
+    if (origin.is(json::Type::null) ||
+        (collection == "shipments" && is_shipped_request(view, stored)))
+      return;
+    const std::string name = collection + "/" + std::string{key}, id = text_of(origin, "id");
+    // The origin of a ledger entry names no mapping.
+    const std::string label = text_of(origin, "mapping"),
+                      mapping = label.substr(0, label.rfind('@'));
+    for (const auto& [type, own] : run_.selections)
+      if (id.starts_with(type + "/") && (mapping.empty() || mapping == own)) {
+        run_.unselected[type].emplace(id, name);
+        return;
+      }
+    if (run_.listed.contains(collection) && (mapping.empty() || run_.mappings.contains(mapping)))
+      note({"vanished", name, vanished_text}, collection);
+  };
   std::size_t searched = 0;
-  view.scan_records(
-      collection, "", std::exchange(run_.searched_to, {}),
-      [&](std::string_view key, const record::Record& stored) {
-        if (has_vanished(collection, key, stored) &&
-            !(collection == "shipments" && is_shipped_request(view, stored)))
-          note({"vanished", collection + "/" + std::string{key}, vanished_text}, collection);
-        if (++searched == vanished_searched_max) run_.searched_to = key;
-        return run_.searched_to.empty();
-      });
+  view.scan_records(collection, "", std::exchange(run_.searched_to, {}),
+                    [&](std::string_view key, const record::Record& stored) {
+                      judge(key, stored);
+                      if (++searched == vanished_searched_max) run_.searched_to = key;
+                      return run_.searched_to.empty();
+                    });
   if (run_.searched_to.empty()) run_.collections.erase(collection);
 }
 
+// Rows are expected to leave a selection by status, so only the source knows which are deleted.
+void LookBack::find_deleted() {
+  auto* finder = dynamic_cast<FindsDeleted*>(&parts_.adapter);
+  for (const auto& [type, names] : std::exchange(run_.unselected, {})) {
+    if (finder == nullptr) continue;
+    std::set<std::string> ids;
+    for (const auto& [id, name] : names) ids.insert(id);
+    const auto deleted = finder->deleted_among(type, std::move(ids));
+    if (!deleted) run_.failures.insert_or_assign(type, deleted.error());
+    for (const auto& [id, name] : names)
+      if (deleted && deleted->contains(id))
+        note({"vanished", name, vanished_text}, name.substr(0, name.find('/')));
+  }
+}
+
 Result<Step> LookBack::finish(const std::map<std::string, Error>& failures) {
+  run_.failures.insert(failures.begin(), failures.end());
+  find_deleted();
   ActionGroups rows;
   {
     TRY_ASSIGN(const auto view, parts_.port.view());
-    if (failures.empty() && !run_.collections.empty()) {
+    if (run_.failures.empty() && !run_.collections.empty()) {
       find_vanished(*view);
       return Step::worked;
     }
-    for (const auto& [type, error] : failures)
+    for (const auto& [type, error] : run_.failures)
       note({"look_back_failed", type, "the look-back could not read all items: " + error.message});
     for (const std::string kind :
          {"missed_change", "older_version", "vanished", "look_back_failed"}) {
       // An incomplete look-back does not show that an earlier difference is gone.
-      const bool is_whole = failures.empty() || kind == "look_back_failed";
+      const bool is_whole = run_.failures.empty() || kind == "look_back_failed";
       for (record::Action& action :
            notice_changes(*view, parts_.tenure.adapter, run_.notices[kind], is_whole ? kind : ""))
         rows.push_back({std::move(action)});

@@ -30,8 +30,14 @@ class LookBack final : public Review {
     std::unordered_set<std::uint64_t> seen;  // Hashes of records, and of IDs without any record.
     std::set<std::string> systems;           // The names of the source in the records' origins.
     std::set<std::string> mappings;          // Those of types whose items are all listed.
-    std::set<std::string> collections;       // Those still to be searched for vanished items.
+    std::set<std::string> listed;            // The collections of these mappings.
+    std::map<std::string, std::string>
+        selections;                     // The mapping of each type that is polled by status.
+    std::set<std::string> collections;  // Those still to be searched for vanished items.
     std::string searched_to;
+    // Records that have left such a selection: their names, by type and message ID.
+    std::map<std::string, std::multimap<std::string, std::string>> unselected;
+    std::map<std::string, Error> failures;               // by type
     std::map<std::string, std::vector<Notice>> notices;  // by kind
     std::map<std::string, std::size_t> noted;            // by kind and collection
   };
@@ -47,9 +53,10 @@ class LookBack final : public Review {
   record::Action put_time() const;
   Result<std::vector<MappedRecord>> map(const RawMessage& message);
   std::optional<Difference> compare(const record::StateReader& view, const RawMessage& message);
-  bool has_vanished(const std::string& collection, std::string_view key,
-                    const record::Record& stored) const;
+  json::Value origin_of_unseen(const std::string& collection, std::string_view key,
+                               const record::Record& stored) const;
   void find_vanished(const record::StateReader& view);
+  void find_deleted();
   void note(Notice notice, const std::string& collection = {});
 
   Run run_;

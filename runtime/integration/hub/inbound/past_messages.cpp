@@ -1,6 +1,7 @@
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
@@ -54,10 +55,22 @@ InboxRow identity_in(const Value& row) {
   return message;
 }
 
-bool is_named_by_content(const InboxRow& message) {
-  return message.version.empty() ||
-         (message.version.size() == message.hash.size() &&
-          message.version.find_first_not_of("0123456789abcdef") == std::string::npos);
+// The topics on which an expired message of this type, ID and version has come, with any content.
+std::set<std::string> topics_in_digests(const record::StateReader& view, const InboxRow& message) {
+  std::set<std::string> topics;
+  const std::string object = object_prefix(message), id = digest_part(message.id);
+  // The digest of a message without a version has the body in that place.
+  scan_rows(view, hub::states, message.version.empty() ? object : id_prefix(message),
+            [&](std::string_view key, const Value& row) {
+              const auto part = [&](std::size_t n) {
+                return key.substr(object.size() + n * id.size(), id.size());
+              };
+              if (text_of(row, "type") == message.type && part(1) == id &&
+                  (!message.version.empty() || part(0) == part(2)))
+                topics.insert(text_of(row, "topic"));
+              return true;
+            });
+  return topics;
 }
 
 // Dead letters never expire, so they also stand for messages without a digest.
@@ -135,7 +148,40 @@ Recall recall(const record::StateReader& view, const InboxRow& message, const In
                ? Recall::duplicate
                : Recall::unknown;
   if (read.empty()) return Recall::unknown;
-  return is_named_by_content(message) ? Recall::recurring : Recall::duplicate;
+  return message.version.empty() || has_hash_version(message) ? Recall::recurring
+                                                              : Recall::duplicate;
+}
+
+Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const MappedRecord& mapped,
+               const std::string& stored_version, const SourceDefinition& source) {
+  const auto has_own = [&message](const std::set<std::string>& topics) {
+    return topics.contains(message.topic) || topics.contains("");
+  };
+  if (has_own(topics_in_digests(view, message))) return Reuse::version;
+  if (message.topic.empty()) return Reuse::none;
+  InboxRow writer = message;
+  writer.version = stored_version;
+  const Remembered known = remembered(view, writer, false, source);
+  const std::set<std::string> topics = topics_in_digests(view, writer);
+  if (!known.first_hash.empty() || has_own(topics) ||
+      (topics.empty() && !known.records_of_other_topic.contains({mapped.collection, mapped.key})))
+    return Reuse::none;
+  return stored_version == message.version ? Reuse::version : Reuse::topic;
+}
+
+bool has_unresolved_letter(const record::StateReader& view, const InboxRow& message) {
+  return std::ranges::any_of(std::array{plain_letter_key(message), distinct_letter_key(message),
+                                        conflict_letter_key(message, inbox_key_of(view, message))},
+                             [&](const std::string& key) {
+                               const auto letter = find_letter(view, key);
+                               return letter && letter->state != LetterState::resolved &&
+                                      is_same_channel(identity_of(*letter), message);
+                             });
+}
+
+bool has_hash_version(const InboxRow& message) {
+  return message.version.size() == message.hash.size() &&
+         message.version.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
 Remembered remembered_ever(const record::StateReader& view, const AdapterDefinition& definition,

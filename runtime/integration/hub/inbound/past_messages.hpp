@@ -34,6 +34,21 @@ enum class Recall : std::uint8_t {
 Recall recall(const record::StateReader& view, const InboxRow& message, const Incoming& incoming,
               const SourceDefinition& source);
 
+// How a message that the inbox takes for new reuses the ID of the one that wrote a record.
+enum class Reuse : std::uint8_t {
+  none,
+  version,  // Its version has come before with other content, and has left the inbox.
+  topic,    // The record came from another topic, under another version.
+};
+Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const MappedRecord& mapped,
+               const std::string& stored_version, const SourceDefinition& source);
+
+// Whether the message has a dead letter that is open or discarded.
+bool has_unresolved_letter(const record::StateReader& view, const InboxRow& message);
+
+// Whether the message has no other version than a hash of its content.
+bool has_hash_version(const InboxRow& message);
+
 // As remembered(), but a digest or a dead letter also counts as having received the message.
 Remembered remembered_ever(const record::StateReader& view, const AdapterDefinition& definition,
                            const RawMessage& message);

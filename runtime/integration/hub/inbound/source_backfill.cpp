@@ -84,6 +84,13 @@ Result<Step> Source::finish_backfill(std::string state, std::string detail) {
       skipped != 0 && command.detail.empty())
     command.detail = "rows from before the first start were skipped (" + std::to_string(skipped) +
                      "). To import them, run `mainstay flow backfill`";
+  if (const auto known = json::number_at(command.progress, "known");
+      known != 0 && command.state == "done" && command.command == "backfill" &&
+      command.detail.empty() && !is_recovery(command) && command.arguments.find("again") == nullptr)
+    command.detail = fmt::format(
+        "messages that the hub had already processed were skipped ({}), so their records do not "
+        "get a corrected mapping",
+        known);
   log_info("adapter", "{}: {} {} {}{}", tenure_.adapter, command.command, command.id, command.state,
            command.detail.empty() ? "" : ": " + command.detail);
   std::vector<record::Action> actions;
@@ -212,10 +219,13 @@ Result<Step> Source::backfill() {
       return one.message.type != "unreadable" &&
              !definition_.source->types.contains(one.message.type);
     });
+  const std::uint64_t known = intake_.counts().duplicates;
   TRY_ASSIGN(const Step step,
              intake_.take(std::move(incoming),
                           {put_action(hub::commands, command_key(command), to_value(command))}));
   if (step == Step::ended) return step;
+  command.progress.set("known", Value::number(json::number_at(command.progress, "known") +
+                                              intake_.counts().duplicates - known));
   if (!more && sweeps) return go_on_sweeping(range.type, nullptr);
   if (!more) return finish_backfill("done", "");
   return Step::worked;

@@ -1,6 +1,7 @@
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include <fmt/format.h>
@@ -59,16 +60,17 @@ std::string moved_shipment(const RecordUpdate& update) {
 // looks the same, so the message is applied.
 std::string second_departure(const RecordUpdate& update) {
   const Value &stored = update.stored, &now = update.mapped.value;
-  if (update.definition.kind != "edi" || update.mapped.collection != "shipments" ||
-      !has_left(stored) || !has_left(now))
-    return "";
+  if (update.mapped.collection != "shipments" || !has_left(stored) || !has_left(now)) return "";
   const auto differs = [&](const char* name) {
     return stored.find(name) != nullptr && now.find(name) != nullptr &&
            *stored.find(name) != *now.find(name);
   };
   const Value* request = json::find(now, "/extension/depositor_order");
   const bool has_number = request == nullptr || *request != Value::string(text_of(now, "shipment"));
-  if (!differs("shipped_at") && (has_number || !differs("lines"))) return "";
+  // Other sources may give the time of each change as the date.
+  if (update.definition.kind == "edi" ? !differs("shipped_at") && (has_number || !differs("lines"))
+                                      : !differs("shipped_at") || !differs("lines"))
+    return "";
   return fmt::format(
       "the shipment '{}' had already left, and the message {} has replaced its date or its lines. "
       "If it reports a further part, enter the earlier part again under another number",
@@ -143,6 +145,17 @@ std::string doubt_of_identity(const RecordUpdate& update) {
   return fmt::format(
       "the sender '{}' is not partner_id, and the record '{}' came from another sender", sender,
       update.mapped.key);
+}
+
+bool is_later_result(const MappedRecord& mapped, const Value& stored) {
+  const auto is_equal = [&](const char* name) {
+    const Value *before = stored.find(name), *now = mapped.value.find(name);
+    return before != nullptr && now != nullptr ? *before == *now : before == now;
+  };
+  return mapped.collection == "quality_results" && !sequence_of(stored).empty() &&
+         moves_on(mapped, stored) &&
+         std::ranges::all_of(std::array{"lot", "item", "sample", "characteristic", "run"},
+                             is_equal);
 }
 
 std::string doubt_of_lines(const RecordUpdate& update) {

@@ -24,6 +24,8 @@ struct RecordUpdate {
 
 // Why the update may belong to another document than the stored one, or "". A replay overrides it.
 std::string doubt_of_identity(const RecordUpdate& update);
+// Whether both describe the same test of the same lot, and the update has the higher sequence.
+bool is_later_result(const MappedRecord& mapped, const json::Value& stored);
 // Why a line of an order change does not fit the stored lines, or "". A mapping states the meaning
 // of a line in `extension.new_quantity` and `extension.added`.
 std::string doubt_of_lines(const RecordUpdate& update);

@@ -28,6 +28,8 @@ class ExampleTest(unittest.TestCase):
         cls.node = Node(directory, {"mes": cls.broker.in_example()}, OPTIONS.build, "mqtt")
         cls.addClassCleanup(cls.node.cluster.stop)
         wait_until(lambda: "mes" in cls.node.hub.placement(), 30, "the adapter placed")
+        wait_until(lambda: any(path["path"] == "source" and path.get("sent") for path in cls.node.hub.ask("/v1/adapters/mes")["paths"]),
+                   30, "the adapter has subscribed")
 
     def sample(self, name):
         return json.loads((SAMPLES / "mqtt" / f"mes_{name}.json").read_text(encoding="utf-8"))
@@ -39,7 +41,8 @@ class ExampleTest(unittest.TestCase):
         self.assertEqual((machine["type"], machine["extension"]["state"]), ("machine", "online"))
         for _ in range(10):
             edge.produce(good=3, scrap=1)
-        wait_until(lambda: any((one["good"], one["scrap"]) == ("30", "10") for one in self.node.hub.records("production_reports").values()),
+        wait_until(lambda: any((one["good"], one.get("scrap")) == ("30", "10")
+                               for one in self.node.hub.records("production_reports").values()),
                    30, lambda: f"30 good, 10 scrap: {self.node.story()}")
 
     def test_pieces_count_once_across_an_order_change_and_a_reset_of_the_position(self):
@@ -74,6 +77,34 @@ class ExampleTest(unittest.TestCase):
         self.assertNotIn("job/M-2/2", self.mes.jobs, "what was made is no news to the MES")
         self.assertEqual(self.node.wait_record("quality_results/mes/Q-1")["verdict"], "passed")
         wait_until(lambda: not self.mes.unacknowledged, 30, "the report acknowledged")
+
+    def test_a_later_verdict_counts_and_a_repeated_decision_is_shown(self):
+        def say(**fields):
+            result = {**self.sample("quality"), "id": "Q-2", "lot": "L2", **fields}
+            self.mes.client.publish("mes/line1/quality", json.dumps(result), 1)
+
+        def wait_for(field, value):
+            wait_until(lambda: self.node.hub.records("quality_results").get("mes/Q-2", {}).get(field) == value, 30, self.node.story)
+        say()
+        later = {"verdict": "failed", "time": "2026-11-29T09:00:00Z"}
+        say(**later)
+        wait_for("verdict", "failed")
+        for disposition in ("rework", "released", "rework"):
+            say(**later, disposition=disposition)
+        wait_until(lambda: any("repeats an earlier decision" in line for line in self.node.story()), 30, self.node.story)
+        wait_for("disposition", "released")
+        self.node.hub.client.request("POST", "/v1/adapters/mes/replay", "{}")
+        wait_for("disposition", "rework")
+
+    def test_a_report_that_replaces_that_of_another_line_is_named(self):
+        for name, line, order, version in (("R-3", 1, "M-3", 0), ("R-3", 1, "M-4", 1), ("R-4", 1, "M-3", 0), ("R-4", 2, "M-4", 1)):
+            report = {**self.sample("report"), "id": name, "order": order, "version": version}
+            self.mes.client.publish(f"mes/line{line}/reports", json.dumps(report), 1)
+        self.mes.client.publish("mes/line1/reports", json.dumps({"id": "R-5", "order": "M-3", "state": "finished",
+                                                                 "time": "2026-11-28T09:00:00Z"}), 1)
+        self.assertEqual(self.node.wait_record("production_reports/mes/R-5")["good"], "0")
+        notices = self.node.hub.ask("/v1/adapters/mes/notices")["notices"]
+        self.assertEqual([one["document"] for one in notices if one["kind"] == "reused_id"], ["production_reports/mes/R-4"])
 
     def test_a_production_order_becomes_a_job(self):
         order = self.sample("job")

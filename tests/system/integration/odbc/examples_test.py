@@ -6,7 +6,7 @@ import unittest
 from decimal import Decimal
 
 from tests.system.examples.examples_test import SAMPLES, Node
-from tests.system.integration.odbc.servers import MariaDb, run
+from tests.system.integration.odbc.servers import MariaDb, Postgres, run
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.process import wait_until
@@ -116,6 +116,73 @@ class ExamplesTest(unittest.TestCase):
         self.assertIn(("order/SO-1/2", "SO-1", None, "CANCEL", None), self.sql("select * from dbo.OrderImport"))
         self.assertEqual([], self.sql("select * from WMS.ORDERS"))
         self.assertEqual([(1, "order/SO-1/2", "SO-1")], self.sql("select * from order_cancellations"))
+
+
+class StatusPollTest(unittest.TestCase):
+    """A table in an old PostgreSQL database, polled by its status."""
+
+    def setUp(self):
+        server = Postgres()
+        self.addCleanup(server.stop)
+        server.start()
+        admin = server.connect("postgres")
+        run(admin, "create database plant encoding 'SQL_ASCII' template template0")
+        admin.close()
+        self.connection = server.connect("plant")
+        self.addCleanup(self.connection.close)
+        run(self.connection, "create table bins (id text primary key, name text, state text)")
+        run(self.connection, "insert into bins select id, 'bin', 'open' from unnest(array['A', 'B', 'C']) id")
+        directory = scratch.make("odbc-status")
+        self.addCleanup(scratch.remove, directory)
+        self.node = Node(directory, {}, OPTIONS.build, "")
+        self.addCleanup(self.node.cluster.stop)
+        self.map(1, "/id")
+        (self.node.adapters / "wms.toml").write_text(f"""kind = "odbc"
+            source = {{poll = "200ms", look_back = "1s", types = {{bin = "bin.json"}}}}
+            [settings]
+            connection = "{server.odbc("plant")}"
+            poll = [{{type = "bin", table = "bins", key = "id", status_column = "state", pending = "open"}}]""")
+        self.wait(lambda: self.names() == {"A": "A", "B": "B", "C": "C"})
+
+    def map(self, version, name):
+        (self.node.adapters / "bin.json").write_text(json.dumps({"mapping": "bin", "version": version, "records": [
+            {"collection": "locations", "key": "/id", "value": {"location": "/id", "type": {"$const": "bin"}, "name": name}}]}))
+
+    def wait(self, check):
+        return wait_until(check, 60, lambda: f"{self.names()} {self.node.story()}", pause=0.1)
+
+    def names(self):
+        return {key: row["name"] for key, row in self.node.hub.records("locations").items()}
+
+    def noticed(self, kind):
+        return [one["document"] for one in self.node.hub.ask("/v1/adapters/wms/notices")["notices"] if one["kind"] == kind]
+
+    def backfill(self, **body):
+        command = self.node.hub.client.request("POST", "/v1/adapters/wms/backfill", json.dumps(body)).json()["command"]
+        self.wait(lambda: self.node.hub.records("hub-commands")[f"wms/{command}"]["state"] == "done")
+        return self.node.hub.records("hub-commands")[f"wms/{command}"]["detail"]
+
+    def test_a_deleted_row_is_reported_but_not_one_with_another_status(self):
+        run(self.connection, "update bins set state = 'full' where id = 'A'")
+        run(self.connection, "delete from bins where id = 'B'")
+        self.assertEqual(["locations/B"], self.wait(lambda: self.noticed("vanished")))
+
+    def test_a_bad_byte_stops_only_its_row(self):
+        run(self.connection, r"insert into bins values ('D', convert_from('\x4be4', 'SQL_ASCII'), 'open'), ('E', 'bin', 'open')")
+        self.wait(lambda: "E" in self.names())
+        self.assertIn("the row (D) of bins", "".join(self.node.story()))
+        run(self.connection, "update bins set name = 'bin' where id = 'D'")
+        self.wait(lambda: "D" in self.names() and self.node.hub.open()["letters"] == 0)
+
+    def test_a_backfill_says_that_it_skips_known_rows(self):
+        self.map(2, "/name")
+
+        def is_loaded():
+            run(self.connection, "insert into bins values ('N' || gen_random_uuid(), 'bin', 'open')")
+            return "bin" in self.names().values()
+        self.wait(is_loaded)
+        self.assertIn("already processed were skipped (3)", self.backfill(**{"from": "A", "to": "C"}))
+        self.assertEqual("A", self.names()["A"])
 
 
 if __name__ == "__main__":

@@ -176,5 +176,55 @@ TEST_F(IntakeTest, OldContentThatChangesARecordAgainIsReported) {
   EXPECT_EQ(noticed(), "repeated_content A;");
 }
 
+TEST_F(IntakeTest, ADuplicateThatMayBeAReturnIsReported) {
+  const auto states = [](const std::string& id, const std::string& state) {
+    const std::string hash = state_version(id + state).substr(1);
+    RawMessage message = order_message(id, id == "numbered" ? state : hash, state);
+    if (id == "unnamed") message.id = hash, message.version = "=" + hash;
+    return message;
+  };
+  for (const char* id : {"hashed", "numbered", "unnamed"})
+    for (const char* state : {"1", "1", "2", "2"}) give(states(id, state));
+  run();
+  EXPECT_EQ(noticed(), "");
+  for (const char* id : {"hashed", "numbered", "unnamed"}) give(states(id, "1"));
+  for (const char* state : {"1", "2", "1"}) give(states("one page", state));
+  run();
+  EXPECT_EQ(noticed(),
+            "returned_state orders/hashed;returned_state orders/one page;"
+            "returned_state orders/unnamed;");
+  EXPECT_EQ(state_of("hashed"), "2");
+}
+
+TEST_F(IntakeTest, AnIdThatIsReusedAfterItHasExpiredLosesNoResultSilently) {
+  cluster.declare("quality_results", "{}");
+  definition.source->types["order"] = lab_mapping(R"({"mapping":"q","version":1,"records":[
+      {"collection":"quality_results","key":{"$context":"id"},"sequence":"/n","value":"."}]})");
+  for (const char* id : {"moved", "other", "later", "versioned"})
+    send(id, R"({"lot":"A","run":1,"n":1})", "");
+  run();
+  expire();
+  send("moved", R"({"lot":"B","run":1,"n":2})", "");
+  send("other", R"({"lot":"A","run":2,"n":2})", "");
+  send("later", R"({"lot":"A","run":1,"n":2})", "");
+  send("versioned", R"({"lot":"B","run":1,"n":2})", "2");
+  run();
+  EXPECT_EQ(cluster.text("quality_results", "moved", "/lot"), "A");
+  EXPECT_EQ(conflicts(), 1u);
+  EXPECT_EQ(noticed(), "reused_id quality_results/other;");
+}
+
+TEST_F(IntakeTest, AFurtherPartOfAShipmentIsReportedForEveryKindOfSource) {
+  cluster.declare("shipments", "{}");
+  definition.source->types["order"] = lab_mapping(R"({"mapping":"s","version":1,"records":[
+      {"collection":"shipments","key":{"$context":"id"},
+       "value":{"status":{"$const":"shipped"},"shipped_at":"/at","lines":[{"lot":"/lot"}]}}]})");
+  for (const char* id : {"part", "touched"}) send(id, R"({"at":"2026-01-01T08:00:00Z","lot":"A"})");
+  send("part", R"({"at":"2026-01-02T08:00:00Z","lot":"B"})", "2");
+  send("touched", R"({"at":"2026-01-02T08:00:00Z","lot":"A"})", "2");
+  run();
+  EXPECT_EQ(noticed(), "replaced_shipment part;");
+}
+
 }  // namespace
 }  // namespace mainstay::integration
