@@ -113,13 +113,15 @@ def yard(connection):
                          f'[source]\n{POLL}\ntypes = {{move = "yard-move.json"}}\n' + EFFECTS + _export("yard_tasks")}
 
 
-def press(port):
-    record = {"collection": "output", "value": {"order": "/order", "good": "/good"}}
-    count = {**record, "key": {"$key": ["/device", "/session", "/order"]}, "sequence": "/good"}
-    return {**_mapping("press-count", records=[count], drop=["/time_ms"], trace="/order"),
-            **_mapping("press-report", records=[{**record, "key": "/id"}], trace="/order"),
+def press(build, port):
+    """The counts use the example's mapping, because it decides how corrections are stored."""
+    example = json.loads((source_of(build) / "config/examples/adapters/mqtt/mes_production.json").read_text(encoding="utf-8"))
+    record = {"collection": "output", "key": "/id", "value": {"order": "/order", "good": "/good"}}
+    return {**_mapping("press-count", records=[{**example["records"][0], "collection": "output"}], trace="/order"),
+            **_mapping("press-report", records=[record], trace="/order"),
             "press.toml": f'kind = "mqtt"\n{HEARTBEAT}[settings]\nhost = "127.0.0.1"\nport = {port}\ngroups = ["plant"]\n'
-                          '[[settings.counters]]\ntype = "count"\ncounters = {good = "Count/Good"}\ncontext = {order = "Order/Id"}\n'
+                          '[[settings.counters]]\ntype = "count"\ncounters = {good = "Count/Good", scrap = "Count/Scrap"}\n'
+                          'context = {order = "Order/Id"}\n'
                           '[[settings.reports]]\ntype = "report"\ntopic = "mes/+/reports"\nsubject = "/order"\n'
                           'acknowledge_topic = "mes/report_acks"\n'
                           f'[source]\n{POLL}\ntypes = {{count = "press-count.json", report = "press-report.json"}}\n'}

@@ -71,6 +71,7 @@ class Model:
         self.supplies = []        # The numbers of the orders for the supplier.
         self.tasks = []           # The keys of the tasks for the yard.
         self.jobs = {}            # The pieces that were made, by job.
+        self.reused_ids = set()   # The terminal has sent several reports under each of them.
         self.customers = {}       # Whether a customer is erased, by phone number.
         self.approvals = {}       # The key of an approval and the authors of its versions, newest first, by subject.
         self.tokens = []          # The application's tokens. All but the last are revoked.

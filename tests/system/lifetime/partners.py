@@ -46,6 +46,8 @@ class Depot:
         self.documents, self.deliveries = {}, collections.Counter()
         self.is_away = False
         self.gateway_errors = []  # The statuses that replace the next responses, starting with that to a delivery.
+        self.failing = set()      # Each delivery about one of these record keys gets status 500.
+        self.failures = 0
         self.lock = threading.Lock()
         self.port = free_ports(1)[0]
         self._server = http.server.ThreadingHTTPServer(("127.0.0.1", self.port), DepotRequest)
@@ -103,6 +105,9 @@ class DepotRequest(http.server.BaseHTTPRequestHandler):
         depot, document = self.server.depot, json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         if depot.is_away:
             return self.respond(503)
+        if document["key"] in depot.failing:
+            depot.failures += 1
+            return self.respond(500, {"error": "The order is locked."})
         depot.receive(self.key(), document)
         return self.respond(depot.gateway_errors.pop(0)) if depot.gateway_errors else self.respond(201, {"key": self.key()})
 

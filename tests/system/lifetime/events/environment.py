@@ -6,10 +6,10 @@ from tests.system.lab.regions import MARKERS
 
 from ..clock import DAY, HOUR
 from ..definitions import FOLLOWS
-from ..properties import RESTORABLE, verify
+from ..properties import AGREE, RESTORABLE, verify
 from ..sequence import event
 from ..site import Refused, record_path
-from .business import place_order
+from .business import place_order, some_order
 
 # A cluster leaves its 32 longest clock jumps out of all retention periods, until it has seen its retention window pass after them.
 JUMPS_DISCOUNTED, RETENTION_WINDOW = 32, 48 * HOUR
@@ -81,6 +81,25 @@ def gateway_fails(world, dice):
     world.depot.gateway_errors = [502, 404]
     place_order(world, dice)
     world.wait(lambda: not world.depot.gateway_errors and not world.site.ask("/v1/adapters/depot")["out"]["pending"], "the order is sent")
+
+
+@event("!depot-files !depot-away !depot-paused !shop-paused !old-release")
+def depot_fails_in_part(world, dice):
+    """The depot keeps failing for enough orders to open the circuit breaker. A later order must overtake them."""
+    depot = world.depot
+    depot.failures = 0
+    for _ in range(dice.randint(8, 12)):
+        depot.failing.add(f"shop/{world.new_order_number()}")
+        place_order(world, dice)
+    world.wait(lambda: depot.failures >= len(depot.failing), "the deliveries keep failing")
+    number, order = world.new_order_number(), some_order(dice)
+    world.send_order(number, order)
+
+    def held_up():
+        if depot.order(number) != order:
+            yield number, f"the depot would accept it, but it waits behind {len(depot.failing)} failing orders"
+    world.expect(AGREE, held_up)
+    depot.failing.clear()
 
 
 @event("one-node !repository-away !soaking")

@@ -20,7 +20,7 @@ def connect_press(world, dice):
     world.callback(world.terminal.stop)
     world.press.produce(5000)
     world.declare(output={})
-    world.define(definitions.press(server.port))
+    world.define(definitions.press(world.build, server.port))
     produce(world, dice)
 
 
@@ -36,6 +36,14 @@ def note(world, job, pieces):
     world.receive(job)
 
 
+def count_on(world, pieces):
+    press = world.press
+    press.produce(pieces)
+    world.wait(lambda: counted(world.site)[press.order] >= press.good or press.produce(0), f"the hub has the count of {press.order}")
+    note(world, press.order, press.good)
+    return f"{press.order} {press.good}"
+
+
 @daily
 @event("press")
 def produce(world, dice):
@@ -46,19 +54,44 @@ def produce(world, dice):
         press.order = f"JOB-{len(world.model.jobs) + 1}"
         press.connect()
         world.wait(press.client.is_connected, "the press is connected")
-    press.produce(dice.randint(100, 400))
-    world.wait(lambda: counted(world.site)[press.order] >= press.good or press.produce(0), f"the hub has the count of {press.order}")
-    note(world, press.order, press.good)
-    return f"{press.order} {press.good}"
+    return count_on(world, dice.randint(100, 400))
+
+
+@event("press !old-release")
+def correct_count(world, dice):
+    """The press counts too much, takes that back, and counts on. A fall to half of the count would be a reset."""
+    press = world.press
+    excess = dice.randint(press.good // 2, press.good * 9 // 10)
+    count_on(world, excess)
+    peak = world.wait(lambda: counted(world.site)[press.order], "the hub shows the count")
+    press.produce(-excess)
+    world.wait(lambda: counted(world.site)[press.order] < peak or press.produce(0), f"the hub has the correction of {press.order}")
+    return f"{count_on(world, dice.randint(1, 20))} after {peak}"
+
+
+def send_report(world, job, pieces):
+    world.terminal.acknowledged.clear()
+    world.terminal.say({"id": job, "order": job, "good": pieces})
+    world.wait(lambda: job in world.terminal.acknowledged, f"the hub acknowledges {job}")
+    note(world, job, world.model.jobs.get(job, 0) + pieces)
 
 
 @daily
 @event("press")
 def report_rework(world, dice):
-    job, pieces = f"REWORK-{len(world.model.jobs) + 1}", dice.randint(1, 40)
-    world.terminal.say({"id": job, "order": job, "good": pieces})
-    world.wait(lambda: job in world.terminal.acknowledged, f"the hub acknowledges {job}")
-    note(world, job, pieces)
+    send_report(world, f"REWORK-{len(world.model.jobs) + 1}", dice.randint(1, 40))
+
+
+@event("press !old-version", sets="needs-repair")
+def reuse_report_id(world, dice):
+    """The terminal reports further pieces under the ID of its oldest report, which the inbox may have forgotten."""
+    jobs = world.model.jobs
+    job = next((job for job in jobs if job.startswith("REWORK") and job not in world.model.journal.doubtful), None)
+    if not job:
+        return report_rework(world, dice)
+    world.model.reused_ids.add(job)
+    send_report(world, job, jobs[job] + dice.randint(1, 40))  # An equal quantity would be a duplicate.
+    return job
 
 
 def is_in_noticed_period(world, job, kind):
@@ -82,5 +115,7 @@ def each_piece_counts_once(world):
         excess = totals[job] - pieces
         if excess < 0 and is_in_noticed_period(world, job, "unsent_period") and world.is_apart():
             continue
-        if excess and not was_reported(world, job, excess, excess < 0 and is_in_noticed_period(world, job, "lost_period")):
+        is_noticed = excess < 0 and (is_in_noticed_period(world, job, "lost_period")
+                                     or job in world.model.reused_ids & noticed(world, "press", "reused_id"))
+        if excess and not was_reported(world, job, excess, is_noticed):
             yield job, f"{pieces} pieces were made, the hub counts {totals[job]}, and nothing reports it"
