@@ -128,7 +128,7 @@ class TrytonMonth(Month):
 
 
 class WarehouseMonth(Month):
-    """The WMS owns the stock. Tryton learns of moves from the hub, except for returns."""
+    """The WMS owns the stock. Tryton learns of moves from the hub. For a return, a dead letter asks a clerk to enter it."""
 
     def __init__(self, plant, stories):
         super().__init__(plant, stories)
@@ -168,7 +168,8 @@ class WarehouseMonth(Month):
         for story in self.stories:
             for pick, _ in story.returns:
                 item = pick.line.item
-                self._move(story, item, pick.lot, item.step, item.unit, "CUSTOMER", item.bin, "return", order=pick.order.number)
+                move = self._move(story, item, pick.lot, item.step, item.unit, "CUSTOMER", item.bin, "return", order=pick.order.number)
+                self.faults.append(Fault(move, lambda name=move: self._close_letters(name, "discard"), {}))
 
     def _fill_depot(self):
         """The same move on two days, with the stock file of the night between them."""
