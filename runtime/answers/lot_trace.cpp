@@ -353,6 +353,8 @@ void LotTrace::read_move(const std::string& lot, const std::string& key,
   flow.stated = entry_.quantity();
   const Period period = period_of(flow.time, stored);
   events_.add(period);
+  WallTime& first = trace_.first_moves.try_emplace(lot, period.to).first->second;
+  first = std::min(first, period.to);
   const std::string item = entry_.dimension("from", "item");
   if (graph_.is_supplied_by_customer(move, item, period.to)) move.from.side = Side::supplier;
   if (!is_namesake(lot, item))

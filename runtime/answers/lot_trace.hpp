@@ -32,8 +32,9 @@ class LotTrace : public Question {
   enum class Origin : std::uint8_t { no_moves, never_stored, missing, opening, proven };
   struct Trace {
     std::deque<std::string> lots;  // In the order in which they were reached.
-    std::unordered_map<std::string, DeliveryBook> books;  // By lot.
-    std::unordered_map<std::string, Origin> origins;      // By lot.
+    std::unordered_map<std::string, DeliveryBook> books;    // By lot.
+    std::unordered_map<std::string, Origin> origins;        // By lot.
+    std::unordered_map<std::string, WallTime> first_moves;  // By lot. At the latest.
     std::set<std::string> items, jobs;
     std::map<std::tuple<std::string, std::string, std::string>, Totals>
         totals;                               // By item, lot and unit.

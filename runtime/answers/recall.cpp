@@ -9,6 +9,7 @@
 #include "runtime/answers/questions.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lookup.hpp"
@@ -236,10 +237,14 @@ class Recall final : public LotTrace {
   }
 
   // If a plant books no departures at all, its shipments stand for them, as far as the stock lasts.
+  // Opening stock already lacks the earlier shipments, and has its own gap for the undated ones.
   void check_unbooked(const std::string& lot, const Flows& lines) {
+    const bool is_opening = trace().origins[lot] == Origin::opening;
     std::map<const Totals*, Decimal> taken;
     for (const Flow& line : lines) {
-      if (!has_rest(line)) continue;
+      if (!has_rest(line) ||
+          (is_opening && time_of(line.time).value_or(WallTime{}) <= trace().first_moves[lot]))
+        continue;
       is_all_in_ledger_ = false;
       const Totals& totals = trace().totals[{line.item, lot, line.unit}];
       add_to(taken[&totals], line.rest);

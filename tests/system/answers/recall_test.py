@@ -115,6 +115,17 @@ class Recalls(Plant):
         self.ship("S1", "1", 10, "cancelled", line={"lot": "L1"})
         self.assertEqual(cells(self.client.recall("L1"), "key", "customer"), [("erp/7", "C-1")])
 
+    def test_opening_stock_already_lacks_the_earlier_shipments(self):
+        self.move("SUPPLIER", "A", 50, reason="opening", time="2020-02-01T08:00:00Z")
+        self.move("A", "CUSTOMER", 1, shipment="S0")
+        self.ship("S0", "1", 1, line={"lot": "L1"}, customer="C-1")
+        self.ship("S1", "1", 2, line={"lot": "L1"}, customer="C-1", shipped_at="2020-01-20T08:00:00Z")
+        self.ship("S2", "1", 3, line={"lot": "L1"}, customer="C-1")
+        self.assertEqual(gaps(self.client.recall("L1")), {"opening_lots": ["L1"]})
+        self.ship("S3", "1", 4, line={"lot": "L1"}, customer="C-1", shipped_at="2020-02-02T08:00:00Z")
+        self.assertEqual([(one["code"], one["document"]) for one in self.client.recall("L1").details["remainders"]],
+                         [("unbooked_shipments", "S3")])
+
     def test_moves_must_confirm_each_line_that_is_in_doubt(self):
         self.move("SUPPLIER", "A", 50)
         line = {"line": "1", "item": "F-02", "unit": "EA", "shipped": "10"}
