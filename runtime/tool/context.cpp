@@ -15,7 +15,7 @@ namespace mainstay::tool {
 namespace {
 
 constexpr const char* standard_endpoint = "127.0.0.1:7400";
-constexpr std::size_t file_bytes_max = 64 << 10;
+constexpr std::size_t file_bytes_max = 64 << 10, ca_bundle_bytes_max = 4 << 20;
 
 using Values = std::map<std::string, std::string>;
 
@@ -129,22 +129,33 @@ bool share_an_endpoint(const std::string& list, const std::string& other_list) {
   return std::ranges::find_first_of(one.prefixes, other.prefixes) != one.prefixes.end();
 }
 
-// Variables must not lead --context to another cluster. Other addresses may still be those of the
-// same cluster, so the token stays unless the CA differs too.
+// The Base64 text of each certificate. Empty if the file cannot be read.
+std::vector<std::string> certificates_of_ca(const std::string& path) {
+  std::string text = sys::read_file(path, ca_bundle_bytes_max).value_or("");
+  std::erase_if(text, [](char c) { return c <= ' '; });
+  constexpr std::string_view opening = "BEGINCERTIFICATE-----";
+  std::vector<std::string> all;
+  for (std::size_t at = text.find(opening); at != std::string::npos; at = text.find(opening, at)) {
+    at += opening.size();
+    all.push_back(text.substr(at, text.find('-', at) - at));
+  }
+  return all;
+}
+
+// Variables must not lead --context to another cluster. Other addresses may be those of a tunnel or
+// a balancer, so the CA must differ too. The token stays, because the context's may allow more.
 config::Settings without_other_cluster(config::Settings environment, Values& context) {
-  if (context["endpoints"].empty()) return environment;
   const std::string endpoints = variable(environment, "MAINSTAY_ENDPOINTS");
-  if (endpoints.empty() || share_an_endpoint(endpoints, context["endpoints"])) return environment;
-  const auto content_of = [&environment](const std::string& path) {
-    return sys::read_file(expand_home(path, environment), file_bytes_max).value_or("");
-  };
-  const std::string ca = variable(environment, "MAINSTAY_CA");
-  const bool has_other_ca =
-      !ca.empty() && !context["ca"].empty() && content_of(ca) != content_of(context["ca"]);
-  const bool has_token = !context["token"].empty() || !context["token_file"].empty();
-  std::erase_if(environment, [&](const auto& one) {
-    return one.first == "MAINSTAY_ENDPOINTS" || (has_other_ca && one.first == "MAINSTAY_CA") ||
-           (has_other_ca && has_token && one.first.starts_with("MAINSTAY_TOKEN"));
+  if (endpoints.empty() || context["endpoints"].empty() ||
+      share_an_endpoint(endpoints, context["endpoints"]))
+    return environment;
+  const auto given =
+      certificates_of_ca(expand_home(variable(environment, "MAINSTAY_CA"), environment));
+  const auto own = certificates_of_ca(expand_home(context["ca"], environment));
+  if (given.empty() || own.empty() || std::ranges::find_first_of(own, given) != own.end())
+    return environment;
+  std::erase_if(environment, [](const auto& one) {
+    return one.first == "MAINSTAY_ENDPOINTS" || one.first == "MAINSTAY_CA";
   });
   return environment;
 }

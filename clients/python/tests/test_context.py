@@ -46,13 +46,20 @@ class ContextTest(unittest.TestCase):
 
     def test_a_named_context_wins_over_the_variables_of_another_cluster(self):
         environment = {**self.with_file('[south]\nendpoints = "s:1,s:2"\nca = "~/south.pem"\ntoken = "south"\n'), "MAINSTAY_TOKEN": "mine"}
-        for name in ("north", "south"):
-            (self.home / f"{name}.pem").write_text(name, encoding="ascii")
-        for listed, ca, nodes, token in (("n:1", "north", ["s:1", "s:2"], "south"), ("balancer:1", "south", ["s:1", "s:2"], "mine"),
-                                         ("s:2", "south", ["s:2"], "mine")):
-            environment.update(MAINSTAY_ENDPOINTS=listed, MAINSTAY_CA=f"~/{ca}.pem")
-            found = find_context(None, name="south", environment=environment)
-            self.assertEqual((nodes, token, f"{self.home}/south.pem"), (found.nodes, found.token, found.ca))
+        for name, bodies in (("north", ["Tk9S"]), ("south", ["U09V"]), ("bundle", ["Tk9S", "U0\r\n9V"])):
+            (self.home / f"{name}.pem").write_text(
+                "".join(f"-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n" for body in bodies), encoding="ascii")
+        for given, nodes, ca, warning in (("~/north.pem", ["s:1", "s:2"], "south", "are ignored"), ("", ["other:1"], "south", "using"),
+                                          ("~/south.pem", ["other:1"], "south", "using"), ("~/bundle.pem", ["other:1"], "bundle", "using")):
+            environment.update(MAINSTAY_ENDPOINTS="other:1", MAINSTAY_CA=given)
+            with self.assertLogs("mainstay", "WARNING") as logs:
+                found = find_context(None, name="south", environment=environment)
+            self.assertEqual((nodes, "mine", f"{self.home}/{ca}.pem"), (found.nodes, found.token, found.ca))
+            self.assertIn(warning, logs.output[0])
+        environment.update(MAINSTAY_ENDPOINTS="s:2")
+        with mock.patch("logging.Logger.warning") as warn:
+            self.assertEqual(["s:2"], find_context(None, name="south", environment=environment).nodes)
+        warn.assert_not_called()
 
     def test_nodes_of_the_program_keep_their_scheme(self):
         environment = self.with_file('ca = "/ca.pem"\n')

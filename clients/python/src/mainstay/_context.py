@@ -2,8 +2,10 @@
 tool `mainstay`, under the same names."""
 from __future__ import annotations
 
+import logging
 import os
 import pathlib
+import re
 import ssl
 from dataclasses import dataclass
 from typing import Iterable, Mapping
@@ -51,7 +53,7 @@ def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: s
             raise
         file = {}
     if name and nodes is None:
-        environment = _without_other_cluster(environment, file)
+        environment = _without_other_cluster(environment, name, file)
         listed = environment.get("MAINSTAY_ENDPOINTS")
     said = ca or environment.get("MAINSTAY_CA")
     authority = said or file.get("ca")
@@ -65,27 +67,31 @@ def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: s
                    token, _at_home(authority, environment) if authority else None, token_file)
 
 
-def _without_other_cluster(environment: Mapping[str, str], file: Mapping[str, str]) -> Mapping[str, str]:
-    """Variables must not lead a named context to another cluster. Other addresses may still be those
-    of the same cluster, so the token stays unless the CA differs too."""
+def _without_other_cluster(environment: Mapping[str, str], name: str, file: Mapping[str, str]) -> Mapping[str, str]:
+    """Variables must not lead a named context to another cluster. Other addresses may be those of a tunnel
+    or a balancer, so the CA must differ too. The token stays, because the context's may allow more."""
     def addresses(listed: str) -> set[str]:
         return {address_of(node)[0] for node in listed.split(",") if node.strip()}
 
-    def content(path: str) -> bytes:
+    def certificates(path: str) -> set[bytes]:
         try:
-            return pathlib.Path(_at_home(path, environment)).read_bytes()
+            text = pathlib.Path(_at_home(path, environment)).read_bytes()
         except OSError:
-            return b""
+            return set()
+        return set(re.findall(rb"BEGINCERTIFICATE-----([^-]*)", b"".join(text.split())))
 
-    listed, ca = environment.get("MAINSTAY_ENDPOINTS"), environment.get("MAINSTAY_CA")
+    listed = environment.get("MAINSTAY_ENDPOINTS")
     if not listed or not file.get("endpoints") or addresses(listed) & addresses(file["endpoints"]):
         return environment
-    ignored = {"MAINSTAY_ENDPOINTS"}
-    if ca and file.get("ca") and content(ca) != content(file["ca"]):
-        ignored.add("MAINSTAY_CA")
-        if file.get("token") or file.get("token_file"):
-            ignored |= {"MAINSTAY_TOKEN", "MAINSTAY_TOKEN_FILE"}
-    return {name: value for name, value in environment.items() if name not in ignored}
+    log = logging.getLogger("mainstay")
+    given, own = certificates(environment.get("MAINSTAY_CA", "")), certificates(file.get("ca", ""))
+    if not given or not own or given & own:
+        log.warning("using MAINSTAY_ENDPOINTS (%s), which has no address of the context %s. If that is another cluster, "
+                    "unset the variable", listed, name)
+        return environment
+    log.warning("MAINSTAY_ENDPOINTS and MAINSTAY_CA are ignored, because the context %s has other addresses and another CA. "
+                "To use the context's token, unset MAINSTAY_TOKEN and MAINSTAY_TOKEN_FILE", name)
+    return {key: value for key, value in environment.items() if key not in ("MAINSTAY_ENDPOINTS", "MAINSTAY_CA")}
 
 
 def _is_secure(schemes: set[str], wants_tls: bool) -> bool:
