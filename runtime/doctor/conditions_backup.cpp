@@ -72,7 +72,9 @@ void backup_rivals(const Evidence& evidence, Found& found) {
     for (const std::string& rival : backup.rivals)
       found.add(name_of(backup), "the repository also holds the related cluster " + rival,
                 "if this cluster has started empty because its data volumes were missing, stop all "
-                "nodes and mount the volumes. Otherwise, "
+                "nodes and mount the volumes. If this is a new, separate cluster with the same "
+                "keys, leave both running: "
+                "the finding ends after the other cluster's next hourly archive. Otherwise, "
                 "shut down the cluster that is not production, then run `mainstay backup retire "
                 "REPOSITORY --cluster ID` with its ID",
                 {{"service", backup.name}, {"cluster", rival}});

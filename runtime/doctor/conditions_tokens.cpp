@@ -36,9 +36,11 @@ void token_expiring(const Evidence& evidence, Found& found) {
 
 constexpr std::array token_table{
     Condition{"token-expired", Severity::warning,
-              "an API token expired within the last 7 days and has not been revoked",
+              "an API token expired within the last 7 days and has not been revoked (unless it was "
+              "valid for less than a day)",
               "requests with this token fail with status 401", token_expired},
-    Condition{"token-expiring", Severity::warning, "an API token expires within 30 days",
+    Condition{"token-expiring", Severity::warning,
+              "an API token expires within 30 days (unless it is valid for less than a day)",
               "after the token expires, requests with it fail with status 401", token_expiring},
 };
 

@@ -82,7 +82,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'backup-definitions-differ': ['各节点上备份服务 {service} 的定义不一致', '服务迁移后，可能使用其他密钥或仓库。', '将相同的定义文件复制到每个节点。'],
   'backup-missing': ['备份服务 {service} 从未完成过全量备份', '无法从该仓库恢复集群。', '在备份页查看原因。'],
   'backup-rivals': ['备份服务 {service} 的仓库中还有相关集群 {cluster}', '本集群可能缺少数据，恢复时必须指定使用哪个集群。',
-    '如果本集群因数据卷缺失而以空数据启动，请停止所有节点并挂载数据卷。否则，请关闭非生产集群，然后用 mainstay backup retire 将其停用。'],
+    '如果本集群因数据卷缺失而以空数据启动，请停止所有节点并挂载数据卷。如果这是使用相同密钥的独立新集群，请保持两者运行，等待另一集群的每小时归档。否则，请关闭非生产集群，然后用 mainstay backup retire 将其停用。'],
   'backup-stands-still': ['备份服务 {service} 已持续一分钟出错或滞后', '所有节点故障时，未备份的写入会丢失。', '检查备份仓库是否可用、空间是否充足。'],
   'backup-overdue': ['备份服务 {service} 的全量备份已逾期，应于 {due} 执行', '恢复需要更长时间和更多备份文件。', '在备份页执行一次全量备份。'],
   'drill-old': ['恢复演练 {service} 已逾期，应于 {due} 执行', '没有演练，就无法发现备份不可用。', '在服务页检查演练服务。'],
