@@ -1,7 +1,8 @@
 # A part of host.sh, whose variables it uses. It keeps a deployment from silently undoing what was done on the host, or by a later one.
 # shellcheck shell=sh disable=SC2034,SC2086,SC2154
 edited=$settings/.deploy/edited   # the last replaced version of each definition file that was edited on this host
-history=$settings/.deploy/history # each bootstrap token hash and recipient that this host has had, and a sum of each deployment
+# Each bootstrap token hash, recipient and sum of deployed files, in the order of first installation. The last line is the current sum.
+history=$settings/.deploy/history
 is_outdated=false # whether the deployment directory is too old to change anything but certificates
 
 # Whether a definition file has changed since this script installed it. Releases before 0.8.0 update only the manifest.
@@ -42,23 +43,26 @@ credentials_below() {
   backups_below "$1" | while IFS= read -r file; do recipients_in "$file"; done
 }
 
-# Whether the host has given up the deployment's bootstrap token. Releases before 0.8.0 keep no history, but write the manifest last.
+# Whether the deployment's bootstrap token was removed from the host. Releases before 0.8.0 keep no history, but write the manifest last.
 token_is_retired() {
   hash=$(token_hash_in etc/mainstayd.toml)
   [ -n "$hash" ] && grep -qs peers $configuration && ! grep -qsxF $configuration $undo/list || return 1
-  [ "$hash" != "$(token_hash_in $configuration)" ] || return 1
-  if [ -e $history ]; then grep -qxF "$hash" $history; else [ -n "$(find $configuration -newer $manifest 2>/dev/null)" ]; fi
+  own=$(token_hash_in $configuration)
+  [ "$hash" != "$own" ] || return 1
+  if [ -e $history ]; then grep -qxF "$hash" $history; return; fi
+  [ -n "$(find $configuration -newer $manifest 2>/dev/null)" ] || return 1
+  [ -n "$own" ] || return 0
+  say "warning: node-$node.toml replaces the bootstrap token in $configuration, which was edited on this host. If that brings an old \
+token back, run 'mainstay token bootstrap' and deploy the new hash"
+  return 1
 }
 
-# Prints the backup services that would get a recipient back which the host has given up.
+# Prints the backup services that would get a recipient back which no service on the host has any more.
 backups_with_retired_keys() {
   backups_below etc | while IFS= read -r file; do
     installed=$settings/${file#etc/}
     if [ ! -f "$installed" ] || grep -qsxF "$installed" $undo/list; then continue; fi
-    recipients_in "$installed" >"$work/recipients"
-    if [ -s "$work/recipients" ] && recipients_in "$file" | grep -vxF -f "$work/recipients" | grep -qsxF -f - $history; then
-      printf '%s\n' "${file#etc/}"
-    fi
+    if recipients_in "$file" | grep -vxF -f "$work/credentials" | grep -qsxF -f - $history; then printf '%s\n' "${file#etc/}"; fi
   done
 }
 
@@ -66,11 +70,19 @@ backups_with_retired_keys() {
 # token or key. The script then continues with a copy of its directory, in which the host's values replace them.
 keep_credentials_retired() {
   sum=$(cd etc && find . -type f \( -path './*/*' -o -name '*.toml' \) -exec sha256sum {} + | LC_ALL=C sort | sha256sum)
+  current=$(tail -n 1 $history 2>/dev/null || echo none)
   is_older=false has_retired_token=false
-  if grep -qsxF "$sum" $history && [ "$sum" != "$(tail -n 1 $history)" ]; then is_older=true; fi
   if token_is_retired; then has_retired_token=true; fi
-  { credentials_below $settings && credentials_below etc; } >"$work/credentials"
+  credentials_below $settings >"$work/credentials"
   backups_with_retired_keys >"$work/retired"
+  if [ "$sum" != "$current" ] && grep -qsxF "$sum" $history; then
+    if [ "$sum" != "$(sed '$d' $history | grep ' -$' | tail -n 1)" ]; then
+      is_older=true
+    elif [ -s "$work/retired" ]; then # These are the newest files, and older ones have removed the key.
+      say "warning: these files bring back a backup recipient that the last deployment removed. Check that it is still wanted"
+      : >"$work/retired"
+    fi
+  fi
   if ! $has_retired_token && [ ! -s "$work/retired" ]; then
     ! $is_older || say "warning: these files undo a later deployment. If the deployment directory is an older copy, deploy the current one"
     return 0
@@ -86,11 +98,11 @@ recovery key. Use the current directory. To go back on purpose, delete $history 
     is_outdated=true shares=''
     return 0
   fi
-  sum=$(tail -n 1 $history 2>/dev/null || echo none) # These files are not installed as they are.
+  sum=$current # These files are not installed as they are.
   if $has_retired_token; then
     say "warning: the bootstrap token in node-$node.toml stays disabled, because it was removed from this host. Delete or replace \
 bootstrap_token_hash in that file. To get a new token, run 'mainstay token bootstrap'"
-    own=$(token_hash_in $configuration)
+    echo "$hash" >>"$work/credentials" # A host of an older release has not recorded it.
     if [ -n "$own" ]; then sed -i "s/$hash/$own/" etc/mainstayd.toml; else sed -i "/$hash/d" etc/mainstayd.toml; fi
   fi
   while IFS= read -r name; do
@@ -121,6 +133,8 @@ record_definitions() {
   hash_definitions <$manifest.new >$hashes.new
   mv $hashes.new $hashes
   mv $manifest.new $manifest
-  { cat $history "$work/credentials" 2>/dev/null | grep -vxF "$sum" | awk '!seen[$0]++' && echo "$sum"; } >$history.new
+  { sed '$d' $history 2>/dev/null || true; cat "$work/credentials"; credentials_below $settings; echo "$sum"; } |
+    awk '!seen[$0]++' >$history.new
+  echo "$sum" >>$history.new
   mv $history.new $history
 }

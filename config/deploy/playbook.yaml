@@ -94,10 +94,19 @@
               until: cluster != [] or formed.stdout is search('=closed|=blocked')
               retries: 30
               delay: 2
+            - name: Warn of another cluster, which may have started empty
+              ansible.builtin.debug:
+                msg: >-
+                  warning: the hosts have the cluster {{ cluster[0] }}, but this directory was deployed to the cluster {{ site.cluster }}.
+                  If the hosts have started without their data volumes, stop all nodes and mount the volumes.
+                  If the disks are lost, stop all nodes and run mainstay deploy --restore --replace.
+                  If you have restored or replaced the cluster, write the new ID into deployment.json
+              changed_when: true
+              when: cluster not in [[], [site.cluster]] and site.cluster != ""
             - name: Save the ID in deployment.json
               ansible.builtin.copy: {content: "{{ site | combine({'cluster': cluster[0]}) | to_json }}", dest: "{{ site_file }}"}
               delegate_to: localhost
               vars: {ansible_become: false}
-              when: cluster not in [[], [site.cluster]]
+              when: cluster != [] and site.cluster == ""
       always:
         - *remove

@@ -47,8 +47,12 @@ void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const Deplo
   tell_notice(run, "warning: the hosts have the cluster " + other->cluster + ", but " +
                        site.directory.string() + " was deployed to the cluster " + site.cluster +
                        ". If the hosts have started without their data volumes, stop all nodes "
-                       "and mount the volumes. If you have restored or replaced the cluster, "
-                       "deploy with --backup to record the new ID");
+                       "and mount the volumes. If the disks are lost, stop all nodes and deploy "
+                       "with --restore --replace. "
+                       "If you have restored the cluster, deploy with --backup to record the new "
+                       "ID. If you have deleted the data on purpose, "
+                       "first run: mainstay backup retire REPOSITORY --cluster " +
+                       site.cluster);
 }
 
 // Nodes that all start without data form a new, empty cluster, whose adapters import everything

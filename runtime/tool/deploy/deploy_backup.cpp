@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "runtime/backup/format/keys.hpp"
+#include "runtime/backup/lineage.hpp"
 #include "runtime/cluster/repository_name.hpp"
 #include "runtime/sys/program.hpp"
 #include "runtime/tool/deploy/deploy_host.hpp"
@@ -119,6 +120,22 @@ Result<void> take_new_backup(const Run& run, const SiteClient& client, const std
   const auto taken = client.command(words);
   if (taken) return wait_until_healthy();
   return Failure{healthy ? taken.error() : healthy.error()};
+}
+
+// A cluster that started empty must not become the one that --restore selects, unless the
+// directory's previous cluster has been retired.
+bool keeps_previous_cluster(const DeployedSite& site, backup::Place& repository,
+                            ClusterId running) {
+  if (site.cluster.empty() || site.cluster == to_string(running) || !site.unfinished.empty())
+    return false;
+  const auto all = backup::survey_clusters(repository);
+  if (!all) return true;
+  bool is_wanted = false;
+  for (const backup::ClusterSeen& one : *all) {
+    if (one.cluster == running && !one.ancestry.clusters.empty()) return false;
+    if (to_string(one.cluster) == site.cluster) is_wanted = one.has_backup && !one.is_retired;
+  }
+  return is_wanted;
 }
 
 }  // namespace
@@ -290,7 +307,11 @@ Result<void> confirm_backup(const Run& run, DeployedSite& site,
                          ? ". Give your user read access. For a share, run `chgrp -R GROUP` and "
                            "`chmod -R g+rX` on it, and `chmod g+s` on all its directories"
                          : ". Check that this machine and all hosts use the same storage"));
-  site.cluster = wanted.cluster;
+  if (keeps_previous_cluster(site, *repository, view.cluster))
+    tell_notice(run, "warning: --restore still selects the previous cluster " + site.cluster +
+                         ", because it has not been retired");
+  else
+    site.cluster = wanted.cluster;
   TRY(site.save());
   if (const std::string mark = share_mark_of(own); !mark.empty())
     for (const DeployHost& host : site.hosts) TRY(run_data_script(host, {"check-share", mark}));

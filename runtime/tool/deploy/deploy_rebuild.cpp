@@ -130,7 +130,7 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
   if (options.restore && !last.recipients.empty() &&
       !std::ranges::is_permutation(last.recipients, backup.recipients))
     tell_notice(run, fmt::format("warning: the latest backups are encrypted for {}, but {}.toml "
-                                 "has other recipients, which the restored cluster will use. If "
+                                 "has other recipients, which the restored cluster may use. If "
                                  "this directory is an older copy, it also brings back disabled "
                                  "tokens and old definitions. Use the current directory",
                                  json::to_text(json::Value::array(last.recipients)),

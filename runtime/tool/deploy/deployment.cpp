@@ -302,7 +302,12 @@ bool Deployment::is_repair() const {
 
 Result<void> Deployment::roll_out(NodeStart start) {
   TRY(look_at_hosts(start));
-  return carry_out();
+  TRY(carry_out());
+  // A rebuild prints no report of these steps.
+  for (const HostSteps& each : hosts_)
+    for (const std::string& step : each.steps)
+      if (step.starts_with("warning: ")) tell_notice(*run_, each.host.login + ": " + step);
+  return {};
 }
 
 // For whoever uses other means than ssh.

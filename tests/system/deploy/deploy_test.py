@@ -127,6 +127,33 @@ class DeployTest(unittest.TestCase):
         self.shell(f"sed -i 's/sha256:[0-9a-f]*/sha256:{hashlib.sha256(b'a new token').hexdigest()}/' plant/node-?.toml")
         self.deploy(0, "all nodes are ready")
 
+    def test_a_new_token_reaches_an_edited_host_without_a_history(self):
+        site, new = self.site, hashlib.sha256(b"a new token").hexdigest()
+        self.shell(*(f"echo '# edited' >>{host}/{CONFIGURATION} && rm {host}/etc/mainstay/.deploy/history" for host in HOSTS.values()))
+        (site.plant / "token").write_text("a new token")
+        self.shell(f"sed -i 's/sha256:[0-9a-f]*/sha256:{new}/' plant/node-?.toml")
+        self.deploy(0, "node-1.toml replaces the bootstrap token", "all nodes are ready")
+        self.assertEqual([True] * 3, [new in self.installed(node) for node in HOSTS])
+
+    def test_added_recipients_are_not_mistaken_for_retired_ones(self):
+        site, share = self.site, self.protect()
+        added, third = (site.run("mainstay", "backup", "keygen", "--out", name).stdout.strip() for name in ("added.key", "third.key"))
+        backup, second = (site.file(1, f"etc/mainstay/services/{name}.toml") for name in ("backup", "second"))
+        self.shell("cp -a plant old", f"""sed -i 's/"age1/"{added}", &/' plant/services/backup.toml""")
+        self.deploy(0)
+        self.deploy(0, "these files undo a later deployment", words=["--directory", "old"])
+        self.assertNotIn(added, backup.read_text())
+        self.assertNotIn("warning", site.deploy("--directory", "old").stdout)
+        self.deploy(0, "bring back a backup recipient")
+        self.assertIn(added, backup.read_text())
+
+        (share / "second").mkdir()
+        self.shell(f"sed 's,{share},&/second,; s/{added}/{third}/' plant/services/backup.toml >plant/services/second.toml")
+        self.deploy(0)
+        self.shell(f"""sed -i 's/"age1/"{added}", &/' plant/services/second.toml""")
+        self.deploy(0)
+        self.assertIn(added, second.read_text())
+
     def test_an_older_directory_brings_no_retired_key_back(self):
         site, installed = self.site, self.site.file(1, "etc/mainstay/services")
         share = self.protect()
@@ -150,6 +177,7 @@ class DeployTest(unittest.TestCase):
         restore = ["--directory", "old", "--restore", "--replace", "--dry-run"]
         self.deploy(0, "backup.toml has other recipients", "would restore", words=restore)  # with spare.key
         self.deploy(4, "would lose data", "give the new key with --identity", words=[*restore, "--identity", "old/recovery.key"])
+        self.deploy(0, "has a retired recipient", "restored the cluster plant", words=restore[:-1])
 
     def test_hosts_that_start_without_their_data_are_reported(self):
         site, share = self.site, self.protect()
@@ -158,7 +186,10 @@ class DeployTest(unittest.TestCase):
         for node in HOSTS:
             site.on(node, "find /var/lib/mainstay -mindepth 1 -delete && systemctl restart mainstayd")
         self.wait_for(f"the related cluster {original}", "doctor")
-        self.deploy(0, f"was deployed to the cluster {original}")
+        self.assertIn("separate cluster with the same keys, leave both running", " ".join(site.tool("doctor").stdout.split()))
+        self.deploy(0, f"was deployed to the cluster {original}", "--restore --replace", "--restore still selects the previous cluster",
+                    words=["--backup", share])
+        self.assertIn(original, (site.plant / "deployment.json").read_text())
         self.shell(f"mainstay backup retire {share} --cluster {original}")
         self.deploy(0, "the cluster is backed up", words=["--backup", share])
         self.assertNotIn("warning", site.deploy().stderr)
@@ -174,12 +205,15 @@ class DeployTest(unittest.TestCase):
 
     def test_a_named_context_wins_over_the_variables_of_another_cluster(self):
         self.protect()
-        self.shell("mainstay certs init-ca --directory other")
-        other, own = "MAINSTAY_ENDPOINTS=127.0.0.99:7400", f"MAINSTAY_ENDPOINTS={HOSTS[2]}:7400"
-        for code, *variables in ((0, other), (0, other, "MAINSTAY_CA=other/ca.pem", "MAINSTAY_TOKEN=other"), (7, "MAINSTAY_TOKEN=own"),
-                                 (7, own, "MAINSTAY_TOKEN=own"), (7, other, "MAINSTAY_CA=plant/ca.pem", "MAINSTAY_TOKEN=own")):
+        self.shell("mainstay certs init-ca --directory other", "cat other/ca.pem plant/ca.pem >bundle.pem",
+                   f"sed -i '/^endpoints/s/=.*/= \"{HOSTS[1]}:7400\"/' .config/mainstay/context.toml")
+        own, other = (f"MAINSTAY_ENDPOINTS={HOSTS[node]}:7400" for node in (1, 2))
+        kept, ignored, token = "warning: using MAINSTAY_ENDPOINTS", "MAINSTAY_CA are ignored", "MAINSTAY_TOKEN=unknown"
+        for code, notices, *variables in ((0, [kept], other), (0, [ignored], other, "MAINSTAY_CA=other/ca.pem"), (0, [], own),
+                                          (7, [ignored], other, "MAINSTAY_CA=other/ca.pem", token), (7, [], token),
+                                          (7, [kept], other, "MAINSTAY_CA=bundle.pem", token)):
             done = self.site.run("env", *variables, "mainstay", "--context", "plant", "token", "list")
-            self.assertEqual(code, done.returncode, done)
+            self.assertEqual((code, notices), (done.returncode, [text for text in (kept, ignored) if text in done.stderr]), done)
 
     def test_only_a_new_backup_confirms_a_repository(self):
         share = self.protect()

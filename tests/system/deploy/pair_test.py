@@ -209,7 +209,11 @@ class PairTest(unittest.TestCase):
         play = "cd plant && ansible-playbook -i hosts playbook.yaml -e ansible_become=false"
         self.do(f"{deploy} --output plant --backup {SHARE} && {deploy} --output plant && cp -a plant early && {play}")
         self.until(f"mainstay --endpoint {NORTH[0]}:7400 --ca plant/ca.pem --token-file plant/token backup run --wait")
-        self.do(f"mainstay certs rotate 1 --directory plant && {deploy} --output plant && {play} --limit {NORTH[0]}")
+        site, previous = self.home / "plant/deployment.json", "1" * 32
+        site.write_text(site.read_text().replace(json.loads(site.read_text())["cluster"], previous))
+        self.do(f"mainstay certs rotate 1 --directory plant && {deploy} --output plant && {play} --limit {NORTH[0]}",
+                f"was deployed to the cluster {previous}")
+        self.assertEqual(previous, json.loads(site.read_text())["cluster"])
         self.do(f"ssh {NORTH[0]} cat /etc/mainstay/node-1.pem | cmp - plant/node-1.pem")
         self.machines.destroy(*NORTH)
         self.machines.boot(*NORTH)
