@@ -216,7 +216,7 @@ std::string wording_of(const Value& receipt) {
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find_first_of(" \r\n\",<>=", at), text.size());
     const std::string_view word = std::string_view{text}.substr(at, end - at);
-    const bool is_id = !follows_result && std::ranges::count_if(word, is_digit) > 3;
+    const bool is_id = std::ranges::count_if(word, is_digit) > (follows_result ? 6 : 3);
     wording += is_id ? std::string_view{"#"} : word;
     if (!word.empty() && word != ":") follows_result = names_result(word);
     at = end + 1;

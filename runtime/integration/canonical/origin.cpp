@@ -20,7 +20,7 @@ Decimal corrections_of_count(const Value& report) {
   const Value* extension = report.find("extension");
   const Value* sum =
       extension != nullptr && extension->is(Type::object) ? extension->find("corrected") : nullptr;
-  if (sum == nullptr || !sum->is(Type::number)) return {};
+  if (sum == nullptr || !(sum->is(Type::number) || sum->is(Type::string))) return {};
   return Decimal::parse(sum->text()).value_or(Decimal{});
 }
 

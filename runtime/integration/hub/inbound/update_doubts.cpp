@@ -152,7 +152,11 @@ bool is_later_result(const MappedRecord& mapped, const Value& stored) {
     const Value *before = stored.find(name), *now = mapped.value.find(name);
     return before != nullptr && now != nullptr ? *before == *now : before == now;
   };
-  return mapped.collection == "quality_results" && !sequence_of(stored).empty() &&
+  // A laboratory may reuse the ID for a retest, which must not erase a failure or a decision.
+  const bool erases =
+      (text_of(stored, "verdict") == "failed" && !is_equal("verdict")) ||
+      (stored.find("disposition") != nullptr && mapped.value.find("disposition") == nullptr);
+  return mapped.collection == "quality_results" && !erases && !sequence_of(stored).empty() &&
          moves_on(mapped, stored) &&
          std::ranges::all_of(std::array{"lot", "item", "sample", "characteristic", "run"},
                              is_equal);

@@ -96,6 +96,13 @@ class ExampleTest(unittest.TestCase):
         self.node.hub.client.request("POST", "/v1/adapters/mes/replay", "{}")
         wait_for("disposition", "rework")
 
+    def test_a_retest_under_the_same_id_does_not_erase_a_failure(self):
+        for verdict, time_of_day in (("failed", "09:00"), ("passed", "10:00")):
+            result = {**self.sample("quality"), "id": "Q-3", "lot": "L3", "verdict": verdict, "time": f"2026-11-29T{time_of_day}:00Z"}
+            self.mes.client.publish("mes/line1/quality", json.dumps(result), 1)
+        wait_until(lambda: any("but different content" in line for line in self.node.story()), 30, self.node.story)
+        self.assertEqual("failed", self.node.wait_record("quality_results/mes/Q-3")["verdict"])
+
     def test_a_report_that_replaces_that_of_another_line_is_named(self):
         for name, line, order, version in (("R-3", 1, "M-3", 0), ("R-3", 1, "M-4", 1), ("R-4", 1, "M-3", 0), ("R-4", 2, "M-4", 1)):
             report = {**self.sample("report"), "id": name, "order": order, "version": version}
