@@ -54,6 +54,7 @@ token_is_retired() {
   [ -n "$own" ] || return 0
   say "warning: node-$node.toml replaces the bootstrap token in $configuration, which was edited on this host. If that brings an old \
 token back, run 'mainstay token bootstrap' and deploy the new hash"
+  doubtful=$own # It may be the current one, so it does not count as removed.
   return 1
 }
 
@@ -71,17 +72,12 @@ backups_with_retired_keys() {
 keep_credentials_retired() {
   sum=$(cd etc && find . -type f \( -path './*/*' -o -name '*.toml' \) -exec sha256sum {} + | LC_ALL=C sort | sha256sum)
   current=$(tail -n 1 $history 2>/dev/null || echo none)
-  is_older=false has_retired_token=false
+  is_older=false has_retired_token=false doubtful=none
   if token_is_retired; then has_retired_token=true; fi
-  credentials_below $settings >"$work/credentials"
+  credentials_below $settings | awk -v doubtful="$doubtful" '$0 != doubtful' >"$work/credentials"
   backups_with_retired_keys >"$work/retired"
-  if [ "$sum" != "$current" ] && grep -qsxF "$sum" $history; then
-    if [ "$sum" != "$(sed '$d' $history | grep ' -$' | tail -n 1)" ]; then
-      is_older=true
-    elif [ -s "$work/retired" ]; then # These are the newest files, and older ones have removed the key.
-      say "warning: these files bring back a backup recipient that the last deployment removed. Check that it is still wanted"
-      : >"$work/retired"
-    fi
+  if [ "$sum" != "$current" ] && grep -qsxF "$sum" $history && [ "$sum" != "$(sed '$d' $history | grep ' -$' | tail -n 1)" ]; then
+    is_older=true
   fi
   if ! $has_retired_token && [ ! -s "$work/retired" ]; then
     ! $is_older || say "warning: these files undo a later deployment. If the deployment directory is an older copy, deploy the current one"

@@ -39,10 +39,9 @@ void tell_of_other_addresses(const Run& run, const Context& used) {
   };
   if (!is_used(listed)) {
     tell_notice(run,
-                "warning: MAINSTAY_ENDPOINTS and MAINSTAY_CA are ignored, because the context " +
-                    name +
-                    " has other addresses and another CA. To use the context's token, "
-                    "unset MAINSTAY_TOKEN and MAINSTAY_TOKEN_FILE");
+                "warning: MAINSTAY_ENDPOINTS, MAINSTAY_CA and the token variables are ignored, "
+                "because the context " +
+                    name + " has other addresses and another CA");
     return;
   }
   const std::string path = context_file(run.world.environment);

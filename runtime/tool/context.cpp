@@ -143,7 +143,7 @@ std::vector<std::string> certificates_of_ca(const std::string& path) {
 }
 
 // Variables must not lead --context to another cluster. Other addresses may be those of a tunnel or
-// a balancer, so the CA must differ too. The token stays, because the context's may allow more.
+// a balancer, so the CA must differ too. The other cluster's token must not be sent to this one.
 config::Settings without_other_cluster(config::Settings environment, Values& context) {
   const std::string endpoints = variable(environment, "MAINSTAY_ENDPOINTS");
   if (endpoints.empty() || context["endpoints"].empty() ||
@@ -155,7 +155,8 @@ config::Settings without_other_cluster(config::Settings environment, Values& con
   if (given.empty() || own.empty() || std::ranges::find_first_of(own, given) != own.end())
     return environment;
   std::erase_if(environment, [](const auto& one) {
-    return one.first == "MAINSTAY_ENDPOINTS" || one.first == "MAINSTAY_CA";
+    return one.first == "MAINSTAY_ENDPOINTS" || one.first == "MAINSTAY_CA" ||
+           one.first.starts_with("MAINSTAY_TOKEN");
   });
   return environment;
 }

@@ -54,7 +54,8 @@ class ContextTest(unittest.TestCase):
             environment.update(MAINSTAY_ENDPOINTS="other:1", MAINSTAY_CA=given)
             with self.assertLogs("mainstay", "WARNING") as logs:
                 found = find_context(None, name="south", environment=environment)
-            self.assertEqual((nodes, "mine", f"{self.home}/{ca}.pem"), (found.nodes, found.token, found.ca))
+            token = "south" if warning == "are ignored" else "mine"
+            self.assertEqual((nodes, token, f"{self.home}/{ca}.pem"), (found.nodes, found.token, found.ca))
             self.assertIn(warning, logs.output[0])
         environment.update(MAINSTAY_ENDPOINTS="s:2")
         with mock.patch("logging.Logger.warning") as warn:

@@ -144,7 +144,12 @@ class DeployTest(unittest.TestCase):
         self.deploy(0, "these files undo a later deployment", words=["--directory", "old"])
         self.assertNotIn(added, backup.read_text())
         self.assertNotIn("warning", site.deploy("--directory", "old").stdout)
-        self.deploy(0, "bring back a backup recipient")
+        self.shell("touch plant/services/notes")
+        self.deploy(0, "has a retired recipient", "write /etc/mainstay/services/notes")
+        self.assertNotIn(added, backup.read_text())
+        for node in HOSTS:
+            site.file(node, "etc/mainstay/services/backup.toml").unlink()
+        self.deploy(0)
         self.assertIn(added, backup.read_text())
 
         (share / "second").mkdir()
@@ -208,9 +213,9 @@ class DeployTest(unittest.TestCase):
         self.shell("mainstay certs init-ca --directory other", "cat other/ca.pem plant/ca.pem >bundle.pem",
                    f"sed -i '/^endpoints/s/=.*/= \"{HOSTS[1]}:7400\"/' .config/mainstay/context.toml")
         own, other = (f"MAINSTAY_ENDPOINTS={HOSTS[node]}:7400" for node in (1, 2))
-        kept, ignored, token = "warning: using MAINSTAY_ENDPOINTS", "MAINSTAY_CA are ignored", "MAINSTAY_TOKEN=unknown"
+        kept, ignored, token = "warning: using MAINSTAY_ENDPOINTS", "variables are ignored", "MAINSTAY_TOKEN=unknown"
         for code, notices, *variables in ((0, [kept], other), (0, [ignored], other, "MAINSTAY_CA=other/ca.pem"), (0, [], own),
-                                          (7, [ignored], other, "MAINSTAY_CA=other/ca.pem", token), (7, [], token),
+                                          (0, [ignored], other, "MAINSTAY_CA=other/ca.pem", token), (7, [], token),
                                           (7, [kept], other, "MAINSTAY_CA=bundle.pem", token)):
             done = self.site.run("env", *variables, "mainstay", "--context", "plant", "token", "list")
             self.assertEqual((code, notices), (done.returncode, [text for text in (kept, ignored) if text in done.stderr]), done)

@@ -69,7 +69,7 @@ def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: s
 
 def _without_other_cluster(environment: Mapping[str, str], name: str, file: Mapping[str, str]) -> Mapping[str, str]:
     """Variables must not lead a named context to another cluster. Other addresses may be those of a tunnel
-    or a balancer, so the CA must differ too. The token stays, because the context's may allow more."""
+    or a balancer, so the CA must differ too. The other cluster's token must not be sent to this one."""
     def addresses(listed: str) -> set[str]:
         return {address_of(node)[0] for node in listed.split(",") if node.strip()}
 
@@ -89,9 +89,10 @@ def _without_other_cluster(environment: Mapping[str, str], name: str, file: Mapp
         log.warning("using MAINSTAY_ENDPOINTS (%s), which has no address of the context %s. If that is another cluster, "
                     "unset the variable", listed, name)
         return environment
-    log.warning("MAINSTAY_ENDPOINTS and MAINSTAY_CA are ignored, because the context %s has other addresses and another CA. "
-                "To use the context's token, unset MAINSTAY_TOKEN and MAINSTAY_TOKEN_FILE", name)
-    return {key: value for key, value in environment.items() if key not in ("MAINSTAY_ENDPOINTS", "MAINSTAY_CA")}
+    log.warning("MAINSTAY_ENDPOINTS, MAINSTAY_CA and the token variables are ignored, because the context %s has other "
+                "addresses and another CA", name)
+    ignored = ("MAINSTAY_ENDPOINTS", "MAINSTAY_CA", "MAINSTAY_TOKEN", "MAINSTAY_TOKEN_FILE")
+    return {key: value for key, value in environment.items() if key not in ignored}
 
 
 def _is_secure(schemes: set[str], wants_tls: bool) -> bool:

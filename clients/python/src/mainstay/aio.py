@@ -43,7 +43,7 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
         not given comes from the settings of the tool `mainstay`: $MAINSTAY_ENDPOINTS,
         $MAINSTAY_TOKEN, $MAINSTAY_TOKEN_FILE, $MAINSTAY_CA, then its context file, of which
         `context` or $MAINSTAY_CONTEXT names a section. If `context` has other addresses and another CA
-        than the variables, its addresses and CA are used, with a warning. `level`: of reads that name none. `discover`:
+        than the variables, the variables are ignored, with a warning. `level`: of reads that name none. `discover`:
         ask the cluster for its members. `shuffle`: begin at a random node, so that many clients
         spread over all. `leader_writes`: send writes to the leader if it is one of `nodes`."""
         found = find_context(nodes.split(",") if isinstance(nodes, str) else nodes, token=token,
