@@ -82,7 +82,9 @@ void backup_rivals(const Evidence& evidence, Found& found) {
 
 void backup_missing(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups) {
-    if (backup.full.at || !backup.running.empty() || has_other_history(backup)) continue;
+    // A retry keeps the problem of the failed attempt until it succeeds.
+    const bool is_first_attempt = !backup.running.empty() && backup.problem.empty();
+    if (backup.full.at || is_first_attempt || has_other_history(backup)) continue;
     found.add(
         name_of(backup), "no full backup has finished yet: " + reason(backup),
         backup.state == "paused"
