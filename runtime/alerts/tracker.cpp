@@ -129,6 +129,23 @@ void note_owed(auto& sent, const Definition& definition) {
   }
 }
 
+// Entries are ordered by their time, so they stay dated in the future after the clock was set back.
+// Alert::sent then also has this node's own time of the notice, under the channel's name with this
+// prefix. That note is never shared.
+constexpr char own_time_prefix = '\r';
+
+void note_own_time(auto& sent, const std::string& channel, WallTime now) {
+  if (sent.at(channel).time_ms > sys::millis_of(now))
+    sent[own_time_prefix + channel].time_ms = sys::millis_of(now);
+  else
+    sent.erase(own_time_prefix + channel);
+}
+
+Millis age_of_notice(const auto& sent, const std::string& channel, WallTime now) {
+  const auto note = sent.find(own_time_prefix + channel);
+  return age_of(note != sent.end() ? note->second.time_ms : sent.at(channel).time_ms, now);
+}
+
 }  // namespace
 
 std::string receiver_of(const Channel& channel) {
@@ -139,9 +156,12 @@ std::string receiver_of(const Channel& channel) {
 
 bool Tracker::is_kept(const std::string& channel, const Sent& sent, const Definition& definition,
                       WallTime now) {
-  const std::string name = channel.substr(channel.starts_with(owed_prefix) ? 1 : 0);
+  const bool is_note = channel.starts_with(owed_prefix) || channel.starts_with(own_time_prefix);
+  const std::string name = channel.substr(is_note ? 1 : 0);
+  // An end that is dated in the future must still reach the other nodes.
   return std::ranges::count(definition.channels, name, &Channel::name) != 0 &&
-         (!sent.resolved || age_of(sent.time_ms, now) < resolved_kept);
+         (!sent.resolved || sent.time_ms > sys::millis_of(now) ||
+          age_of(sent.time_ms, now) < resolved_kept);
 }
 
 // Only the time between two readings that agree counts. An outage that is shorter than the delay
@@ -194,6 +214,8 @@ void Tracker::advance(Alert& alert, bool present, Millis step, const Reading& re
   std::erase_if(alert.sent, [&](const auto& entry) {
     return !is_kept(entry.first, entry.second, definition, now);
   });
+  for (const Channel& channel : definition.channels)
+    if (!alert.sent.contains(channel.name)) alert.sent.erase(own_time_prefix + channel.name);
 }
 
 // After some dead letters were settled, a new one is news even below the number that was sent.
@@ -212,8 +234,8 @@ bool Tracker::is_explained(const Alert& alert, const Channel& channel, const Def
     return &cause != &alert && sent != cause.sent.end() && !sent->second.resolved &&
            explains(cause.problem, alert.problem) &&
            sent->second.receiver == receiver_of(channel) &&
-           (cause.present ||
-            age_of(sent->second.time_ms, now) < reminder_interval(cause.problem, definition));
+           (cause.present || age_of_notice(cause.sent, channel.name, now) <
+                                 reminder_interval(cause.problem, definition));
   });
 }
 
@@ -233,7 +255,7 @@ std::optional<Tracker::Pending> Tracker::next_notice(const Alert& alert, const C
   }
   if (alert.lasted < delay) return std::nullopt;
   const Sent& sent = at->second;
-  const Millis age = age_of(sent.time_ms, now),
+  const Millis age = age_of_notice(alert.sent, channel.name, now),
                interval = reminder_interval(alert.problem, definition);
   if (alert.extent > sent.extent.value_or(alert.extent))
     return Pending{Status::firing, age, std::min(interval, growth_wait(sent.updates, definition))};
@@ -269,10 +291,12 @@ void Tracker::record_sent(const Channel& channel, const std::vector<Notice>& not
       alert.summary = notice.summary;
     }
     Sent& sent = alert.sent[channel.name];
-    const bool is_update = !sent.resolved && age_of(sent.time_ms, now) < 2 * growth_wait_max;
+    const bool is_update =
+        !sent.resolved && age_of_notice(alert.sent, channel.name, now) < 2 * growth_wait_max;
     sent = {std::max(sys::millis_of(now), sent.time_ms + 1),
             notice.status == Notice::Status::resolved, receiver_of(channel),
             extent_of(notice.problem), is_update ? sent.updates + 1 : 0};
+    note_own_time(alert.sent, channel.name, now);
   }
 }
 
@@ -281,6 +305,7 @@ json::Value Tracker::shared() const {
   for (const auto& [id, alert] : alerts_) {
     json::Array channels;
     for (const auto& [channel, sent] : alert.sent) {
+      if (channel.starts_with(own_time_prefix)) continue;
       // A node that does not see the finding would report its end too early.
       if (channel.starts_with(owed_prefix) &&
           !(alert.gone_for && is_owed(alert.sent, channel.substr(1))))
@@ -329,7 +354,9 @@ std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition
           age_of(sent.time_ms, now) > resolved_kept)
         sent.time_ms = sys::millis_of(now);
       alert.sent[channel] = sent;
-      if (!channel.starts_with(owed_prefix)) advanced.insert(channel);
+      if (channel.starts_with(owed_prefix)) continue;
+      note_own_time(alert.sent, channel, now);
+      advanced.insert(channel);
     }
   }
   return advanced;

@@ -342,6 +342,15 @@ TEST_F(Notifiers, WarningsAreRepeatedDailyInOneMessage) {
   }
 }
 
+TEST_F(Notifiers, ClocksThatAreSetBackRepeatAnAlertOnlyOnce) {
+  announce_token();
+  EXPECT_EQ(run_after(-48h), Texts{"!token-expiring"});
+  EXPECT_EQ(run_after(21h), Texts{});
+  EXPECT_EQ(run_after(3h), Texts{"!token-expiring"});
+  tokens.clear();
+  EXPECT_EQ(run(200), Texts{"-token-expiring"});
+}
+
 TEST_F(Notifiers, EachNewDeadLetterIsSentEvenAfterOthersWereSettled) {
   for (const auto& [count, is_sent] :
        {std::pair{1U, true}, {6U, true}, {2U, false}, {3U, true}, {3U, false}}) {
