@@ -8,6 +8,15 @@
 
 namespace mainstay::files {
 
+namespace {
+
+constexpr std::size_t small_transfer_bytes_max = 65'536;
+// The end of an upload waits in the socket's buffer, where libcurl sees no progress.
+constexpr curl_off_t socket_buffer_bytes_max = 4'194'304;
+constexpr curl_off_t slow_line_bytes_per_ms = 64;
+
+}  // namespace
+
 CurlHandle::CurlHandle() {
   static const CURLcode once = curl_global_init(CURL_GLOBAL_DEFAULT);
   if (once == CURLE_OK) curl_ = curl_easy_init();
@@ -62,18 +71,21 @@ void CurlHandle::receive(std::size_t bytes_max) {
 }
 
 // libcurl's own speed limit does not apply while it lists or opens files over SFTP.
-int CurlHandle::watch(void* self, curl_off_t, curl_off_t down, curl_off_t, curl_off_t up) {
+int CurlHandle::watch(void* self, curl_off_t, curl_off_t down, curl_off_t up_total, curl_off_t up) {
   auto& handle = *static_cast<CurlHandle*>(self);
   const std::uint64_t moved = static_cast<std::uint64_t>(down + up) + handle.received_.size();
   const MonotonicTime now = sys::monotonic_now();
   if (std::exchange(handle.moved_bytes_, moved) != moved) handle.moved_at_ = now;
-  return now - handle.moved_at_ > handle.stall_max_ ? 1 : 0;
+  const curl_off_t buffered = up == up_total ? std::min(up, socket_buffer_bytes_max) : 0;
+  const Millis drain{buffered / slow_line_bytes_per_ms};
+  return now - handle.moved_at_ > handle.stall_max_ + drain ? 1 : 0;
 }
 
 void CurlHandle::limit(Millis call, Millis more_for_a_mib, std::size_t bytes_max) {
-  const Millis more = more_for_a_mib * static_cast<Millis::rep>(bytes_max >> 20);
+  // If the caller allows time for the size, a large transfer may take as long as the line needs.
+  const bool ends_by_stall = more_for_a_mib > Millis{0} && bytes_max > small_transfer_bytes_max;
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(call.count()));
-  set(CURLOPT_TIMEOUT_MS, static_cast<long>((call + more).count()));
+  set(CURLOPT_TIMEOUT_MS, ends_by_stall ? 0L : static_cast<long>(call.count()));
   stall_max_ = 3 * call;  // A server also pauses while it stores what it received.
   set(CURLOPT_XFERINFOFUNCTION, &CurlHandle::watch);
   set(CURLOPT_XFERINFODATA, static_cast<void*>(this));
