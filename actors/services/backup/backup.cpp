@@ -29,6 +29,8 @@ constexpr Millis request_tick{100};
 // Somebody may have taken files away. If listing is slow, it gets a fiftieth of the time.
 constexpr Millis look_every_min{30'000}, look_every_max{3'600'000};
 constexpr int look_share = 50;
+// A look also saves the log. If looks are rare, a longer `log_every` would make the backup late.
+constexpr Millis save_every_max = look_every_min;
 // A file of a set is much larger than one of the log.
 constexpr Millis log_call_max{40'000}, set_call_max{600'000};
 // What failed is tried again after a second, then later and later.
@@ -124,7 +126,7 @@ void Backup::on_tick() {
   if (!log_busy_ && now >= log_trouble_.again && now >= save_again_) {
     if (now >= look_again_)
       look();
-    else if (now + tick >= asked_ + settings_.log_every)
+    else if (now + tick >= asked_ + std::min(settings_.log_every, save_every_max))
       ask();
   }
   if (auto order = next_order()) begin(*std::move(order));
@@ -381,7 +383,7 @@ void Backup::on_saved(const LogSaved& saved) {
   // A copy that has claimed the repository waits only briefly for an answer.
   if (saved.step->next == Next::look && went_on) return look();
   // An instance that still runs notices the claim in its next round or look.
-  const Millis noticed_within = std::min(settings_.log_every, look_every_min);
+  const Millis noticed_within = std::min(settings_.log_every, save_every_max);
   if (saved.step->next == Next::wait_a_bit)
     save_again_ = kit::now_of(self_) + noticed_within * 3 / 2 + Millis{400};
 }
