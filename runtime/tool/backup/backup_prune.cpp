@@ -25,9 +25,24 @@ Result<std::chrono::days> window_of(const std::string& keep) {
               "--keep '" + keep + "' is not valid. Give a number of days, such as 35d");
 }
 
-Result<backup::Pruning> pruning_of(const Run& run, backup::Place& repository, ClusterId cluster,
-                                   const backup::Clusters& all, std::chrono::days window) {
+// This machine's clock may be ahead, so the repository must confirm that the time has passed. Even
+// an idle cluster archives every hour.
+WallTime end_of_window(const Run& run, const backup::Clusters& all) {
   const WallTime now = run.world.clock.wall();
+  WallTime newest{};
+  for (const backup::ClusterSeen& one : all) newest = std::max(newest, one.last_activity);
+  if (newest == WallTime{}) return now;
+  if (now - newest > std::chrono::days{1})
+    tell_notice(run, "warning: the repository was last written at " + time_text(newest) +
+                         ", but this machine's clock shows " + time_text(now) +
+                         ". The retention period is counted from the earlier time. Check the "
+                         "clock and `mainstay backup status`");
+  return std::min<WallTime>(now, newest + std::chrono::hours{1});
+}
+
+Result<backup::Pruning> pruning_of(const Run& run, backup::Place& repository, ClusterId cluster,
+                                   const backup::Clusters& all, WallTime now,
+                                   std::chrono::days window) {
   if (const auto seen = std::ranges::find(all, cluster, &backup::ClusterSeen::cluster);
       seen != all.end() && all.size() > 1) {
     TRY_ASSIGN(auto expired, backup::plan_expiry(repository, all, *seen, now, window));
@@ -61,9 +76,10 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Place& repository
                     "' contains no backups. If it is a share or a disk, check that it is mounted");
   // If a folder cannot be read, no cluster expires, and the loop reports that folder.
   const auto lineage = backup::survey_clusters(repository).value_or(backup::Clusters{});
+  const WallTime now = end_of_window(run, lineage);
   backup::Pruning all;
   for (const ClusterId cluster : clusters) {
-    const auto one = pruning_of(run, repository, cluster, lineage, window);
+    const auto one = pruning_of(run, repository, cluster, lineage, now, window);
     if (!one) {
       problem({one.error().code,
                "cannot prune cluster " + to_string(cluster) + ": " + one.error().message});

@@ -9,6 +9,7 @@ import os
 import pathlib
 import re
 import shutil
+import subprocess
 import time
 import unittest
 
@@ -19,6 +20,7 @@ from tests.system.lab.cases import run_tests
 from tests.system.lab.client import Client
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
+from tests.system.lifetime.clock import DAY, Clock
 
 OPTIONS = argparse.Namespace(build="build/check")
 NOBODY = 65534
@@ -198,6 +200,19 @@ class LineageTest(unittest.TestCase):
         self.assertEqual(set(), self.findings())
         self.assertEqual({"backup-none", "drill-none"}, self.findings("--strict"))
         self.assertNotIn(b"restorable_until_timestamp_seconds{", self.client.request("GET", "/metrics").body)
+
+    def test_pruning_with_a_clock_that_is_ahead_keeps_the_window(self):
+        self.save("P-1", "second")
+        self.cluster.run_tool("backup", "run", "--full", "--wait")
+        before = set(self.backups.repository.glob("*/full-*/manifest.age"))
+        self.assertEqual(2, len(before))
+        clock = Clock(self.place, pathlib.Path(self.cluster.build).resolve())
+        clock.advance(365 * DAY)
+        run = subprocess.run([self.cluster.tool, "backup", "prune", self.backups.repository, "--keep", "1d"],
+                             env={**os.environ, **clock.environment}, capture_output=True, text=True, timeout=60, check=True)
+        self.assertIn("this machine's clock shows", run.stderr)
+        self.assertIn("deleted 0 backups, 0 files of the log", run.stdout)
+        self.assertEqual(before, set(self.backups.repository.glob("*/full-*/manifest.age")))
 
     def test_a_restore_leaves_its_files_to_the_owner_of_the_place(self):
         """Only root can give files away. For any other user, the owner is that user."""
