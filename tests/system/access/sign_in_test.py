@@ -52,7 +52,8 @@ class SignInTest(AccessCase):
         self.call(201, "PUT /v1/collections/orders/records/1", {}, token, node=3)
         self.call(200, "GET /v1/collections/items/records", token=token)
         self.call(403, "PUT /v1/collections/items/records/1", {}, token)
-        scanner = self.call(201, "POST /v1/tokens", {"name": "scanner", "role": "reader", "expires": session["expires"]}, ADMIN)
+        soon = time.strftime("%FT%TZ", time.gmtime(time.time() + 48 * 3600))
+        scanner = self.call(201, "POST /v1/tokens", {"name": "scanner", "role": "reader", "expires": soon}, ADMIN)
         findings = json.dumps(self.call(200, "GET /v1/doctor", token=ADMIN))
         self.assertEqual((True, False), (scanner["id"] in findings, session["id"] in findings))
         for secret, revoked in ((token, True), (scanner["token"], False)):

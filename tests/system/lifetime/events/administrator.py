@@ -97,11 +97,11 @@ def rotate_token(world, _, seconds=0):
 
 @event(weight=0.5)
 def token_nears_expiry(world, dice):
-    rotate_token(world, dice, HOUR)
+    rotate_token(world, dice, 48 * HOUR)
 
     def differences():
         if world.model.tokens[-1]["name"] not in json.dumps(world.site.findings()):
-            yield "expiring token", "the application's token expires within an hour, and doctor does not name it"
+            yield "expiring token", "the application's token expires within two days, and doctor does not name it"
     world.expect(WORKING, differences)
     rotate_token(world, dice)
 
