@@ -61,5 +61,21 @@ TEST(WorkConditions, AVerificationThatNeedsAPersonWarnsAtOnce) {
               ElementsAre(MatchesRegex("verification-waits.*end-verification x")));
 }
 
+TEST(WorkConditions, AFirstBackupIsMissingWhileItIsRetried) {
+  Evidence evidence;
+  evidence.nodes.emplace_back();
+  BackupSeen& backup = evidence.backups.emplace_back();
+  backup.state = "running";
+  backup.running = "full";
+  const auto is_missing = [&evidence] {
+    for (const Finding& finding : find_problems(evidence, catalogue()))
+      if (std::string{finding.condition->name} == "backup-missing") return true;
+    return false;
+  };
+  EXPECT_FALSE(is_missing());
+  backup.problem = "no space left";
+  EXPECT_TRUE(is_missing());
+}
+
 }  // namespace
 }  // namespace mainstay::doctor

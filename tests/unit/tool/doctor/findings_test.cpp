@@ -158,15 +158,6 @@ std::vector<Case> cases() {
        },
        {"backup-missing"},
        "no full backup has finished yet: the service is failed"},
-      {"a first backup that is being retried",
-       [](Evidence& e) {
-         e.backups[0] = BackupSeen{};
-         e.backups[0].state = "running";
-         e.backups[0].running = "full";
-         e.backups[0].problem = "no space left";
-       },
-       {"backup-missing"},
-       "no full backup has finished yet: no space left"},
       {"a log that is not saved any more",
        [](Evidence& e) { e.backups[0].restorable_until = e.now - std::chrono::seconds{61}; },
        {"backup-stands-still"},
