@@ -10,7 +10,8 @@ namespace mainstay::files {
 
 namespace {
 
-constexpr std::size_t small_transfer_bytes_max = 65'536;
+// A shared line can be this many times slower than a caller's time for a MiB expects.
+constexpr Millis::rep slowness_max = 8;
 // The end of an upload waits in the socket's buffer, where libcurl sees no progress.
 constexpr curl_off_t socket_buffer_bytes_max = 4'194'304;
 constexpr curl_off_t slow_line_bytes_per_ms = 64;
@@ -82,10 +83,10 @@ int CurlHandle::watch(void* self, curl_off_t, curl_off_t down, curl_off_t up_tot
 }
 
 void CurlHandle::limit(Millis call, Millis more_for_a_mib, std::size_t bytes_max) {
-  // If the caller allows time for the size, a large transfer may take as long as the line needs.
-  const bool ends_by_stall = more_for_a_mib > Millis{0} && bytes_max > small_transfer_bytes_max;
+  const Millis more =
+      more_for_a_mib * slowness_max * static_cast<Millis::rep>(bytes_max >> 10) / 1024;
   set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(call.count()));
-  set(CURLOPT_TIMEOUT_MS, ends_by_stall ? 0L : static_cast<long>(call.count()));
+  set(CURLOPT_TIMEOUT_MS, static_cast<long>((call + more).count()));
   stall_max_ = 3 * call;  // A server also pauses while it stores what it received.
   set(CURLOPT_XFERINFOFUNCTION, &CurlHandle::watch);
   set(CURLOPT_XFERINFODATA, static_cast<void*>(this));

@@ -27,10 +27,13 @@ Result<std::chrono::days> window_of(const std::string& keep) {
 
 // This machine's clock may be ahead, so the repository must confirm that the time has passed. Even
 // an idle cluster archives every hour.
-WallTime end_of_window(const Run& run, const backup::Clusters& all) {
+WallTime end_of_window(const Run& run, backup::Place& repository,
+                       const std::vector<ClusterId>& clusters) {
   const WallTime now = run.world.clock.wall();
   WallTime newest{};
-  for (const backup::ClusterSeen& one : all) newest = std::max(newest, one.last_activity);
+  for (const ClusterId cluster : clusters)
+    if (const auto seen = backup::survey_cluster(repository, cluster))
+      newest = std::max(newest, seen->last_activity);
   if (newest == WallTime{}) return now;
   if (now - newest > std::chrono::days{1})
     tell_notice(run, "warning: the repository was last written at " + time_text(newest) +
@@ -76,7 +79,7 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Place& repository
                     "' contains no backups. If it is a share or a disk, check that it is mounted");
   // If a folder cannot be read, no cluster expires, and the loop reports that folder.
   const auto lineage = backup::survey_clusters(repository).value_or(backup::Clusters{});
-  const WallTime now = end_of_window(run, lineage);
+  const WallTime now = end_of_window(run, repository, clusters);
   backup::Pruning all;
   for (const ClusterId cluster : clusters) {
     const auto one = pruning_of(run, repository, cluster, lineage, now, window);
