@@ -12,6 +12,7 @@
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/replay_preview.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {
@@ -167,13 +168,26 @@ Result<LetterName> bare_change_of(const Call& call, std::string& wrong_at) {
 using PlanLetterChange =
     std::function<Result<record::Command>(const record::StateReader& view, const std::string& now)>;
 
+// The command checks the state too, but its refusal cannot tell a person what to do.
+Result<void> check_parked(const record::StateReader& view, const LetterName& name) {
+  TRY_ASSIGN(const Value row, integration::letter_named(view, name));
+  const auto state = integration::letter_state_of(row);
+  if (!state || *state == integration::LetterState::parked) return {};
+  return fail(Errc::precondition_failed,
+              "dead letter '" + name.letter + "' is " +
+                  (is_open(*state) ? "being replayed. Wait for the result"
+                                   : "already " + std::string{to_string(*state)} +
+                                         ". If its document is still missing, send it again"));
+}
+
 void change_letter(const CallPtr& call, const char* what, const LetterName& name,
                    PlanLetterChange plan, DescribeChange describe = {}) {
   const std::string now = time_text(sys::millis_of(call->context->clock.wall()));
   change_rows(
       call, what, name.key(),
-      [now, plan = std::move(plan)](const record::StateReader& view,
-                                    const std::string&) -> Result<Write> {
+      [name, now, plan = std::move(plan)](const record::StateReader& view,
+                                          const std::string& operation) -> Result<Write> {
+        if (!record::find_outcome(view, operation)) TRY(check_parked(view, name));
         Write write;
         TRY_ASSIGN(write.command, plan(view, now));
         return write;

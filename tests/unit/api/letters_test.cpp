@@ -94,6 +94,19 @@ TEST_F(LettersTest, OneWithOnlyItsBeginningTellsWhatToDoInstead) {
   EXPECT_EQ(ask(Method::post, in + "/replay").status, 200) << "the source reads it again";
 }
 
+TEST_F(LettersTest, ARejectedChangeNamesTheStateOfTheLetter) {
+  const auto rejection = [this](const std::string& target) {
+    const auto response = ask(Method::post, target);
+    return problem_of(response) + ": " + text_of(response, "detail");
+  };
+  ASSERT_EQ(ask(Method::post, in + "/replay").status, 200);
+  EXPECT_THAT(rejection(in + "/discard"),
+              testing::MatchesRegex("precondition_failed: .* is being replayed.*"));
+  put_letter(backend, "in", "order-17", "drift", integration::LetterState::resolved);
+  EXPECT_THAT(rejection(in + "/replay"),
+              testing::MatchesRegex("precondition_failed: .* is already resolved.*"));
+}
+
 TEST_F(LettersTest, AnEditHasRoomForWhatFollows) {
   const auto edited = [this](const std::string& letter, const std::string& body,
                              const std::string& type = "application/json") {
