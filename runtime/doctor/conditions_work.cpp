@@ -35,7 +35,8 @@ StopWords words_of_stop(const StoppedWork& work) {
     case StopCause::removed:
       return {
           "removed", "it ran before, but no node has its definition",
-          "deploy its definition again. If you removed it on purpose, run: " + command("forget")};
+          "deploy its definition again. If you removed it on purpose, run: " + command("forget") +
+              (is_adapter ? "" : ", or for a kind of actor: mainstay actor delete " + work.name)};
     case StopCause::failed:
       break;
   }

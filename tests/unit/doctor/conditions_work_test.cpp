@@ -43,6 +43,9 @@ TEST(WorkConditions, EachCauseHasItsAdvice) {
   EXPECT_THAT(findings_for_row("adapter", R"("cause":"not_defined","node":1,"epoch":1)"),
               ElementsAre(MatchesRegex("work-stopped.*flow forget x"),
                           MatchesRegex("definition-removed.*")));
+  EXPECT_THAT(findings_for_row("service", R"("state":"not defined","node":1,"epoch":1)"),
+              ElementsAre(MatchesRegex("work-stopped.*service forget x.*actor delete x"),
+                          MatchesRegex("definition-removed.*")));
   EXPECT_THAT(findings_for_row("service", R"("state":"not defined","mistakes":[{}])"),
               ElementsAre(MatchesRegex("work-stopped.*service list")));
 }

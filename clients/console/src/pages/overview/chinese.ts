@@ -66,7 +66,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'verification-waits': ['适配器 {adapter} 无法自行找回丢失时段的数据', '该时段的单据可能缺失。', '与外部系统核对并补录后，结束核验。'],
   'adapter-paused': ['适配器 {adapter} 已暂停', '消息和出站操作会一直等待。', '在集成页让它继续运行。恢复集群后，须先关闭旧集群。'],
   'work-stopped': ['{name} 已有 {seconds}没有工作', '单据、消息和定时器都在等待，未处理的变更会在保留期后过期。', '它已暂停、缺少定义或无法运行。请按处置手册确认原因后再处理。'],
-  'definition-removed': ['{name} 的定义已不存在', '它的工作会一直等待。', '重新部署定义。如果是有意移除，请运行 `mainstay flow forget` 或 `mainstay service forget`。'],
+  'definition-removed': ['{name} 的定义已不存在', '它的工作会一直等待。', '重新部署定义。如果是有意移除，请运行 `mainstay flow forget` 或 `mainstay service forget`；对于某类 Actor，请运行 `mainstay actor delete`。'],
   'service-paused': ['服务 {service} 已暂停', '它的工作会一直等待。', '暂停的原因消除后，让它继续运行。恢复集群后，须先关闭旧集群。'],
   'service-stuck': ['服务 {service} 正在运行，但没有进展', '后续变更得不到处理，并会在保留期后过期。', '查看该服务的状态和日志。'],
   'service-lagging': ['服务 {service} 落后了 {lag_seconds}', '该服务的结果已过时。', '检查该服务的负载和日志。'],
