@@ -13,7 +13,6 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/client/operation_id.hpp"
-#include "runtime/config/toml.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/cluster/look.hpp"
@@ -22,46 +21,10 @@
 
 namespace mainstay::tool {
 
-namespace {
-
-constexpr std::size_t context_file_bytes_max = 64 << 10;
-
-// Tells which addresses are used if MAINSTAY_ENDPOINTS and --context have none in common.
-void tell_of_other_addresses(const Run& run, const Context& used) {
-  const std::string& name = run.flags.context;
-  const std::string listed = variable(run.world.environment, "MAINSTAY_ENDPOINTS");
-  if (name.empty() || listed.empty() || !run.flags.endpoints.empty()) return;
-  const auto is_used = [&used](const std::string& list) {
-    ContextFlags flags;
-    flags.endpoints = {list};
-    const Context other = find_context(flags, {}).value_or(Context{});
-    return std::ranges::find_first_of(other.prefixes, used.prefixes) != other.prefixes.end();
-  };
-  if (!is_used(listed)) {
-    tell_notice(run,
-                "warning: MAINSTAY_ENDPOINTS, MAINSTAY_CA and the token variables are ignored, "
-                "because the context " +
-                    name + " has other addresses and another CA");
-    return;
-  }
-  const std::string path = context_file(run.world.environment);
-  const std::string content = sys::read_file(path, context_file_bytes_max).value_or("");
-  const auto settings = config::read_texts(path, content);
-  if (!settings) return;
-  for (const config::FileSetting& setting : *settings)
-    if (setting.name == name + ".endpoints" && !setting.text.empty() && !is_used(setting.text))
-      tell_notice(run,
-                  fmt::format("warning: using MAINSTAY_ENDPOINTS ({}), which has no address of "
-                              "the context {}. If that is another cluster, unset the variable",
-                              listed, name));
-}
-
-}  // namespace
-
 Result<client::Session*> Run::session() {
   if (opened == nullptr) {
     TRY_ASSIGN(Context context, find_context(flags, world.environment));
-    tell_of_other_addresses(*this, context);
+    if (!context.warning.empty()) tell_notice(*this, "warning: " + context.warning);
     TRY(open(std::move(context), "--ca or MAINSTAY_CA"));
   }
   return opened.get();

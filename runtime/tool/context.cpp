@@ -144,7 +144,8 @@ std::vector<std::string> certificates_of_ca(const std::string& path) {
 
 // Variables must not lead --context to another cluster. Other addresses may be those of a tunnel or
 // a balancer, so the CA must differ too. The other cluster's token must not be sent to this one.
-config::Settings without_other_cluster(config::Settings environment, Values& context) {
+config::Settings without_other_cluster(config::Settings environment, const std::string& name,
+                                       Values& context, std::string& warning) {
   const std::string endpoints = variable(environment, "MAINSTAY_ENDPOINTS");
   if (endpoints.empty() || context["endpoints"].empty() ||
       share_an_endpoint(endpoints, context["endpoints"]))
@@ -152,8 +153,14 @@ config::Settings without_other_cluster(config::Settings environment, Values& con
   const auto given =
       certificates_of_ca(expand_home(variable(environment, "MAINSTAY_CA"), environment));
   const auto own = certificates_of_ca(expand_home(context["ca"], environment));
-  if (given.empty() || own.empty() || std::ranges::find_first_of(own, given) != own.end())
+  if (given.empty() || own.empty() || std::ranges::find_first_of(own, given) != own.end()) {
+    warning = "using MAINSTAY_ENDPOINTS (" + endpoints + "), which has no address of the context " +
+              name + ". If that is another cluster, unset the variable";
     return environment;
+  }
+  warning =
+      "MAINSTAY_ENDPOINTS, MAINSTAY_CA and the token variables are ignored, because the context " +
+      name + " has other addresses and another CA";
   std::erase_if(environment, [](const auto& one) {
     return one.first == "MAINSTAY_ENDPOINTS" || one.first == "MAINSTAY_CA" ||
            one.first.starts_with("MAINSTAY_TOKEN");
@@ -185,10 +192,11 @@ Result<Context> find_context(const ContextFlags& flags, const config::Settings& 
   if (!path.empty()) {
     TRY_ASSIGN(file, read_context(path, name, !name.empty()));
   }
-  const config::Settings variables = flags.context.empty() || !flags.endpoints.empty()
-                                         ? environment
-                                         : without_other_cluster(environment, file);
   Context context;
+  const config::Settings variables =
+      flags.context.empty() || !flags.endpoints.empty()
+          ? environment
+          : without_other_cluster(environment, name, file, context.warning);
   context.ca = expand_home(first_of({flags.ca, variable(variables, "MAINSTAY_CA"), file["ca"]}),
                            environment);
   std::string endpoints;

@@ -27,6 +27,7 @@ struct Context {
   std::string ca;                                    // file (PEM); "": the system's authorities
   std::map<std::string, std::string> prefixes = {};  // of gateways' paths, by "host:port"
   std::string token_file = {};                       // where `token` was read, or ""
+  std::string warning = {};  // if MAINSTAY_ENDPOINTS and --context have no address in common
 };
 
 // As given on the command line; "" not given.
