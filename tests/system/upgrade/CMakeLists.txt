@@ -7,6 +7,7 @@ mainstay_system_test(system_exercise_test MODULE tests.system.upgrade.exercise_t
                      TIMED_CASES nodes_go_over_back_and_over_again_then_mix LABELS system slow)
 mainstay_system_test(system_upgrade_manual_test MODULE tests.system.upgrade.manual_test UNSANITIZED LABELS system slow)
 mainstay_system_test(system_upgrade_regions_test MODULE tests.system.upgrade.regions_test UNSANITIZED EACH_CASE LABELS system)
+mainstay_system_test(released_journey_test MODULE tests.system.upgrade.released_journey_test LABELS released)
 mainstay_system_test(released_pair_test MODULE tests.system.upgrade.released_pair_test LABELS released)
 mainstay_system_test(released_rollback_test MODULE tests.system.upgrade.released_rollback_test LABELS released)
 mainstay_system_test(released_tool_test MODULE tests.system.upgrade.released_tool_test LABELS released)
