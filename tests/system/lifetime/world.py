@@ -24,7 +24,8 @@ from .sequence import holds
 from .site import Refused, Site, Unavailable, record_path
 
 NODE_OPTIONS = {"raft.heartbeat": "200ms", "raft.election_min": "2s", "raft.election_max": "3s"}
-LEASE = ("--lease", "10s", "--silence", "20s")
+LEASE_SECONDS = 10
+LEASE = ("--lease", f"{LEASE_SECONDS}s", "--silence", "20s")
 RECIPES = {"indexes": [{"name": "batch", "pointer": "/batch"}]}
 STOCK = {"kind": "ledger", "ledger": {"dimensions": ["item", "location"]}}
 TOOLS = {**STOCK, "ledger": {**STOCK["ledger"], "never_below": "0", "except": [{"location": "STORE"}]}}

@@ -1,8 +1,10 @@
 """What happens to a pair of regions."""
+import time
+
 from ..properties import WORKING
 from ..sequence import event
 from ..site import Refused
-from ..world import Stuck
+from ..world import LEASE_SECONDS, Stuck
 from .operator import resume_work
 
 TOGETHER = "two-regions !link-cut !peer-down"
@@ -23,6 +25,8 @@ def lose_primary(world):
 
 
 def take_over_by_hand(world):
+    """The manual has the operator wait for the lost region's lease. If the link was cut earlier, the command cannot enforce that."""
+    time.sleep(LEASE_SECONDS)
     world.wait(lambda: world.site.ask("/v1/region")["is_primary"] or not world.site.tool("region", "take-over", "--peer-is-stopped"),
                "the standby has taken over")
 
