@@ -1,6 +1,7 @@
 """What was acknowledged, and what each person has set. The model shares no code with the product."""
 import collections
 import dataclasses
+import math
 import typing
 
 from .journal import Journal
@@ -57,6 +58,20 @@ class Record:
         return self.unread or value == self.value or value in self.tolerated
 
 
+@dataclasses.dataclass
+class Outage:
+    """A system is away. After a disaster, the actors' older timers wait until its adapter can read the lost time again."""
+    system: str
+    last_disaster: float = 0
+    timers_wait_until: float = 0
+
+    def disaster(self, now, wait_seconds):
+        self.last_disaster, self.timers_wait_until = now, max(self.timers_wait_until, now + wait_seconds)
+
+    def holds_timer(self, set_at, now):
+        return set_at < self.last_disaster and now < self.timers_wait_until
+
+
 class Model:
     def __init__(self):
         self.orders = collections.defaultdict(Record)   # by number
@@ -85,6 +100,7 @@ class Model:
         self.tokens = []          # The application's tokens. All but the last are revoked.
         self.inspectors = []      # Tokens and sign-ins that write recipes, and only read tools and the audit log.
         self.feed_position, self.feed_copy = {}, {}
+        self.outage = None        # That of a system of the sample plant.
         self.journal = Journal()
         self.lost_periods = []    # The beginning and the end of each period that a take-over has lost.
         self.reported = set()     # Each document that a report has named, with its difference at that time.
@@ -110,8 +126,10 @@ class Model:
             if not has_sequence:
                 record.lose_reopening()
 
-    def disaster(self):
+    def disaster(self, now, timer_wait_seconds=math.inf):
         self.journal.disaster()
+        if self.outage:
+            self.outage.disaster(now, timer_wait_seconds)
         if "recipes retention/history_hours" in self.journal.missing():
             self.history.clear()
         for record in self.records():

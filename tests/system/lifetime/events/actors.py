@@ -11,6 +11,7 @@ from ..sequence import event
 from ..site import Refused, record_path
 from ..world import STOCK
 from .application import CONNECTED, daily, fence_unused
+from .operator import switch
 
 ACTOR_KINDS = ("order", "packing")
 RACE_SECONDS = 120
@@ -54,8 +55,21 @@ def reserve(world, dice, seconds):
     return key
 
 
+def awaits_adapter(world, key):
+    """Whether the order's timer may wait for the system that is away, and doctor says how to end the wait."""
+    outage = world.model.outage
+    return (outage and outage.holds_timer(world.model.reservations[key].placed, world.clock.now())
+            and any(one["subject"] == "service order" and f"`mainstay flow pause {outage.system}`" in one["evidence"]
+                    for one in world.site.findings()))
+
+
 def wait_expired(world, key):
-    world.wait(lambda: world.site.ask(record_path("order", key))["status"] == "expired", f"{key} expires")
+    def has_expired():
+        return world.site.ask(record_path("order", key))["status"] == "expired"
+    if world.wait(lambda: "expired" if has_expired() else awaits_adapter(world, key), f"{key} expires") != "expired":
+        switch(world, world.model.outage.system, "pause")
+        world.wait(has_expired, f"{key} expires while the adapter is paused")
+        switch(world, world.model.outage.system, "resume")
 
 
 def pay(world, key):
@@ -159,6 +173,8 @@ def each_turn_counts_once(world):
                 continue
             status, is_refunded = known.status(world), known.outcome in ("rejected", "expired")
             found = states.get(key, {}).get("status"), key in refunds
+            if status == "expired" and not known.outcome and found[0] == "reserved" and awaits_adapter(world, key):
+                status = "reserved"
             if found != (status, is_refunded) and not was_reported(world, f"order/{key}", found):
                 yield key, f"it should be {status}, refunded: {is_refunded}, but {site.name} has {states.get(key)} and {refunds.get(key)}"
             location = {"reserved": "RESERVED", "shipped": "CUSTOMER"}.get(status)

@@ -6,6 +6,7 @@ from tests.system.lab.regions import MARKERS
 
 from ..clock import DAY, HOUR
 from ..definitions import FOLLOWS
+from ..model import Outage
 from ..properties import AGREE, RESTORABLE, verify
 from ..sequence import event
 from ..site import Refused, record_path
@@ -51,6 +52,7 @@ def depot_returns(world, _):
 def system_fails(world, dice):
     system = dice.choice(sorted(world.plant.parties))
     world.plant.fault(system, "down")
+    world.model.outage = Outage(system)
     return system
 
 
@@ -58,6 +60,7 @@ def system_fails(world, dice):
 def system_returns(world, _):
     for system in world.plant.parties:
         world.plant.clear(system)
+    world.model.outage = None
 
 
 @event("!repository-away", sets="repository-away", weight=2)

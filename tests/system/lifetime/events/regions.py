@@ -10,6 +10,8 @@ from .operator import resume_work
 TOGETHER = "two-regions !link-cut !peer-down"
 # The previous release doubles the work of actors and of the SQL, EDI and MQTT adapters when it moves them. They set the flag `extended`.
 CAN_MOVE = "!definitions-differ !old-version|!extended"
+# After a take-over, timers wait this long for the lost messages.
+TIMER_WAIT_SECONDS = 300
 
 
 def wait_for_arbiter(world):
@@ -32,7 +34,7 @@ def take_over_by_hand(world):
 
 
 def recover(world):
-    world.model.disaster()
+    world.model.disaster(world.clock.now(), TIMER_WAIT_SECONDS)
     resume_work(world)
 
 

@@ -35,7 +35,7 @@ def restore(world, *moment):
         world.wait(lambda: world.site.ask("/v1/cluster")["cluster_version_stored"] > RELEASED_CLUSTER_VERSION, "the cluster version rises")
     world.command("restore", "resume")
     world.flags -= {"node-down", "repository-away"}
-    world.model.disaster()
+    world.model.disaster(world.clock.now())
     world.model.all_is_safe()
 
 
