@@ -95,7 +95,8 @@ Outcome rejected_in_dry_run(Errc code, std::string detail) {
   return outcome;
 }
 
-Outcome try_on_draft(Draft& draft, Command command) {
+// The draft keeps references into the command, which must therefore outlive it.
+Outcome try_on_draft(Draft& draft, Command& command) {
   command.operation = "dry-run";
   if (const auto valid = validate(command); !valid)
     return rejected_in_dry_run(valid.error().code, valid.error().message);
@@ -124,7 +125,7 @@ Outcome try_in_turn(const StateReader& view, std::vector<Command> commands) {
   Draft draft{context};
   Outcome all;
   for (Command& command : commands) {
-    Outcome outcome = try_on_draft(draft, std::move(command));
+    Outcome outcome = try_on_draft(draft, command);
     if (outcome.refused) return outcome;
     all.results.insert(all.results.end(), outcome.results.begin(), outcome.results.end());
   }
