@@ -9,6 +9,7 @@
 #include "runtime/placement/region_role.hpp"
 #include "runtime/placement/rows.hpp"
 #include "runtime/placement/shards.hpp"
+#include "runtime/placement/shared_pause.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -31,6 +32,15 @@ void add_duties(const record::StateReader& view, const placement::Tables& tables
 
 bool is_further_shard(const std::string& duty) {
   return placement::definition_name(duty) != duty;
+}
+
+// A pause can arrive before the peer's next report, which a lost peer never sends.
+bool is_paused_in_both(const record::StateReader& view, const std::string& duty) {
+  for (const placement::Tables& tables : {placement::adapters, placement::services})
+    if (const std::string prefix = fmt::format("{} ", tables.one); duty.starts_with(prefix))
+      return placement::has_shared_pause(view, placement::region_role(view), tables,
+                                         duty.substr(prefix.size()));
+  return false;
 }
 
 }  // namespace
@@ -61,7 +71,7 @@ std::optional<Fault> check_receiver(const record::StateReader& view, const recor
   std::vector<std::string> missing;
   for (const auto& [name, content] : needed) {
     // The number of shards is part of the hash, and a differing hash blocks nothing.
-    if (is_further_shard(name) || content.is_paused) continue;
+    if (is_further_shard(name) || content.is_paused || is_paused_in_both(view, name)) continue;
     const auto offer = offered->find(name);
     if (offer == offered->end() || offer->second.is_paused)
       missing.push_back(name);

@@ -1,6 +1,7 @@
 #include "runtime/region/receiver.hpp"
 
 #include "runtime/placement/rows.hpp"
+#include "runtime/placement/shared_pause.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/unit/region/linked_regions.hpp"
 
@@ -96,6 +97,27 @@ TEST_F(ReceiverTest, PausedAdaptersAndServicesOfOneRegionAreNotNeeded) {
   define(north, placement::services, "backup");
   put_row(north, placement::adapters.placed, "shop", json::parse(R"({"paused":true})").value());
   EXPECT_FALSE(hand_over().refusal);
+}
+
+TEST_F(ReceiverTest, APauseThatTheLostPeerHasNotReportedStopsNoTakeOver) {
+  const json::Value paused = json::parse(R"({"paused":true})").value();
+  for (TestRegion* region : {&north, &south}) define(*region, placement::adapters, "file");
+  define(north, placement::services, "low-stock");
+  for (const char* key : {"adapter/shop", "service/shop"})
+    put_row(north, placement::shared_pauses, key, paused);
+  run(2);
+  put_row(south, placement::adapters.placed, "shop", paused);
+  at_north.is_down = true;
+  run(60);
+  EXPECT_TRUE(at_south.acts());
+}
+
+TEST_F(ReceiverTest, APauseOfTheStandbyAloneStopsATakeOver) {
+  put_row(south, placement::adapters.placed, "shop", json::parse(R"({"paused":true})").value());
+  for (TestRegion* region : {&north, &south}) define(*region, placement::adapters, "file");
+  at_north.is_down = true;
+  run(60);
+  EXPECT_FALSE(at_south.acts());
 }
 
 TEST_F(ReceiverTest, DefinitionsOfDeadNodesAndOfTheBackupDoNotCount) {
