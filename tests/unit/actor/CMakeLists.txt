@@ -3,6 +3,7 @@ mainstay_test(durable_actor_test
           serial_test.cpp draft_test.cpp follow_test.cpp
   DEPENDS mainstay_actor_engine mainstay_actor_sandbox)
 mainstay_add_test(full_durable_actor_test COMMAND $<TARGET_FILE:durable_actor_test> LABELS full ENVIRONMENT ACTOR_SEEDS=5000)
+mainstay_test(actor_program_test SOURCES actor_test.cpp DEPENDS mainstay_actor)
 
 mainstay_mutation_gate(mainstay-actor-mutants
   LAYERS actor_engine

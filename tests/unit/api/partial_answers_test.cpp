@@ -1,0 +1,190 @@
+// When docs/answers.md calls an answer partial: missing messages, doubtful orders and purges.
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/placement/rows.hpp"
+#include "tests/unit/api/callers.hpp"
+#include "tests/unit/api/question_fixture.hpp"
+#include "tests/unit/api/region_pair.hpp"
+
+namespace mainstay::api {
+namespace {
+
+class PartialAnswerTest : public QuestionTest {
+ protected:
+  // Ten kilograms of item A. The arguments add fields to the order and to its line.
+  void order(const char* number, const char* more = "", const char* of_line = "") {
+    put("orders", number,
+        fmt::format(R"({{"order":"{}",
+        "lines":[{{"line":"1","item":"A","unit":"KG","quantity":"10"{}}}]{}}})",
+                    number, of_line, more));
+  }
+  void ship_part(const std::string& quantity) {
+    ship("S", "shipped", "C",
+         (R"({"line":"1","item":"A","unit":"KG","shipped":")" + quantity + "\"}").c_str());
+  }
+  void reject(const std::string& body, const char* content_type) {
+    auto letter = park("file", body, "no such unit");
+    letter.content_type = content_type;
+    save(letter);
+  }
+  void hide_the_hub() {
+    caller = new_caller(backend, Role::reader,
+                        std::vector<std::string>{"locations", "stock_moves", "items"});
+  }
+  std::string found(const std::string& text) {
+    return rows("search?q=" + text, {"collection", "key", "match"});
+  }
+};
+
+TEST_F(PartialAnswerTest, APausedAdapterIsNamedOnlyToThoseWhoMayReadTheHub) {
+  const placement::Placement paused{"wms", 1, "b", 1, true, 0, ""};
+  put_row(backend, integration::hub::adapters, "wms", to_value(placement::adapters, paused));
+  EXPECT_EQ(gaps("stock"), R"(stopped_sources ["wms"];)");
+  hide_the_hub();
+  EXPECT_EQ(gaps("stock"), R"(stopped_sources ["stock_moves"];)");
+}
+
+TEST_F(PartialAnswerTest, ADeadLetterCountsIfItNamesTheSubject) {
+  reject("item,quantity\nBOLT,12\n", "text/csv");
+  EXPECT_EQ(gaps("stock?item=BOLT"), R"(dead_letters ["wms/in/file"];)");
+  EXPECT_EQ(gaps("stock?item=BOL") + gaps("stock?item=12"), "");
+  EXPECT_EQ(found("BOLT"), "hub-letters wms/in/file rejected;");
+  hide_the_hub();
+  EXPECT_EQ(gaps("stock?item=BOLT"), R"(dead_letters ["stock_moves"];)");
+  EXPECT_EQ(found("BOLT"), "");
+}
+
+TEST_F(PartialAnswerTest, ARejectedLineWithoutALotMayHaveAnyLotOfItsItem) {
+  book("9", "L", "SUPPLIER", "W");
+  reject(R"({"lines":[{"item":"A","Batch":"K"},{"item":"B"}]})", "application/json");
+  EXPECT_EQ(gaps("recall?lot=L"), "");
+  reject(R"({"lines":[{"item":"A","Batch":"-"}]})", "application/json");
+  EXPECT_EQ(gaps("recall?lot=L"), R"(dead_letters ["wms/in/file"];)");
+}
+
+TEST_F(PartialAnswerTest, AQuarantinedFileCountsAfterItsDeadLetterIsClosed) {
+  auto letter = park("moves.csv@1", "", "unreadable");
+  letter.state = integration::LetterState::discarded;
+  save(letter);
+  EXPECT_EQ(gaps("stock"), "");
+  const integration::Notice notice{"quarantined", "bad/moves.0123456789abcdef.csv", "unreadable"};
+  for (const auto& row : integration::notice_changes(*backend.state, "wms", {notice}))
+    put(row.collection.c_str(), row.key, std::string{row.value.view()});
+  EXPECT_EQ(gaps("stock"), R"(quarantined_files ["wms/bad/moves.0123456789abcdef.csv"];)");
+  hide_the_hub();
+  EXPECT_EQ(gaps("stock"), R"(quarantined_files ["stock_moves"];)");
+}
+
+TEST_F(PartialAnswerTest, ASilentRegionMayHaveNewerWrites) {
+  RegionPair regions{backend, clock};
+  EXPECT_EQ(gaps("stock"), "");
+  regions.pass(std::chrono::hours{1});
+  EXPECT_EQ(gaps("stock"), R"(delayed_region ["south"];)");
+}
+
+TEST_F(PartialAnswerTest, AGapNamesTwentyOrdersWithoutADueDateAndMentionsTheRest) {
+  order("LATE", R"(,"requested":"2023-11-13")");
+  order("TODAY", R"(,"requested":"2023-11-14")");
+  order("O");
+  EXPECT_EQ(rows("orders?overdue=true", {"key"}), "LATE;");
+  EXPECT_EQ(gaps("orders?overdue=true"), R"(unknown_due_dates ["O"];)");
+  for (int number = 10; number < 30; ++number) order(fmt::format("P{}", number).c_str());
+  EXPECT_THAT(at(query("orders?overdue=true"), "/gaps/0/text"),
+              testing::EndsWith("P27, P28 and others."));
+}
+
+TEST_F(PartialAnswerTest, AnErpThatCountsLessIsOnlyBehindUnlessGoodsCameBack) {
+  order("O", "", R"(,"extension":{"shipped":"0"})");
+  ship_part("10");
+  book("1", "L", "CUSTOMER", "W", R"({"reason":"return","shipment":"OTHER"})");
+  EXPECT_EQ(gaps("orders") + progress(), "shipped 100;");
+  book("10", "L", "CUSTOMER", "W", R"({"reason":"return","shipment":"S"})");
+  EXPECT_EQ(gaps("orders"), R"(returned_orders ["O"];)");
+}
+
+TEST_F(PartialAnswerTest, ALineMayNotStateMoreThanItsShipmentsExplain) {
+  ship_part("4");
+  order("O", "", R"(,"shipped":"4")");
+  EXPECT_EQ(progress(), "partial 40;");
+  order("O", "", R"(,"shipped":"7")");
+  EXPECT_EQ(rows("orders", {"progress", "is_open"}), "unknown true;");
+}
+
+TEST_F(PartialAnswerTest, AnOrderThatArrivedPartlyDeliveredLacksItsFirstShipments) {
+  order("O", R"(,"status":"partial")");
+  clock.passed += std::chrono::hours{1};
+  ship_part("4");
+  EXPECT_EQ(rows("orders", {"progress"}), "unknown;");
+}
+
+TEST_F(PartialAnswerTest, APartialOrderIsUnknownIfTheErpExpectsMoreAfterTheLastShipment) {
+  order("O", R"(,"status":"confirmed")");
+  ship_part("4");
+  order("O", R"(,"status":"partial")");
+  EXPECT_EQ(progress(), "partial 40;");
+  clock.passed += std::chrono::hours{1};
+  ship_part("10");
+  EXPECT_EQ(progress(), "shipped 100;");
+  clock.passed += std::chrono::hours{1};
+  order("O", R"(,"status":"partial","note":"One bag came back")");
+  EXPECT_EQ(rows("orders", {"progress"}), "unknown;");
+}
+
+TEST_F(PartialAnswerTest, APurgedOrderIsMissingOnlyFromTheFinishedOrdersOfItsPeriod) {
+  order("O", R"(,"status":"closed","ordered":"2023-02-15")");
+  purge("orders", "O");
+  for (const char* target : {"orders", "orders?from=2023-02-15&to=2023-02-15", "orders?key=O"})
+    EXPECT_EQ(gaps(target), R"(purged ["orders"];)") << target;
+  for (const char* target :
+       {"orders?open=true", "orders?from=2023-02-16", "orders?to=2023-02-14", "orders?key=P"})
+    EXPECT_EQ(gaps(target), "") << target;
+}
+
+TEST_F(PartialAnswerTest, SearchFindsBarcodesPartsOfNamesAndLotsThatLookLikeOrders) {
+  backend.declare("items");
+  put("items", "A", R"({"item":"A","gtin":"04012345678901","description":"Green Tea"})");
+  book("1", "O", "SUPPLIER", "W");
+  order("O");
+  EXPECT_EQ(found("4012345678901"), "items A field;");
+  EXPECT_EQ(found("green"), "items A field;");
+  EXPECT_EQ(found("black"), "");
+  EXPECT_EQ(found("O"), "orders O key;stock_moves m1 field;");
+}
+
+TEST_F(PartialAnswerTest, AfterAPurgeSearchStaysCompleteForNamesAndOtherLots) {
+  backend.declare("parties");
+  put("parties", "C1", R"({"party":"C1","name":"Acme Foods"})");
+  order("O", R"(,"status":"closed","customer":"C1")");
+  put("production_orders", "J", R"({"order":"J","status":"closed","inputs":[{"lot":"L1"}]})");
+  for (const char* lot : {"L1", "L2"}) book("1", lot, "SUPPLIER", "W");
+  purge("orders", "O");
+  purge("production_orders", "J");
+  EXPECT_EQ(gaps("search?q=acme") + gaps("search?q=L2"), "");
+  EXPECT_EQ(gaps("search?q=L1"), R"(purged ["production_orders"];)");
+  EXPECT_EQ(gaps("search?q=C1"), R"(purged ["orders"];)");
+  EXPECT_EQ(gaps("search?q=nothing"), R"(purged ["orders","production_orders"];)");
+}
+
+TEST_F(PartialAnswerTest, APurgeKeepsTheStatusOfALotThatIsOnHandOrInTransit) {
+  backend.cluster_view.cluster_version = 5;
+  backend.declare("lot_status");
+  for (const char* place : {"CUSTOMER", "TRANSIT", "W"}) {
+    book("1", place, "SUPPLIER", place);
+    put("lot_status", place, fmt::format(R"({{"lot":"{}","status":"released"}})", place));
+  }
+  const std::string lines =
+      at(post("/v1/collections/lot_status/purge", R"({"before":"2099-01-01T00:00:00Z"})", caller),
+         "/parts/0/lines");
+  EXPECT_THAT(lines, testing::HasSubstr(R"("CUSTOMER")"));
+  EXPECT_THAT(lines, testing::Not(testing::ContainsRegex(R"("TRANSIT"|"W")")));
+}
+
+}  // namespace
+}  // namespace mainstay::api

@@ -1,0 +1,378 @@
+// The section "Recall a lot" of docs/answers.md. Most tests show a gap next to a similar case that
+// must leave the answer complete.
+#include <string>
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "tests/unit/api/question_fixture.hpp"
+
+namespace mainstay::api {
+namespace {
+
+class RecallTest : public QuestionTest {
+ protected:
+  struct Goods {
+    const char* quantity;
+    const char* lot;
+    const char* item = "A";
+    const char* unit = "KG";
+  };
+
+  void enter(const std::string& fields) {
+    const auto posted = post("/v1/collections/stock_moves/entries",
+                             fmt::format(R"({{"id":"m{}",{}}})", ++entries, fields), caller);
+    EXPECT_EQ(posted.status, 201) << posted.body.view();
+  }
+  // `more` has further fields of the data, each after a comma. The move happens on `day`.
+  void move(const Goods& goods, const char* from, const char* to, const char* reason,
+            const std::string& more = "") {
+    enter(fmt::format(R"("quantity":"{}","item":"{}","lot":"{}","unit":"{}",
+        "from":{{"location":"{}"}},"to":{{"location":"{}"}},
+        "data":{{"reason":"{}","time":"{}T08:00:00Z"{}}})",
+                      goods.quantity, goods.item, goods.lot, goods.unit, from, to, reason, day,
+                      more));
+  }
+  static std::string of_job(const char* job) {
+    return fmt::format(R"(,"production_order":"{}")", job);
+  }
+  void buy(const Goods& goods) { move(goods, "SUPPLIER", "W", "receipt"); }
+  void use(const Goods& goods, const char* job) {
+    move(goods, "W", "PRODUCTION", "consumption", of_job(job));
+  }
+  void make(const Goods& goods, const char* job) {
+    move(goods, "PRODUCTION", "W", "production", of_job(job));
+  }
+  // The key is the shipment's number, after an optional system.
+  void list(const std::string& key, const char* customer, const Goods& goods,
+            const std::string& more = "") {
+    put("shipments", key,
+        fmt::format(R"({{"shipment":"{}","status":"shipped","customer":"{}",
+            "shipped_at":"{}T08:00:00Z",
+            "lines":[{{"item":"{}","lot":"{}","shipped":"{}","unit":"{}"}}]{}}})",
+                    key.substr(key.find('/') + 1), customer, day, goods.item, goods.lot,
+                    goods.quantity, goods.unit, more));
+  }
+  void deliver(const char* number, const char* customer, const Goods& goods, const char* from = "W",
+               const char* to = "CUSTOMER") {
+    list(number, customer, goods);
+    move(goods, from, to, "ship", fmt::format(R"(,"shipment":"{}")", number));
+  }
+  static std::string material(const Goods& goods) {
+    return fmt::format(R"([{{"item":"{}","lot":"{}","quantity":"{}","unit":"{}"}}])", goods.item,
+                       goods.lot, goods.quantity, goods.unit);
+  }
+  void plan(const char* job, const char* status, const Goods& input, const char* more = "") {
+    put("production_orders", job,
+        fmt::format(R"({{"order":"{}","item":"P","status":"{}","inputs":{}{}}})", job, status,
+                    material(input), more));
+  }
+  void report(const char* job, const Goods& input) {
+    put("production_reports", job,
+        fmt::format(R"({{"order":"{}","time":"{}T08:00:00Z","consumed":{}}})", job, day,
+                    material(input)));
+  }
+
+  std::string lots(const std::string& lot = "L") { return at(query("recall?lot=" + lot), "/lots"); }
+  std::string doubts(const std::string& lot = "L") { return gaps("recall?lot=" + lot); }
+  std::string lines() { return rows("recall?lot=L", {"key", "customer", "lot", "quantity"}); }
+  std::string remainders() { return rows("recall?lot=L", {"code", "quantity"}, "remainders"); }
+  std::string totals() {
+    return rows("recall?lot=L", {"lot", "shipped", "returned", "on_hand"}, "totals");
+  }
+  std::string customers() {
+    return rows("recall?lot=L", {"customer", "totals/0/shipped", "totals/0/returned"}, "customers");
+  }
+
+  std::string day = "2023-06-01";
+};
+
+TEST_F(RecallTest, ASupplierThatGetsMaterialForAnOrderCountsAsProduction) {
+  buy({"10", "L"});
+  move({"6", "L"}, "W", "SUPPLIER", "transfer", of_job("J"));
+  move({"3", "M", "P"}, "SUPPLIER", "W", "receipt", of_job("J"));
+  deliver("S", "C", {"2", "M", "P"});
+  EXPECT_EQ(lines(), "S C M 2;");
+  EXPECT_EQ(totals(), "L 0 0 4;M 2 0 1;");
+  EXPECT_EQ(doubts(), "");
+  move({"1", "L"}, "W", "SUPPLIER", "transfer");
+  EXPECT_EQ(doubts(), R"(lots_at_suppliers ["L"];)");
+}
+
+TEST_F(RecallTest, TheOtherLotsOfASterilizationLoadCountButMayBeUnaffected) {
+  for (const Goods& goods : {Goods{"5", "L"}, Goods{"7", "K", "B"}}) {
+    buy(goods);
+    move(goods, "W", "SUPPLIER", "transfer", of_job("LOAD"));
+    move(goods, "SUPPLIER", "W", "receipt", of_job("LOAD"));
+  }
+  EXPECT_EQ(lots(), R"(["L","K"])");
+  EXPECT_EQ(doubts(), R"(shared_jobs ["K"];)");
+}
+
+TEST_F(RecallTest, MaterialThatComesBackUnusedIsNeitherAnInputNorAProduct) {
+  for (const Goods& goods : {Goods{"5", "L"}, Goods{"5", "K"}, Goods{"7", "JAR", "B"}}) buy(goods);
+  use({"5", "L"}, "J");
+  use({"2", "K"}, "J");
+  move({"2", "K"}, "PRODUCTION", "W", "correction", of_job("J"));
+  move({"7", "JAR", "B"}, "W", "PRODUCTION", "transfer", of_job("J"));
+  move({"7", "JAR", "B"}, "PRODUCTION", "W", "transfer", of_job("J"));
+  make({"4", "M", "P"}, "J");
+  EXPECT_EQ(lots(), R"(["L","M"])");
+  EXPECT_EQ(lots("K"), R"(["K"])");
+  EXPECT_EQ(doubts() + doubts("K"), "");
+}
+
+TEST_F(RecallTest, AStartedOrderHasUsedItsInputsUnlessItReportsZero) {
+  buy({"9", "L"});
+  buy({"9", "K"});
+  plan("firm", "firm", {"1", "-"});
+  plan("earlier", "completed", {"1", "-"}, R"(,"end":"2023-01-01T08:00:00Z")");
+  for (const char* job : {"omitted", "scanned"}) plan(job, "completed", {"1", "-"});
+  report("omitted", {"0", "-"});
+  use({"1", "K"}, "scanned");
+  EXPECT_EQ(doubts(), "");
+  plan("unscanned", "running", {"1", "-"});
+  EXPECT_EQ(doubts(), R"(uses_without_lot ["unscanned"];)");
+}
+
+TEST_F(RecallTest, AUseWithoutALotCountsFromAWeekBeforeTheArrivalUntilAWeekAfterTheEnd) {
+  day = "2023-06-10";
+  buy({"9", "L"});
+  deliver("S", "C", {"9", "L"});
+  for (const char* date : {"2023-06-02", "2023-06-03", "2023-06-17", "2023-06-18"}) {
+    day = date;
+    use({"1", "-"}, date);
+  }
+  EXPECT_EQ(doubts(), R"(uses_without_lot ["2023-06-03","2023-06-17"];)");
+}
+
+TEST_F(RecallTest, AMoveMayNameTheLotThatAReportLacks) {
+  buy({"9", "L"});
+  buy({"9", "K"});
+  move({"1", "-"}, "W", "PRODUCTION", "consumption");
+  report("J", {"1", "-"});
+  EXPECT_EQ(doubts(), R"(uses_without_lot ["J","m3"];)");
+  use({"1", "K"}, "J");
+  EXPECT_EQ(doubts(), R"(uses_without_lot ["m3"];)");
+}
+
+TEST_F(RecallTest, ReceiptsMayExceedTheMovesByFivePercentUnlessGoodsArrivedWithoutALot) {
+  backend.declare("receipts");
+  for (const char* key : {"erp/R", "wms/R"})
+    put("receipts", key, R"({"status":"received","lines":[
+        {"item":"A","lot":"L","received":"100","unit":"KG"},
+        {"item":"A","lot":"K","received":"50","unit":"KG"}]})");
+  put("receipts", "wms/NEXT",
+      R"({"status":"expected","lines":[{"item":"A","lot":"L","received":"30","unit":"KG"}]})");
+  buy({"94", "L"});
+  EXPECT_EQ(doubts(), R"(unbooked_arrivals ["L"];)");
+  buy({"1", "L"});
+  EXPECT_EQ(doubts(), "");
+  EXPECT_EQ(remainders(), "unbooked_arrivals 5;");
+  buy({"5", "-"});
+  EXPECT_EQ(doubts(), R"(unbooked_arrivals ["L"];)");
+}
+
+TEST_F(RecallTest, ReportsSufficeForAnIntermediateThatIsNeverStored) {
+  for (const char* count : {"60", "100"})  // The readings of one counter do not add up.
+    put("production_reports", count,
+        fmt::format(R"({{"order":"mix","lot":"L","good":"{}","scrap":"2","unit":"KG",
+            "cumulative":true,"machine":"M1","session":"1"}})",
+                    count));
+  report("cans", {"40", "L"});
+  make({"1", "M", "P"}, "cans");
+  EXPECT_EQ(doubts(), R"(unbooked_arrivals ["L"];)");
+  EXPECT_EQ(remainders(), "unbooked_arrivals 60;");
+  report("drums", {"60", "L"});
+  make({"1", "N", "P"}, "drums");
+  EXPECT_EQ(lots(), R"(["L","M","N"])");
+  EXPECT_EQ(doubts() + remainders(), "");
+}
+
+TEST_F(RecallTest, AReportedUseNeedsAMoveButItsQuantityMayDiffer) {
+  buy({"10", "L"});
+  report("J", {"4", "L"});
+  make({"1", "M", "P"}, "J");
+  EXPECT_EQ(doubts(), R"(unbooked_uses ["L"];)");
+  use({"3", "L"}, "J");
+  EXPECT_EQ(doubts() + remainders(), "unbooked_uses 1;");
+  use({"3", "L"}, "J");
+  EXPECT_EQ(doubts() + remainders(), "left_in_production 2;");
+}
+
+TEST_F(RecallTest, AnOrderThatPlannedTheLotCountsAlthoughItRecordedAnother) {
+  buy({"9", "L"});
+  buy({"9", "K"});
+  plan("J", "completed", {"1", "L"});
+  use({"1", "K"}, "J");
+  make({"1", "M", "P"}, "J");
+  EXPECT_EQ(lots(), R"(["L","M"])");
+  EXPECT_EQ(doubts(), R"(replaced_lots ["J"];)");
+}
+
+TEST_F(RecallTest, AMachineThatConsumesGoodsNeedsTheTypeProduction) {
+  put("locations", "MIX", R"({"location":"MIX","type":"machine"})");
+  buy({"9", "L"});
+  move({"2", "L"}, "W", "MIX", "consumption", of_job("J"));
+  make({"1", "M", "P"}, "J");
+  EXPECT_EQ(doubts(), R"(untyped_locations ["MIX"];)");
+  put("locations", "MIX", R"({"location":"MIX","type":"production"})");
+  EXPECT_EQ(doubts() + totals(), "L 0 0 7;M 0 0 1;");
+}
+
+TEST_F(RecallTest, AProductsNumberIncludesOtherProductsButNoPurchasedGoods) {
+  buy({"9", "L"});
+  use({"9", "L"}, "J");
+  make({"1", "M", "P"}, "J");
+  buy({"5", "M", "BOX"});
+  deliver("S1", "C1", {"5", "M", "BOX"});
+  EXPECT_EQ(doubts() + lines(), "");
+  make({"2", "M", "Q"}, "other");
+  deliver("S2", "C2", {"2", "M", "Q"});
+  EXPECT_EQ(lines(), "S2 C2 M 2;");
+  EXPECT_EQ(doubts(), R"(shared_lots ["M"];)");
+}
+
+TEST_F(RecallTest, ASimilarNumberIsNamedOnlyIfItHasTheSameItem) {
+  buy({"9", "7"});
+  buy({"9", "07", "B"});
+  EXPECT_EQ(doubts("7"), "");
+  buy({"9", "007"});
+  EXPECT_EQ(doubts("7"), R"(similar_lots ["007"];)");
+}
+
+TEST_F(RecallTest, ARelabelLeadsForwardAndNamesTheUsedNumberBackward) {
+  buy({"9", "L"});
+  enter(R"("quantity":"8","item":"A","unit":"KG","location":"W",
+           "from":{"lot":"L"},"to":{"lot":"K"})");
+  EXPECT_EQ(doubts("K"), "");
+  deliver("S", "C", {"1", "L"});
+  EXPECT_EQ(lots(), R"(["L","K"])");
+  EXPECT_EQ(doubts("K"), R"(renumbered_lots ["L"];)");
+}
+
+TEST_F(RecallTest, AWrittenOffLotMayBeBookedInAgainWithin31Days) {
+  buy({"9", "L"});
+  move({"9", "L"}, "W", "LOSS", "correction");
+  day = "2023-07-02";
+  move({"9", "SOON"}, "LOSS", "W", "correction");
+  day = "2023-07-03";
+  move({"9", "LATE"}, "LOSS", "W", "correction");
+  EXPECT_EQ(doubts(), R"(renumbered_lots ["SOON"];)");
+}
+
+TEST_F(RecallTest, AReversedReceiptMayHaveHadTheWrongNumber) {
+  buy({"9", "K"});
+  deliver("S", "C", {"1", "K"});
+  buy({"9", "L"});
+  EXPECT_EQ(doubts(), "");
+  move({"9", "K"}, "W", "SUPPLIER", "correction", R"(,"extension":{"reverses":"m1"})");
+  EXPECT_EQ(doubts(), R"(renumbered_lots ["K"];)");
+}
+
+TEST_F(RecallTest, OpeningStockLacksOnlyTheMovesOfLaterShipments) {
+  move({"9", "L"}, "SUPPLIER", "W", "opening");
+  day = "2023-05-31";
+  list("BEFORE", "C", {"10", "L"});
+  EXPECT_EQ(doubts(), R"(opening_lots ["L"];)");
+  day = "2023-06-02";
+  list("AFTER", "C", {"10", "L"});
+  EXPECT_EQ(doubts(), R"(opening_lots ["L"];unbooked_shipments ["L"];)");
+}
+
+TEST_F(RecallTest, AReturnBelongsToTheOnlyCustomerThatGotTheLotThere) {
+  put("locations", "SITE", R"({"location":"SITE","type":"customer"})");
+  buy({"20", "L"});
+  deliver("S1", "C1", {"8", "L"}, "W", "SITE");
+  deliver("S2", "C2", {"5", "L"});
+  move({"3", "L"}, "SITE", "W", "return");
+  move({"1", "L"}, "SITE", "LOSS", "count");
+  EXPECT_EQ(rows("recall?lot=L", {"key", "customer", "quantity"}, "returns"), "m4 C1 3;");
+  EXPECT_EQ(doubts() + totals(), "L 13 3 10;");
+  deliver("S3", "C3", {"2", "L"}, "SITE");
+  EXPECT_EQ(doubts() + customers(), "C1 6 3;C2 5 0;C3 2 0;");
+  move({"4", "L"}, "SITE", "W", "return");
+  EXPECT_EQ(remainders(), "overdrawn_lots 1;");
+  move({"1", "L"}, "CUSTOMER", "W", "return");
+  EXPECT_EQ(doubts(), R"(overdrawn_lots ["L"];unknown_customers ["m8"];)");
+}
+
+TEST_F(RecallTest, ACustomersOwnMaterialIsNoReturn) {
+  move({"9", "L"}, "CUSTOMER", "W", "receipt");
+  EXPECT_EQ(doubts() + totals(), "L 0 0 9;");
+  make({"1", "K"}, "J");
+  EXPECT_EQ(totals(), "L 0 9 9;") << "the plant makes this item";
+}
+
+TEST_F(RecallTest, AfterAReturnWithoutALotTheLotCountsAsPresentAgain) {
+  for (const char* lot : {"L", "K"}) {
+    buy({"5", lot});
+    deliver(lot, "C", {"5", lot});
+  }
+  day = "2023-08-01";
+  list("AGAIN", "D", {"1", "-"});
+  EXPECT_EQ(doubts(), "");
+  move({"1", "-"}, "CUSTOMER", "W", "return", R"(,"shipment":"L")");
+  EXPECT_EQ(doubts(), R"(shipments_without_lot ["AGAIN"];)");
+  EXPECT_EQ(doubts("K"), "");
+}
+
+TEST_F(RecallTest, AShipmentOfTwoSystemsCountsOnceIfOneIsMarkedAsTheCopy) {
+  buy({"20", "L"});
+  list("wms/S", "C", {"5", "L"}, R"(,"order":"O")");
+  list("erp/D", "C", {"5", "L"}, R"(,"order":"O")");
+  EXPECT_EQ(doubts(), R"(repeated_shipments ["erp/D","wms/S"];)");
+  EXPECT_EQ(customers(), "C 10 0;");
+  const std::string copy = R"(,"order":"O","extension":{"copy_of":"wms/S"})";
+  list("erp/D", "C", {"5", "L"}, copy);
+  EXPECT_EQ(doubts() + lines(), "wms/S C L 5;");
+  list("erp/D", "C", {"6", "L"}, copy);
+  EXPECT_EQ(doubts() + lines(), R"(differing_copies ["wms/S"];wms/S C L 5;)");
+}
+
+TEST_F(RecallTest, OneCustomerCodeWithTwoNamesIsAGap) {
+  backend.declare("parties");
+  backend.declare("orders", R"({"indexes":[{"name":"order","pointer":"/order"}]})");
+  backend.tick();
+  buy({"20", "L"});
+  for (const std::string system : {"erp", "shop"}) {
+    put("orders", system + "/1", fmt::format(R"({{"order":"{}1","customer":"C"}})", system));
+    put("parties", system + "/C", R"({"party":"C","name":"Acme"})");
+    list(system, "C", {"2", "L"}, fmt::format(R"(,"order":"{}1")", system));
+  }
+  EXPECT_EQ(doubts(), "");
+  put("parties", "shop/C", R"({"party":"C","name":"Corner Shop"})");
+  EXPECT_EQ(doubts() + customers(), R"(shared_customers ["C"];C 4 0;)");
+}
+
+TEST_F(RecallTest, TotalsAreInTheBaseUnitAndNeedItsFactor) {
+  backend.declare("items");
+  put("items", "A", R"({"item":"A","unit":"KG"})");
+  buy({"100", "L"});
+  buy({"3", "L", "A", "BX"});
+  deliver("S", "C", {"2", "L", "A", "BX"});
+  EXPECT_EQ(doubts(), R"(unconverted_units ["A"];)");
+  put("items", "A", R"({"item":"A","unit":"KG","conversions":[{"unit":"BX","quantity":"12"}]})");
+  EXPECT_EQ(doubts() + totals(), "L 24 0 112;");
+  EXPECT_EQ(lines(), "S C L 2;");
+}
+
+TEST_F(RecallTest, APurgedOrderMattersOnlyIfItMayHaveUsedTheLot) {
+  buy({"9", "L"});
+  buy({"9", "K"});
+  buy({"9", "X", "B"});
+  plan("planned", "completed", {"1", "X", "B"});
+  plan("scanned", "completed", {"1", "-"});
+  use({"1", "K"}, "scanned");
+  plan("earlier", "completed", {"1", "-"},
+       R"(,"start":"2023-01-01T08:00:00Z","end":"2023-01-02T08:00:00Z")");
+  for (const char* job : {"planned", "scanned", "earlier"}) purge("production_orders", job);
+  EXPECT_EQ(doubts(), "");
+  EXPECT_EQ(doubts("X"), R"(purged ["production_orders"];)");
+  plan("unscanned", "completed", {"1", "-"});
+  purge("production_orders", "unscanned");
+  EXPECT_EQ(doubts(), R"(purged ["production_orders"];)");
+}
+
+}  // namespace
+}  // namespace mainstay::api
