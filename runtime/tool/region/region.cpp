@@ -241,8 +241,9 @@ void add_failover_commands(Run& run, CLI::App& group, const RegionOptionsPtr& op
       "region had not replicated are missing until it returns. To avoid duplicates, adapters look "
       "up each operation in the external system before sending it.");
   take->add_flag("--peer-is-stopped", options->peer_is_stopped,
-                 "Confirm that all nodes of the other region are stopped. The take-over also needs "
-                 "a period without contact (the silence, 30s by default).");
+                 "Confirm that all nodes of the other region have been stopped long enough for its "
+                 "lease to expire (15s by default). The take-over also needs a period without "
+                 "contact (the silence, 30s by default).");
   add_operation(run, take, options->operation);
   on(run, take, [&run, options] { return take_over_region(run, *options); });
 
