@@ -25,6 +25,12 @@ mainstay_test(hub_exports_test
   SOURCES hub/outbound/instruction_export_test.cpp hub/outbound/order_progress_test.cpp hub/outbound/record_export_test.cpp
   DEPENDS mainstay_integration mainstay_config)
 
+mainstay_test(hub_safeguards_test
+  SOURCES
+    canonical/related_order_test.cpp hub/inbound/update_doubts_test.cpp hub/manual_status_test.cpp hub/outbound/lane_calls_test.cpp
+    hub/outbound/postings_test.cpp hub/outbound/undone_test.cpp hub/reconcile/look_test.cpp
+  DEPENDS mainstay_integration)
+
 mainstay_test(hub_purge_test SOURCES hub/purge/purge_test.cpp hub/purge/shrink_test.cpp DEPENDS mainstay_integration)
 
 # A program of its own: it runs beside the other.

@@ -1,0 +1,108 @@
+// The rules of "What a lookup proves" in docs/integration/adapters/http.md, and doubtful receipts.
+#include <string>
+
+#include <gmock/gmock.h>
+
+#include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "tests/unit/integration/hub/outbound/delivery_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+struct LaneCallsTest : DeliveryLab {
+  LaneCallsTest() { look_up_with(R"("lookup":"/orders/{/id}")"); }
+
+  void look_up_with(const std::string& settings) {
+    definition.kind = "http";
+    definition.settings = json::parse(R"({"out":[{"type":"ship",)" + settings + "}]}").value();
+  }
+  // The call for this revision gets no response, and the lookup then finds something.
+  void lose_response(const std::string& state, const std::string& key) {
+    order("A", state);
+    export_all();
+    leave_sent(key);
+    counterpart.effects.push_back(key);
+    run(Millis{60'000});
+  }
+  void answer_with(const std::string& field, const json::Value& value) {
+    counterpart.answer = [this, field, value](const Effect& call) {
+      received.push_back(call.key);
+      return EffectResult::done(
+          json::Value::object({{field, value}, {"text", json::Value::string("queued")}}));
+    };
+  }
+};
+
+TEST_F(LaneCallsTest, FindingTheObjectProvesOnlyItsFirstRevision) {
+  lose_response("confirmed", "ship/A/1");
+  EXPECT_EQ(effect("ship/A/1", "/state"), "acknowledged");
+  lose_response("cancelled", "ship/A/2");
+  EXPECT_THAT(letters(), ElementsAre("conflict"));
+  EXPECT_THAT(received, IsEmpty());
+  replay();
+  EXPECT_THAT(received, ElementsAre("ship/A/2 cancelled"));
+}
+
+TEST_F(LaneCallsTest, ALookupByKeyOrWithARuleProvesALaterRevision) {
+  lose_response("confirmed", "ship/A/1");
+  look_up_with(R"("lookup":"/orders/{/id}","lookup_match":{"/Reference":"{key}"})");
+  lose_response("picked", "ship/A/2");
+  look_up_with(R"("lookup":"/orders/{/id}","lookup_done":{"/Status":"C"})");
+  lose_response("packed", "ship/A/3");
+  EXPECT_EQ(effect("ship/A/3", "/state"), "acknowledged");
+  EXPECT_THAT(letters(), IsEmpty());
+  EXPECT_THAT(received, IsEmpty());
+}
+
+TEST_F(LaneCallsTest, AnotherDocumentWithTheSameNumberIsNotTakenForTheOperation) {
+  counterpart.effects = {"ship/A/1"};
+  fail_calls(Verdict::conflict);
+  order("A");
+  settle();
+  EXPECT_THAT(letters(), ElementsAre("conflict"));
+  accept_calls();
+  replay();
+  EXPECT_THAT(received, ElementsAre("ship/A/1 confirmed"));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(LaneCallsTest, AConflictWithoutADocumentIsRetriedBeforeItBecomesADeadLetter) {
+  definition.effects.attempts_max = 3;
+  int calls = 0;
+  counterpart.answer = [&calls](const Effect&) {
+    ++calls;
+    return EffectResult::failed(Verdict::conflict, "locked");
+  };
+  order("A");
+  run(Millis{60'000});
+  EXPECT_GE(calls, 3);
+  EXPECT_THAT(letters(), ElementsAre("conflict"));
+}
+
+TEST_F(LaneCallsTest, AnUnconfirmedOperationIsNoticedWithItsResponseAndNotSentAgain) {
+  answer_with(unconfirmed_operation, json::Value::boolean(true));
+  order("A");
+  settle();
+  EXPECT_THAT(received, ElementsAre("ship/A/1"));
+  EXPECT_EQ(effect("ship/A/1", "/state"), "acknowledged");
+  EXPECT_EQ(effect("ship/A/1", "/receipt/text"), "queued");
+  EXPECT_THAT(noticed("unconfirmed_operation"), ElementsAre("ship/A/1"));
+}
+
+TEST_F(LaneCallsTest, AWarningInAReceiptIsADeadLetterThatBlocksNothing) {
+  answer_with(std::string{receipt_warning}, json::Value::string("no row was changed"));
+  order("A");
+  settle();
+  EXPECT_EQ(cluster.text(hub::letters, "erp/" + open_letter(), "/reason"), "no row was changed");
+  accept_calls();
+  order("A", "picked");
+  settle();
+  EXPECT_THAT(received, ElementsAre("ship/A/1", "ship/A/2 picked"));
+}
+
+}  // namespace
+}  // namespace mainstay::integration

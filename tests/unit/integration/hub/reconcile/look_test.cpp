@@ -1,0 +1,137 @@
+// The rules of "Read the results" in docs/integration/reconciliation.md.
+#include "runtime/integration/hub/reconcile/look.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/record/rows.hpp"
+#include "tests/unit/integration/hub/authored_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+struct ExportedFile final : Adapter, ObservesPast {
+  AdapterTraits traits() const override { return {}; }
+  Result<std::vector<json::Value>> decode(const RawMessage&) override {
+    return std::vector<json::Value>{};
+  }
+  Result<ObservedPage> observe(const std::string&, const std::string&) override { return page; }
+  std::optional<WallTime> observed_at() const override { return written; }
+
+  ObservedPage page;
+  std::optional<WallTime> written;
+};
+
+struct LookTest : AuthoredLab {
+  static constexpr Millis hour{3'600'000};
+
+  void compare(const char* collection, const char* value) {
+    what.collection = collection;
+    what.mapping = lab_mapping(fmt::format(
+        R"({{"mapping":"m","version":1,"records":[{{"collection":"{}","value":{},
+             "key":{{"$path":"/key","required":true}}}}]}})",
+        collection, value));
+  }
+  Result<Looked> look_at(const std::string& document) {
+    file.page.items = {{"1", parsed(document)}};
+    cluster.advance(hour);
+    return Look{definition, what, file, cluster}.run();
+  }
+
+  ReconcileDefinition what;
+  ExportedFile file;
+};
+
+// Ten bolts arrive at 01:00 on 2024-10-04, the file is written at 02:00, and it is now 03:00.
+struct StockFileTest : LookTest {
+  StockFileTest() {
+    compare("stock_moves", R"({"item":"/key","location":{"$const":"A"},"quantity":"/quantity",
+                               "unit":{"$const":"C62"}})");
+    what.balances = true;
+    what.where = {{"location", "A"}};
+    cluster.advance(hour);
+    post("10", "SUPPLIER", "A");
+    cluster.advance(hour);
+    file.written = cluster.wall();
+    cluster.advance(hour);
+  }
+
+  void post(const char* quantity, const char* from, const char* to, const char* data = "") {
+    const auto outcome = cluster.run(record::single(record::post_action(
+        "stock_moves", quantity,
+        parsed(fmt::format(R"({{"item":"BOLT","lot":"-","unit":"C62","quantity":"{}",
+            "from":{{"location":"{}"}},"to":{{"location":"{}"}},"data":{{{}}}}})",
+                           quantity, from, to, data)))));
+    EXPECT_FALSE(outcome.refused) << outcome.detail;
+  }
+  // The levels from 0 to 10 that the file may state without a discrepancy.
+  std::vector<int> agreeing_levels() {
+    std::vector<int> levels;
+    for (int level = 0; level <= 10; ++level) {
+      const Looked looked =
+          look_at(fmt::format(R"({{"key":"BOLT","quantity":"{}"}})", level)).value();
+      EXPECT_EQ(looked.cut, file.written);
+      EXPECT_EQ(looked.equal + looked.differences.size(), 1U);
+      if (looked.equal == 1) levels.push_back(level);
+    }
+    return levels;
+  }
+};
+
+TEST_F(StockFileTest, ABalanceMustAgreeNowOrAtTheFilesTime) {
+  post("4", "A", "CUSTOMER");
+  post("1", "SUPPLIER", "A");
+  EXPECT_EQ(agreeing_levels(), (std::vector{7, 10}));
+}
+
+TEST_F(StockFileTest, ALatePostingCountsFromItsOwnTime) {
+  post("4", "A", "CUSTOMER", R"("time":"2024-10-04T01:30:00Z")");
+  post("1", "A", "CUSTOMER");
+  EXPECT_EQ(agreeing_levels(), (std::vector{5, 6}));
+}
+
+TEST_F(StockFileTest, AMoveOfTheFilesDayIsLaterIfItArrivedAfterTheFile) {
+  post("4", "A", "CUSTOMER", R"("time":"2024-10-04T00:00:00Z","extension":{"day":"2024-10-04"})");
+  EXPECT_EQ(agreeing_levels(), (std::vector{6, 10}));
+}
+
+TEST_F(LookTest, AProductionOrderWithAnUnknownKeyIsFoundByItsNumber) {
+  compare("production_orders", R"({"order":"/order","quantity":"/quantity"})");
+  put("production_orders", "erp/17",
+      R"({"order":"J","item":"BOLT","quantity":"9","unit":"C62","status":"firm"})");
+  EXPECT_EQ(look_at(R"({"key":"erp/J","order":"J","quantity":"9"})").value().equal, 1U);
+  const Looked looked = look_at(R"({"key":"erp/J","order":"J","quantity":"8"})").value();
+  ASSERT_EQ(looked.differences.size(), 1U);
+  EXPECT_EQ(looked.differences.at("erp/17").kind, DifferenceKind::differs);
+}
+
+TEST_F(LookTest, AFilterByAnOriginThatNoRecordHasIsReported) {
+  compare("orders", R"({"order":"/order"})");
+  put("orders", "erp/A",
+      R"({"order":"A","status":"confirmed","lines":[],"origin":{"system":"erp"}})");
+  const std::string order = R"({"key":"erp/A","order":"A"})";
+  what.where = {{"/origin/system", "erp"}};
+  EXPECT_FALSE(look_at(order).value().lacks_origin);
+  what.where = {{"/origin/system", "sap"}};
+  EXPECT_TRUE(look_at(order).value().lacks_origin);
+  EXPECT_FALSE(look_at(order).value().skips_own_records);
+  definition.exports.clear();
+  EXPECT_TRUE(look_at(order).value().skips_own_records);
+}
+
+TEST_F(LookTest, AnAdapterThatRepeatsItsPageEndsTheRunWithAnError) {
+  compare("orders", R"({"order":"/key"})");
+  file.page.next = "again";
+  const auto looked = look_at(R"({"key":"A"})");
+  ASSERT_FALSE(looked);
+  EXPECT_NE(looked.error().message.find("same page"), std::string::npos);
+}
+
+}  // namespace
+}  // namespace mainstay::integration
