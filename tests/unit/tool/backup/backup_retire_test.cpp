@@ -1,0 +1,57 @@
+#include <chrono>
+#include <filesystem>
+#include <string>
+
+#include "runtime/backup/format/set_name.hpp"
+#include "runtime/backup/lineage.hpp"
+#include "runtime/backup/places/directory_place.hpp"
+#include "runtime/backup/repository.hpp"
+#include "tests/unit/tool/fake_node.hpp"
+
+namespace mainstay::tool {
+namespace {
+
+using testing::HasSubstr;
+
+// The repository has the cluster `source_`, and `copy_`, which was restored from it.
+class BackupRetireTest : public ToolTest {
+ protected:
+  BackupRetireTest() {
+    add_backup(source_, 20'000);
+    add_backup(copy_, 20'001);
+    EXPECT_TRUE(backup::write_ancestors(place_, copy_, {{source_}}));
+  }
+  // The command reads only the names of the files.
+  void add_backup(ClusterId cluster, int day) {
+    const backup::SetName name{cluster, 10, 1, WallTime{std::chrono::days{day}}, 0, {}};
+    std::filesystem::create_directories(path(name.folder()));
+    write_file(name.folder() + "/" + std::string{backup::manifest_file}, "manifest");
+  }
+  Ran retire(ClusterId cluster) {
+    return tool({"backup", "retire", directory_, "--cluster", to_string(cluster)});
+  }
+  bool is_retired(ClusterId cluster) {
+    return backup::survey_cluster(place_, cluster).value().is_retired;
+  }
+
+  backup::DirectoryPlace place_{directory_};
+  const ClusterId source_{{1, 2}}, copy_{{3, 4}};
+};
+
+TEST_F(BackupRetireTest, RetiringACopyNamesTheSourceThatIsCurrentAgain) {
+  EXPECT_THAT(ok({"backup", "retire", directory_, "--cluster", to_string(copy_), "--dry-run"}),
+              HasSubstr("would retire cluster " + to_string(copy_)));
+  EXPECT_FALSE(is_retired(copy_));
+  EXPECT_THAT(retire(copy_).out, HasSubstr("cluster " + to_string(source_) + " current again"));
+  EXPECT_TRUE(is_retired(copy_));
+}
+
+TEST_F(BackupRetireTest, TheLastClusterAndAnUnknownOneAreRefused) {
+  EXPECT_EQ(retire(ClusterId{{5, 6}}).code, 3);
+  EXPECT_EQ(retire(source_).code, 0);
+  EXPECT_THAT(retire(copy_).err, HasSubstr("no other cluster would remain"));
+  EXPECT_FALSE(is_retired(copy_));
+}
+
+}  // namespace
+}  // namespace mainstay::tool
