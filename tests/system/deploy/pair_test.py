@@ -197,7 +197,7 @@ class PairTest(unittest.TestCase):
         self.do(f"chmod g-rx {SHARE}/far/*/ && {rebuild}; chmod g+rx {SHARE}/far/*/", "another repository may have later writes")
         self.do(f"{rebuild} --backup {SHARE}/near --accept-loss --dry-run", f"using the backups in {SHARE}/far")
         output = self.do(rebuild, f"using the backups in {SHARE}/far")
-        self.do(output.rpartition("run: ")[2].replace("restore resume", "get parts late"))
+        self.do(output.rpartition("run: ")[2].splitlines()[0].replace("restore resume", "get parts late"))
         self.assertNotIn(SPARE[0], (self.home / ".config/mainstay/context.toml").read_text())
 
     def test_the_playbook_remembers_the_site(self):
