@@ -165,6 +165,11 @@ stage_coverage() {
   step "clang with coverage: build" coverage_build
   step "clang with coverage: tests with real processes" coverage_tests
   step "coverage by integration tests" reaches build/coverage 80
+  if has_passed asan "$(tree_hash)"; then
+    step "coverage by all tests" reaches build/coverage 85 build/asan/profile/all.profdata
+  else
+    say "The overall coverage is not measured, because the stage asan has not passed on this tree."
+  fi
 }
 
 stage_packages() {

@@ -168,13 +168,12 @@ sanitized() {
 }
 
 # With real processes, which take minutes each, only those that lead a node and the tool through most of what they do.
-sanitized_system_tests=(system_faults_test records_feed_test flows_business_test system_tool_test)
+sanitized_system_tests=(system_faults_test records_feed_test flows_business_test system_tool_test docs_commands)
 
 # The fuzzers do what their own smoke tests do, later.
 address_sanitizer_tests() {
   rm -rf build/asan/profile
-  sanitized build/asan run_tests build/asan -LE "fuzz|system|$special_labels" -E smoke_test &&
-    sanitized build/asan run_tests build/asan -R "$(one_of docs_commands)"
+  sanitized build/asan run_tests build/asan -LE "fuzz|system|$special_labels" -E smoke_test
 }
 
 address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R "$(one_of "${sanitized_system_tests[@]}")"; }
@@ -198,11 +197,11 @@ coverage_tests() {
   MAINSTAY_COUNTERPARTS=required run_tests build/coverage -L 'system|integration' -LE released
 }
 
-# reaches DIR PERCENT: whether so many lines of the node and the tool were counted. The floors only go up.
-# Generated code does not count.
+# reaches DIR PERCENT [PROFILE]: whether so many lines of the node and the tool were counted, also in that profile of another build.
+# The floors only go up. Generated code does not count.
 reaches() {
-  local profile=$1/profile report=$1/coverage.txt percent
-  llvm-profdata merge -o "$profile/all.profdata" "$profile"/*.profraw &&
+  local profile=$1/profile report=$1/coverage${3:+-overall}.txt percent
+  llvm-profdata merge -o "$profile/all.profdata" "$profile"/*.profraw "${@:3}" &&
     llvm-cov report "$1/bin/mainstayd" -object "$1/bin/mainstay" -instr-profile "$profile/all.profdata" \
       -ignore-filename-regex "^/usr/|/$1/[^.]|\.pb\.(h|cc)\$" >"$report" || return 1
   percent=$(awk '$1 == "TOTAL" { print int($10) }' "$report")
