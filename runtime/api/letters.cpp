@@ -173,11 +173,11 @@ Result<void> check_parked(const record::StateReader& view, const LetterName& nam
   TRY_ASSIGN(const Value row, integration::letter_named(view, name));
   const auto state = integration::letter_state_of(row);
   if (!state || *state == integration::LetterState::parked) return {};
-  return fail(Errc::precondition_failed,
-              "dead letter '" + name.letter + "' is " +
-                  (is_open(*state) ? "being replayed. Wait for the result"
-                                   : "already " + std::string{to_string(*state)} +
-                                         ". If its document is still missing, send it again"));
+  std::string why = "being replayed. Wait for the result";
+  if (!is_open(*state))
+    why = "already " + std::string{to_string(*state)} +
+          (name.letter.starts_with("in/") ? ". If its document is missing, deliver it again" : "");
+  return fail(Errc::precondition_failed, "dead letter '" + name.letter + "' is " + why);
 }
 
 void change_letter(const CallPtr& call, const char* what, const LetterName& name,

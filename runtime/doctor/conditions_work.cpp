@@ -33,10 +33,13 @@ StopWords words_of_stop(const StoppedWork& work) {
       return {"restored", "it was paused when the cluster was restored",
               "make sure that the old cluster is shut down, then run: mainstay restore resume"};
     case StopCause::removed:
-      return {
-          "removed", "it ran before, but no node has its definition",
-          "deploy its definition again. If you removed it on purpose, run: " + command("forget") +
-              (is_adapter ? "" : ", or for a kind of actor: mainstay actor delete " + work.name)};
+      return {"removed", "it ran before, but no node has its definition",
+              "deploy its definition again. " +
+                  (is_adapter ? ""
+                              : "To retire a kind of actor, run `mainstay actor delete " +
+                                    work.name + "`. ") +
+                  "If you removed " + (is_adapter ? "it" : "a service") +
+                  " on purpose, run: " + command("forget")};
     case StopCause::failed:
       break;
   }

@@ -242,8 +242,8 @@ void add_failover_commands(Run& run, CLI::App& group, const RegionOptionsPtr& op
       "up each operation in the external system before sending it.");
   take->add_flag("--peer-is-stopped", options->peer_is_stopped,
                  "Confirm that all nodes of the other region have been stopped long enough for its "
-                 "lease to expire (15s by default). The take-over also needs a period without "
-                 "contact (the silence, 30s by default).");
+                 "lease to expire (15s by default). The command is also rejected until that "
+                 "region has been silent for long enough (30s by default).");
   add_operation(run, take, options->operation);
   on(run, take, [&run, options] { return take_over_region(run, *options); });
 

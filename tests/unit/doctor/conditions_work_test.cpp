@@ -44,7 +44,7 @@ TEST(WorkConditions, EachCauseHasItsAdvice) {
               ElementsAre(MatchesRegex("work-stopped.*flow forget x"),
                           MatchesRegex("definition-removed.*")));
   EXPECT_THAT(findings_for_row("service", R"("state":"not defined","node":1,"epoch":1)"),
-              ElementsAre(MatchesRegex("work-stopped.*service forget x.*actor delete x"),
+              ElementsAre(MatchesRegex("work-stopped.*actor delete x.*service forget x"),
                           MatchesRegex("definition-removed.*")));
   EXPECT_THAT(findings_for_row("service", R"("state":"not defined","mistakes":[{}])"),
               ElementsAre(MatchesRegex("work-stopped.*service list")));

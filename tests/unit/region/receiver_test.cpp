@@ -113,6 +113,9 @@ TEST_F(ReceiverTest, APauseThatTheLostPeerHasNotReportedStopsNoTakeOver) {
 }
 
 TEST_F(ReceiverTest, APauseOfTheStandbyAloneStopsATakeOver) {
+  put_row(north, placement::shared_pauses, "adapter/shop",
+          json::parse(R"({"paused":false})").value());
+  run(2);
   put_row(south, placement::adapters.placed, "shop", json::parse(R"({"paused":true})").value());
   for (TestRegion* region : {&north, &south}) define(*region, placement::adapters, "file");
   at_north.is_down = true;
