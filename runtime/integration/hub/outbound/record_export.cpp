@@ -19,6 +19,7 @@
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/reads.hpp"
+#include "runtime/integration/mapping/units.hpp"
 
 namespace mainstay::integration {
 
@@ -82,7 +83,7 @@ class LineCheck {
       if (const auto whole = check_requested_lines(plan_.view, record_.value, plan_.adapter);
           !whole)
         return whole.error().message;
-    for (const Correction* one : {&unordered_, &header_, &extensions_})
+    for (const Correction* one : {&unproven_, &header_, &extensions_})
       if (auto reason = effect_of(*one)) return *std::move(reason);
     return "";
   }
@@ -162,10 +163,13 @@ class LineCheck {
       const std::string base = units_.base_unit(item);
       if (ordered == nullptr &&
           units_.total(item, {{quantity, unit, record_.at}}, base).value_or(Decimal{}) != quantity)
-        mistrust_quantity(unordered_, index, quantity, base);
+        mistrust_quantity(unproven_, index, quantity, base);
       return;
     }
-    mistrust_quantity(quantities_, index, quantity, expected);
+    // A piece may well weigh one kilogram, whereas a box rarely holds one piece.
+    const bool may_be_equal =
+        !meant && find_unit(unit) != nullptr && find_unit(expected) != nullptr;
+    mistrust_quantity(may_be_equal ? unproven_ : quantities_, index, quantity, expected);
   }
 
   void mistrust_quantity(Correction& correction, std::size_t index, const Decimal& quantity,
@@ -187,7 +191,7 @@ class LineCheck {
   ItemUnits units_;
   std::map<std::string, RelatedOrder> orders_;
   std::map<std::string, std::string> first_units_;
-  Correction quantities_, numbers_, unordered_, header_, extensions_;
+  Correction quantities_, numbers_, unproven_, header_, extensions_;
   bool uses_only_line_numbers_ = false, posts_to_order_lines_ = false;
 };
 
