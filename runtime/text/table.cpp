@@ -215,9 +215,10 @@ std::string Table::fault_of(TableRow& row, std::string_view text) const {
   if (text.find(form_.quote) != std::string_view::npos)
     for (std::size_t i = 0; i < width; ++i)
       if (encloses_rows(row.fields, i, form_.separator))
-        return at_line(row.line) +
-               "starts a quoted field that contains the following rows. If the quote is part of "
-               "the value, enclose the value in quotes and write that quote twice";
+        row.doubt = at_line(row.line) +
+                    "starts a quoted field that looks like several rows, but it is read as one "
+                    "value. If the quote is part of a value, enclose that value in quotes and "
+                    "write the quote twice";
   const auto nameless = std::count(form_.columns.begin(), form_.columns.end(), std::string{});
   for (std::size_t i = 0; nameless > 1 && i < width; ++i) {
     if (!form_.columns[i].empty() || row.fields[i].empty()) continue;

@@ -427,6 +427,16 @@ Result<FileParts> table_as_one_part(Table table, const CsvForm& form) {
   }
 }
 
+std::string first_doubt(const SharedText& text, const CsvForm& form) {
+  if (text->find(form.quote) == std::string::npos) return {};
+  for (auto table = open_table(text, form); table;) {
+    auto row = table->next().value_or(std::nullopt);
+    if (!row) break;
+    if (!row->doubt.empty()) return std::move(row->doubt);
+  }
+  return {};
+}
+
 std::vector<std::string> missing_columns(const SharedText& text, const CsvForm& form) {
   const auto table = open_table(text, form);
   return table ? missing_columns(*table, form) : std::vector<std::string>{};

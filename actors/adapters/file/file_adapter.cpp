@@ -83,6 +83,7 @@ struct CutFile {
   // Goes into the version, so that a file that was misread once can be read again with other
   // settings. Empty for a text that is read as its settings say.
   std::string reading;
+  std::string doubt = {};
 };
 
 Result<CutFile> cut_file(std::string content, const FileForm& form) {
@@ -93,8 +94,9 @@ Result<CutFile> cut_file(std::string content, const FileForm& form) {
   TRY_ASSIGN(const FileText file, text_of_file(std::exchange(content, {}), form));
   TRY_ASSIGN(FileParts parts, cut(file.text, form));
   CutFile result{std::move(parts), {}, file.as_set ? "" : "encoding"};
-  if (form.format == FileFormat::csv && !form.csv.columns.empty())
-    result.missing_columns = missing_columns(file.text, form.csv);
+  if (form.format != FileFormat::csv) return result;
+  if (!form.csv.columns.empty()) result.missing_columns = missing_columns(file.text, form.csv);
+  result.doubt = first_doubt(file.text, form.csv);
   return result;
 }
 
@@ -231,6 +233,8 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
   const FileIn& in = *in_of_name(name);
   TRY_ASSIGN(CutFile file, cut_file(std::move(content), in.form));
   if (!in.form.csv.columns.empty()) tell_missing_columns(name, file.missing_columns);
+  if (!file.doubt.empty())
+    TRY(report({{"stray_quote", archive_name(name, version), std::move(file.doubt)}}));
   const std::string read_as_set =
       file.reading.empty() ? version : content_hash(version + file.reading);
   const auto failure = std::make_shared<std::optional<Error>>();

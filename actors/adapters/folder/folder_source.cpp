@@ -339,8 +339,9 @@ Result<std::optional<FolderSource::Opened>> FolderSource::open(const std::string
   TRY_ASSIGN(opened.version, version_of(*content));
   const std::string quoted = quote_of(*content);
   auto messages = split_(name, std::move(*content), opened.version);
-  // A temporary file failed, which says nothing about this file.
-  if (!messages && messages.error().code == Errc::io_error)
+  // A temporary file or a notice failed, which says nothing about this file.
+  if (!messages &&
+      (messages.error().code == Errc::io_error || messages.error().code == Errc::unavailable))
     return fail(Errc::unavailable, name + ": " + messages.error().message);
   if (!messages) return unreadable(messages.error().message, quoted);
   opened.messages = std::move(*messages);

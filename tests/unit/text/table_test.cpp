@@ -131,20 +131,21 @@ TEST(Table, ARowWithAFaultIsNamedAndTheOthersAreRead) {
   EXPECT_THAT(read_table("sku,name\nA\n", fill), ElementsAre(R"({"sku":"A","name":""})"));
 }
 
-TEST(Table, AStrayQuoteDoesNotSwallowRows) {
-  const std::string header = "order,name,qty\r\n";
-  for (const char* between : {"", "B,Twill,20\r\n"})
-    EXPECT_THAT(
-        read_table(header + "A,\"Royal,10\r\n" + between + "C,58\",30\r\nD,60\",4\r\n",
-                   needs("order")),
-        ElementsAre(HasSubstr("line 2 starts a quoted field that contains"), HasSubstr("\"D\"")));
-  EXPECT_THAT(read_table(header + "A,\"Twill, blue\r\nsoft, wide\",30\r\n", needs("order")),
-              ElementsAre(HasSubstr(R"("qty":"30")")));
+TEST(Table, AQuotedFieldThatLooksLikeRowsIsReadWithADoubt) {
+  const auto doubt_about = [](const std::string& rows) {
+    auto table = Table::open(Source::of("order,name,qty\r\n" + rows, {}), needs("order"));
+    const TableRow row = table.value().next().value().value();
+    EXPECT_EQ(row.fault, "");
+    EXPECT_EQ(row.fields.size(), 3u);
+    return row.doubt;
+  };
+  for (const std::string between : {"", "B,Twill,20\r\n"})
+    EXPECT_THAT(doubt_about("A,\"Royal,10\r\n" + between + "C,58\",30\r\nD,60\",4\r\n"),
+                HasSubstr("line 2 starts a quoted field that looks like several rows"));
   for (const char* row :
-       {"A,\"Via Roma,10\nMilano,Italia\",30\n", "A,\"Via Roma, 10\nMilano, 20121\",30\n",
-        "1,Bolt,\"Sizes:\n10,12,14\"\n"})
-    EXPECT_THAT(read_table(header + row, needs("order")), ElementsAre(HasSubstr(R"("qty":")")))
-        << row;
+       {"A,\"Twill, blue\r\nsoft, wide\",30\r\n", "A,\"Via Roma,10\nMilano,Italia\",30\n",
+        "A,\"Via Roma, 10\nMilano, 20121\",30\n", "1,Bolt,\"Sizes:\n10,12,14\"\n"})
+    EXPECT_EQ(doubt_about(row), "") << row;
 }
 
 TEST(Table, EmptyLinesAreCounted) {

@@ -19,11 +19,11 @@ using testing::StartsWith;
 class DoubtfulFilesTest : public FolderTest {
  protected:
   DoubtfulFilesTest() { restart(); }
-  void restart() {
+  void restart(std::size_t file_bytes_max = 20) {
     FileAdapterOptions options;
     options.in.push_back({"order", "*.csv", "", {}});
     options.in[0].form.format = FileFormat::csv;
-    options.source.file_bytes_max = 20;
+    options.source.file_bytes_max = file_bytes_max;
     adapter_.emplace(std::make_unique<LocalFolder>(root_), clock_, std::move(options));
     board_.connect(*adapter_);
   }
@@ -70,6 +70,22 @@ TEST_F(DoubtfulFilesTest, ASenderThatNeverEndsItsLastLineIsNotDelayed) {
   restart();
   EXPECT_EQ(messages_after(2), 1u);
   EXPECT_THAT(board_.all, IsEmpty());
+}
+
+TEST_F(DoubtfulFilesTest, AQuotedCellThatLooksLikeRowsIsDeliveredAndReported) {
+  restart(100);
+  write("in/a.csv", "order,items,qty\nS1,\"A, B\nand C\",3\n");
+  EXPECT_EQ(messages_after(2), 1u);
+  EXPECT_THAT(board_.all, IsEmpty());
+  adapter_->take_notice_sink(
+      [](const auto&, auto) { return fail(Errc::unavailable, "no leader"); });
+  write_aged("in/b.csv", "order,items,qty\nS2,\"A,6\nB,8\",3\n", 60);
+  ASSERT_TRUE(adapter_->fetch("", 10));
+  clock_.now += std::chrono::seconds{2};
+  EXPECT_FALSE(adapter_->fetch("", 10)) << "the file must wait for its notice";
+  board_.connect(*adapter_);
+  EXPECT_EQ(messages_after(2), 2u);
+  EXPECT_THAT(board_.all, ElementsAre(StartsWith("stray_quote b.")));
 }
 
 TEST_F(DoubtfulFilesTest, ANewlyQuarantinedFileIsReportedUntilItLeaves) {

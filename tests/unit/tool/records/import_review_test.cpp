@@ -198,6 +198,8 @@ TEST_F(ImportReviewTest, ARowIsComparedWithTheOthersInEitherOrder) {
   };
   EXPECT_THAT(plan("1,a,5,\n2,b,1,200,\n"), HasSubstr("line 3 has more fields"));
   EXPECT_THAT(plan("2,b,1,200,\n1,a,5,\n"), HasSubstr("line 2 has more fields"));
+  EXPECT_THAT(plan("A,\"a,5,1\nB,58\",7,2\n"),
+              HasSubstr("line 2 starts a quoted field that looks"));
   EXPECT_EQ(plan("1,a,22.450,9,\n2,b,7,8,\n3,,4,6,\n"), "");
   EXPECT_THAT(plan("1,a,22.450,9\n2,b,\"7,5\",8\n"), HasSubstr("--decimal comma"));
   for (const std::string last : {"All loads,,30,15", "Total rye,2 loads,30,15"})
