@@ -52,6 +52,8 @@ def main():
     npm.require("chromium-headless-shell")
     if shutil.which("pngquant") is None:
         sys.exit("The screenshots need pngquant. Run: sudo apt-get install pngquant")
+    if shutil.which("fc-list") is None or not subprocess.check_output(["fc-list", ":lang=zh"]):
+        sys.exit("The screenshots need a Chinese font. Run: sudo apt-get install fontconfig fonts-noto-cjk")
     options.output.mkdir(parents=True, exist_ok=True)
     tool = options.build.resolve() / "bin/mainstay"
     with scratch.directory("screenshots") as directory:
