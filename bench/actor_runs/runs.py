@@ -157,7 +157,7 @@ def disk_use(sizes: Sizes) -> Iterator[Row]:
     with cells() as ours:
         def bytes_after_calls() -> int:
             call_each(ours, path_of("set"), sizes.disk_calls)
-            HubView(ours.endpoints).ask("/v1/collections/cell")  # Node 1 then has applied all calls.
+            disk.wait_for_checkpoints(ours)
             return sum(disk.allocated(ours.cluster.node_directory(1) / "data/records").values())
         before = bytes_after_calls()  # These calls create the actors.
         yield Row("disk: bytes per call and node, without the log", (bytes_after_calls() - before) / sizes.disk_calls)

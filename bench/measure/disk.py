@@ -1,6 +1,12 @@
 """The disk space of the nodes, measured and predicted."""
+import contextlib
 import os
 import pathlib
+import re
+from collections.abc import Iterator
+
+from bench.peers.ours import Mainstay
+from tests.system.lab.process import wait_until
 
 
 def allocated(directory: pathlib.Path) -> dict[str, int]:
@@ -13,6 +19,16 @@ def allocated(directory: pathlib.Path) -> dict[str, int]:
         except FileNotFoundError:
             continue
     return found
+
+
+def wait_for_checkpoints(ours: Mainstay) -> None:
+    def indexes(name: str) -> Iterator[float]:
+        for node in ours.ids:
+            with contextlib.closing(ours.cluster.client([node])) as client:
+                text = client.request("GET", "/metrics").body.decode()
+            yield float(re.findall(rf"^mainstay_{name}_index (\S+)$", text, re.MULTILINE)[0])
+    applied = max(indexes("applied"))
+    wait_until(lambda: min(indexes("durable_applied")) >= applied, 60, "all writes are in the record files", pause=0.2)
 
 
 def evict(directory: pathlib.Path) -> None:

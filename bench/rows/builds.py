@@ -1,14 +1,13 @@
 """The measurements of bench/builds. Each takes a running cluster, and returns the figures of one round by name."""
 import contextlib
 import pathlib
-import re
 import threading
 import time
 from argparse import Namespace
 from collections.abc import Iterator
 
 from bench.actor_runs.runs import KEYED, pause_ms
-from bench.measure import history
+from bench.measure import disk, history
 from bench.measure.load import Load, Running, measure
 from bench.measure.statistics import quantile
 from bench.peers.ours import Mainstay
@@ -103,22 +102,12 @@ def _written_beside_log(pid: int) -> int:
     raise RuntimeError(f"process {pid} has no thread named log_writer")
 
 
-def _wait_for_checkpoints(ours: Mainstay) -> None:
-    def indexes(name: str) -> Iterator[float]:
-        for node in ours.ids:
-            with contextlib.closing(ours.cluster.client([node])) as client:
-                text = client.request("GET", "/metrics").body.decode()
-            yield float(re.findall(rf"^mainstay_{name}_index (\S+)$", text, re.MULTILINE)[0])
-    applied = max(indexes("applied"))
-    wait_until(lambda: min(indexes("durable_applied")) >= applied, 60, "all writes are in the record files", pause=0.2)
-
-
 def record_bytes(ours: Mainstay, options: Namespace) -> Figures:
     before = sum(map(_written_beside_log, _pids(ours)))
     seconds = 1.8 * options.seconds  # The wait for the second checkpoint is then short.
     load = Load("write", 4, seconds, 0, LIGHT_RATE, VALUE_BYTES, options.large_records, options.seed, ("--by-due", *KEYED))
     writes = measure(ours.sides()[0], load)["ops"]
-    _wait_for_checkpoints(ours)
+    disk.wait_for_checkpoints(ours)
     written = (sum(map(_written_beside_log, _pids(ours))) - before) / len(ours.ids)
     if not writes or written < writes * VALUE_BYTES:
         raise RuntimeError(f"{written:.0f} bytes were counted for {writes} writes, which cannot be all")
