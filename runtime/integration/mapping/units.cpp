@@ -9,8 +9,6 @@ const std::vector<Unit>& units() {
       {"C62", "one", "count", "1"},
       {"EA", "each", "count", "1"},
       {"H87", "piece", "count", "1"},
-      {"PCE", "piece (EDIFACT)", "count", "1"},
-      {"NAR", "number of articles", "count", "1"},
       {"PR", "pair", "count", "2"},
       {"DZN", "dozen", "count", "12"},
       {"SCO", "score", "count", "20"},

@@ -19,7 +19,6 @@
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/reads.hpp"
-#include "runtime/integration/mapping/units.hpp"
 
 namespace mainstay::integration {
 
@@ -51,6 +50,14 @@ Value in_sendable_status(std::string_view collection, Value value) {
   if (value.find("shipped_at") == nullptr && value.find("delivered_at") != nullptr)
     value.set("shipped_at", *value.find("delivered_at"));
   return value;
+}
+
+// The usual codes of UN/ECE Recommendation 21 and X12. Recommendation 20 puts an X before them.
+bool is_package(std::string_view unit) {
+  constexpr std::string_view codes[] = {"BA", "BE", "BG", "BO", "BX", "CA", "CR", "CS", "CT", "DR",
+                                        "PA", "PF", "PK", "PL", "PX", "RL", "RO", "SA", "TU"};
+  return (unit.size() == 3 && unit.starts_with('X')) ||
+         std::ranges::find(codes, unit) != std::end(codes);
 }
 
 // Compares the lines of a shipment or receipt with their orders.
@@ -166,9 +173,8 @@ class LineCheck {
         mistrust_quantity(unproven_, index, quantity, base);
       return;
     }
-    // A piece may well weigh one kilogram, whereas a box rarely holds one piece.
-    const bool may_be_equal =
-        !meant && find_unit(unit) != nullptr && find_unit(expected) != nullptr;
+    // A piece may well weigh one kilogram, and PCE may mean C62. A box rarely holds one piece.
+    const bool may_be_equal = !meant && is_package(unit) == is_package(expected);
     mistrust_quantity(may_be_equal ? unproven_ : quantities_, index, quantity, expected);
   }
 

@@ -27,25 +27,23 @@ TEST_F(RecordExportTest, AQuantityWithoutItsUnitIsHeld) {
   EXPECT_THAT(letters(), IsEmpty());
 }
 
-TEST_F(RecordExportTest, OtherCodesForPiecesAreNotHeld) {
+TEST_F(RecordExportTest, AQuantityThatMayBeRightIsSentWithANotice) {
   start_own("shipments", old_shop);
   put_order("shop", "A");
-  ship({line("BOLT", "1", "PCE"), line("BOLT", "2", "NAR")});
-  EXPECT_THAT(sent(), SizeIs(1));
-  EXPECT_THAT(letters(), IsEmpty());
-}
-
-TEST_F(RecordExportTest, PiecesForKilogramsAreHeldOnlyIfAFactorShowsThemWrong) {
-  start_own("shipments", old_shop);
-  put_order("shop", "A");
-  ship({line("GLUE", "8", "C62")});
-  EXPECT_THAT(sent(), SizeIs(1));
-  EXPECT_THAT(letters(), IsEmpty());
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("C62 instead of KGM")));
+  int quantity = 0;
+  for (const std::string unit : {"KG", "C62"}) {
+    ship({line("GLUE", std::to_string(++quantity).c_str(), unit.c_str())});
+    EXPECT_THAT(sent(), SizeIs(1));
+    EXPECT_THAT(letters(), IsEmpty());
+    EXPECT_THAT(notices(), ElementsAre(HasSubstr(unit + " instead of KGM")));
+  }
   put("items", "erp/GLUE",
       R"({"item":"GLUE","unit":"KGM","conversions":[{"unit":"C62","quantity":"5"}]})");
-  ship({line("GLUE", "9", "C62")});
-  EXPECT_THAT(letters(), ElementsAre(HasSubstr("C62 instead of KGM")));
+  for (const std::string unit : {"C62", "DR", "XBG"}) {
+    ship({line("GLUE", std::to_string(++quantity).c_str(), unit.c_str())});
+    EXPECT_THAT(sent(), IsEmpty());
+    EXPECT_THAT(letters(), ElementsAre(HasSubstr(unit + " instead of KGM")));
+  }
 }
 
 TEST_F(RecordExportTest, BoxesWithoutAnOrderAreSentWithANotice) {
