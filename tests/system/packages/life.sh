@@ -28,7 +28,8 @@ make_release() {
       [ ! -e "$files/$place$1" ] || mv "$files/$place$1" "$files/$place$2"
     done
     [ ! -e "$files$(daemon_of "$2")" ] || install "$next_daemon" "$files$(daemon_of "$2")"
-    sed -i "s/${1//./\\.}/$2/g" "$files/DEBIAN/control" "$files/DEBIAN/md5sums"
+    # A library that the package needs may have the same version number.
+    sed -i -E "s,(mainstay-|releases/|Version: |\(= )${1//./\\.},\1$2,g" "$files/DEBIAN/control" "$files/DEBIAN/md5sums"
     dpkg-deb --build -Znone "$files" "$work/next" >/dev/null
   done
 }
