@@ -63,7 +63,7 @@ struct TableRow {
   std::vector<NumberLook> looks = {};  // By field, in a sheet.
   std::size_t surplus = 0;             // The number of empty fields after the last column.
   bool is_hidden = false;              // In a sheet.
-  std::string doubt = {};              // Says so if a stray quote may have swallowed other rows.
+  std::string doubt = {};              // A warning if a stray quote may enclose other rows.
 };
 
 // A cell of a sheet that is not empty.

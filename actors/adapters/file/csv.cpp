@@ -427,14 +427,18 @@ Result<FileParts> table_as_one_part(Table table, const CsvForm& form) {
   }
 }
 
-std::string first_doubt(const SharedText& text, const CsvForm& form) {
-  if (text->find(form.quote) == std::string::npos) return {};
-  for (auto table = open_table(text, form); table;) {
+std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText& text,
+                                                              const CsvForm& form) {
+  constexpr std::size_t doubts_max = 20;
+  std::vector<std::pair<std::uint64_t, std::string>> doubts;
+  if (text->find(form.quote) == std::string::npos) return doubts;
+  for (auto table = open_table(text, form); table && doubts.size() < doubts_max;) {
     auto row = table->next().value_or(std::nullopt);
     if (!row) break;
-    if (!row->doubt.empty()) return std::move(row->doubt);
+    if (!row->doubt.empty() && row->fault.empty())
+      doubts.emplace_back(row->line, std::move(row->doubt));
   }
-  return {};
+  return doubts;
 }
 
 std::vector<std::string> missing_columns(const SharedText& text, const CsvForm& form) {

@@ -45,8 +45,9 @@ Result<FileParts> table_parts(const std::function<Result<text::Table>()>& open,
 // All rows of a sheet as one part. Errors: invalid_argument for the first row that is rejected.
 Result<FileParts> table_as_one_part(text::Table table, const CsvForm& form);
 
-// The doubt of the first row that has one (text::TableRow), or "".
-std::string first_doubt(const SharedText& text, const CsvForm& form);
+// The doubts of the first rows that have one (text::TableRow), with their line numbers.
+std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText& text,
+                                                              const CsvForm& form);
 
 // Names that the settings spell and no column of the header has: mappings look for them in vain.
 std::vector<std::string> missing_columns(const SharedText& text, const CsvForm& form);

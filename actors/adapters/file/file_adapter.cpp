@@ -83,8 +83,17 @@ struct CutFile {
   // Goes into the version, so that a file that was misread once can be read again with other
   // settings. Empty for a text that is read as its settings say.
   std::string reading;
-  std::string doubt = {};
+  std::vector<std::pair<std::uint64_t, std::string>> doubts = {};  // By line.
 };
+
+Result<void> report_doubts(const integration::ReportsNotices& notices, const std::string& name,
+                           const CutFile& file) {
+  std::vector<integration::Notice> all;
+  all.reserve(file.doubts.size());
+  for (const auto& [line, doubt] : file.doubts)
+    all.push_back({"stray_quote", name + ":" + std::to_string(line), doubt});
+  return all.empty() ? Result<void>{} : notices.report(all);
+}
 
 Result<CutFile> cut_file(std::string content, const FileForm& form) {
   if (form.format == FileFormat::xlsx) {
@@ -96,7 +105,7 @@ Result<CutFile> cut_file(std::string content, const FileForm& form) {
   CutFile result{std::move(parts), {}, file.as_set ? "" : "encoding"};
   if (form.format != FileFormat::csv) return result;
   if (!form.csv.columns.empty()) result.missing_columns = missing_columns(file.text, form.csv);
-  result.doubt = first_doubt(file.text, form.csv);
+  result.doubts = row_doubts(file.text, form.csv);
   return result;
 }
 
@@ -233,8 +242,7 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
   const FileIn& in = *in_of_name(name);
   TRY_ASSIGN(CutFile file, cut_file(std::move(content), in.form));
   if (!in.form.csv.columns.empty()) tell_missing_columns(name, file.missing_columns);
-  if (!file.doubt.empty())
-    TRY(report({{"stray_quote", archive_name(name, version), std::move(file.doubt)}}));
+  TRY(report_doubts(*this, archive_name(name, version), file));
   const std::string read_as_set =
       file.reading.empty() ? version : content_hash(version + file.reading);
   const auto failure = std::make_shared<std::optional<Error>>();
@@ -363,6 +371,7 @@ Result<void> FileAdapter::observe_file(const FileObserve& what, const FolderEntr
     TRY_ASSIGN(std::string content,
                folder_->read(what.directory + "/" + file.name, options_.source.file_bytes_max));
     TRY_ASSIGN(CutFile read, cut_file(std::move(content), what.form));
+    TRY(report_doubts(*this, what.directory + "/" + file.name, read));
     observed_ = BeingObserved{file.name, file.stamp, 0, std::move(read.parts), {}};
     observed_->ahead = observed_->parts();
     for (; observed_->given < given && observed_->ahead && !observed_->ahead->failure;

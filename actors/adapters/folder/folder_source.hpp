@@ -43,7 +43,8 @@ class FolderDoubts;
 
 class FolderSource {
  public:
-  // The messages of one file. Errors: invalid_argument, it is not what it should be.
+  // The messages of one file. Errors: invalid_argument, it is not what it should be; after
+  // io_error or unavailable, the file is read again.
   using Split = std::function<Result<FileMessages>(const std::string& name, std::string content,
                                                    const std::string& version)>;
   // The type of the messages in a file of this name; nullopt: not ours.

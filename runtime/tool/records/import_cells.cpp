@@ -182,7 +182,7 @@ void ImportSource::check_dates(const text::TableRow& row) {
 }
 
 // Some programs end every line with a separator, so only a difference between rows counts.
-void ImportSource::check_width(const text::TableRow& row) {
+void ImportSource::check_separators(const text::TableRow& row) {
   if (!row.fault.empty() || row.is_note) return;
   if (!row.doubt.empty()) note("quote", row.doubt + repair_advice(options_), row.line);
   std::uint64_t wide = row.surplus > least_surplus_ ? row.line : 0;

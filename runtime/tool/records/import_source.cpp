@@ -455,7 +455,7 @@ Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
                        "' is not imported, because an entry gets the time at which it is posted. "
                        "To date an entry, put the time into its `data`");
     check_dates(*row);
-    check_width(*row);
+    check_separators(*row);
     looks_ = row->looks;
     line.number = row->line;
     is_number_ = row->is_number;

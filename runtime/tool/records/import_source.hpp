@@ -131,7 +131,7 @@ class ImportSource {
   bool is_code(const std::string& column) const;
   void check_code(const std::string& name, const std::string& code);
   void check_codes(const json::Value& value, bool has_dimensions);
-  void check_width(const text::TableRow& row);
+  void check_separators(const text::TableRow& row);
   const text::NumberLook& look_of(const std::string& column) const;
   void check_dates(const text::TableRow& row);
   void check_thousands(const std::string& column, const std::string& field);

@@ -23,6 +23,8 @@ class DoubtfulFilesTest : public FolderTest {
     FileAdapterOptions options;
     options.in.push_back({"order", "*.csv", "", {}});
     options.in[0].form.format = FileFormat::csv;
+    options.observe.push_back({"stock", "levels", "*.csv", "", true, options.in[0].form});
+    options.observe[0].form.whole = false;
     options.source.file_bytes_max = file_bytes_max;
     adapter_.emplace(std::make_unique<LocalFolder>(root_), clock_, std::move(options));
     board_.connect(*adapter_);
@@ -86,6 +88,13 @@ TEST_F(DoubtfulFilesTest, AQuotedCellThatLooksLikeRowsIsDeliveredAndReported) {
   board_.connect(*adapter_);
   EXPECT_EQ(messages_after(2), 2u);
   EXPECT_THAT(board_.all, ElementsAre(StartsWith("stray_quote b.")));
+}
+
+TEST_F(DoubtfulFilesTest, AReconciliationReportsEachQuotedCellThatLooksLikeRows) {
+  restart(100);
+  write_aged("levels/a.csv", "sku,name,qty\nS1,\"A,6\nB,8\",3\nS2,\"C,6\nD,8\",3\n", 60);
+  EXPECT_EQ(adapter_->observe("stock", "").value().items.size(), 2u);
+  EXPECT_THAT(board_.all, ElementsAre("stray_quote levels/a.csv:2", "stray_quote levels/a.csv:4"));
 }
 
 TEST_F(DoubtfulFilesTest, ANewlyQuarantinedFileIsReportedUntilItLeaves) {
