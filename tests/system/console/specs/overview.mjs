@@ -54,3 +54,20 @@ test('overview: stale availability figures say so instead of showing an unused b
   await page.getByRole('button', { name: '中文' }).click();
   await see(page, /数据已过时：2025-12-02/);
 });
+
+test('overview: a warning about an adapter marks the integration delay, but a note does not', async () => {
+  const doctor = (await api('GET', 'v1/doctor')).json;
+  const adapters = [{ adapter: 'wms', state: 'running', delay_ms: 6, out: { pending: 0, complete: true } }];
+  const finding = {
+    code: 'doubtful-documents', subject: 'adapter wms', params: { adapter: 'wms', count: 1, documents: ['A'], detail: 'refused' },
+    meaning: 'doubt', evidence: 'A', risk: 'loss', fix: 'check it', runbook: 'docs/integration/api.md#notices',
+  };
+  for (const [severity, tone] of [['note', 'ok'], ['warning', 'warning']]) {
+    const page = await open('#/nodes', { role: 'reader' });
+    await page.route(/\/v1\/flows/, (route) => route.fulfill({ json: { adapters } }));
+    await page.route(/\/v1\/doctor/, (route) => route.fulfill({ json: { ...doctor, findings: [{ ...finding, severity }] } }));
+    await visit(page, '#/overview');
+    await page.getByText(severity === 'note' ? '1 note' : 'check it').first().waitFor();
+    await page.getByRole('link', { name: /Integration delay\s*6 ms/ }).locator(`.tone-${tone}`).waitFor();
+  }
+});

@@ -93,7 +93,8 @@ function Exposure() {
 
 function IntegrationDelay() {
   const t = useTexts();
-  const troubled = useCluster().doctor.data?.findings.some((finding) => placeOf(finding)[0] === 'integration');
+  const findings = useCluster().doctor.data?.findings;
+  const troubled = findings?.some((finding) => finding.severity !== 'note' && placeOf(finding)[0] === 'integration');
   const read = ({ adapters }: Flows): Reading => {
     if (adapters.length === 0) return { value: t.noAdapters, note: t.noAdaptersNote, tone: 'neutral' };
     const delays = adapters.flatMap(({ delay_ms: delay }) => (typeof delay === 'number' ? [delay] : []));
