@@ -432,12 +432,17 @@ std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText& 
   constexpr std::size_t doubts_max = 20;
   std::vector<std::pair<std::uint64_t, std::string>> doubts;
   if (text->find(form.quote) == std::string::npos) return doubts;
-  for (auto table = open_table(text, form); table && doubts.size() < doubts_max;) {
+  for (auto table = open_table(text, form); table && doubts.size() <= doubts_max;) {
     auto row = table->next().value_or(std::nullopt);
     if (!row) break;
     if (!row->doubt.empty() && row->fault.empty())
       doubts.emplace_back(row->line, std::move(row->doubt));
   }
+  if (doubts.size() > doubts_max)
+    doubts.back().second = fmt::format(
+        "line {} has another quoted field that looks like several rows. Later lines are not "
+        "reported, so check the rest of the file",
+        doubts.back().first);
   return doubts;
 }
 

@@ -45,7 +45,8 @@ Result<FileParts> table_parts(const std::function<Result<text::Table>()>& open,
 // All rows of a sheet as one part. Errors: invalid_argument for the first row that is rejected.
 Result<FileParts> table_as_one_part(text::Table table, const CsvForm& form);
 
-// The doubts of the first rows that have one (text::TableRow), with their line numbers.
+// The doubts of the first rows that have one (text::TableRow), with their line numbers. If there
+// are too many, the last entry says so.
 std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText& text,
                                                               const CsvForm& form);
 

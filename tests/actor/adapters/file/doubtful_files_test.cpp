@@ -1,6 +1,7 @@
 // Files whose documents may be missing, incomplete or delivered twice.
 #include <gmock/gmock.h>
 
+#include "actors/adapters/file/csv.hpp"
 #include "actors/adapters/file/file_adapter.hpp"
 #include "actors/adapters/folder/local_folder.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
@@ -12,8 +13,14 @@
 namespace mainstay::adapters {
 namespace {
 
+using testing::_;
+using testing::AllOf;
+using testing::Each;
 using testing::ElementsAre;
+using testing::HasSubstr;
 using testing::IsEmpty;
+using testing::Pair;
+using testing::SizeIs;
 using testing::StartsWith;
 
 class DoubtfulFilesTest : public FolderTest {
@@ -95,6 +102,18 @@ TEST_F(DoubtfulFilesTest, AReconciliationReportsEachQuotedCellThatLooksLikeRows)
   write_aged("levels/a.csv", "sku,name,qty\nS1,\"A,6\nB,8\",3\nS2,\"C,6\nD,8\",3\n", 60);
   EXPECT_EQ(adapter_->observe("stock", "").value().items.size(), 2u);
   EXPECT_THAT(board_.all, ElementsAre("stray_quote levels/a.csv:2", "stray_quote levels/a.csv:4"));
+}
+
+TEST(QuotedCells, TheLastReportSaysThatMoreMayFollow) {
+  const auto doubts_of = [](int cells) {
+    std::string text = "sku,name,qty\n";
+    for (int cell = 0; cell < cells; ++cell) text += "S1,\"A,6\nB,8\",3\n";
+    return row_doubts(std::make_shared<const std::string>(text), CsvForm{});
+  };
+  EXPECT_THAT(doubts_of(20), AllOf(SizeIs(20), Each(Pair(_, HasSubstr("as one value")))));
+  const auto doubts = doubts_of(30);
+  ASSERT_EQ(doubts.size(), 21u);
+  EXPECT_THAT(doubts.back(), Pair(42, HasSubstr("check the rest of the file")));
 }
 
 TEST_F(DoubtfulFilesTest, ANewlyQuarantinedFileIsReportedUntilItLeaves) {
