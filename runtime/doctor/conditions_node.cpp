@@ -106,8 +106,9 @@ void slow_disk(const Evidence& evidence, Found& found) {
     const double steady = node.before ? std::min(node.view->fsync_ms, node.before->fsync_ms) : 0;
     if (std::max(mean, steady) > fsync_ms_max)
       found.add(name_of(node),
-                fmt::format("a durable write takes {:.0f} ms on average and up to {:.0f} ms", mean,
-                            worst),
+                fmt::format("a durable write takes {:.0f} ms on average, and took up to {:.0f} ms "
+                            "during this check",
+                            mean, worst),
                 "check the disk with `iostat -x 1`. Then, " +
                     if_node_can_stop(node.id, "stop the node and move its data to a faster disk"),
                 {{"node", node.id}, {"mean_ms", mean}, {"worst_ms", worst}});

@@ -248,7 +248,7 @@ std::vector<Case> cases() {
       {"two slow seconds",
        [](Evidence& e) { e.nodes[2].view->fsync_ms = e.nodes[2].before->fsync_ms = 250; },
        {"slow-disk"},
-       "up to 250 ms"},
+       "took up to 250 ms during this check"},
       {"a full disk",
        [](Evidence& e) {
          e.nodes[2].view->disk_low = true;
