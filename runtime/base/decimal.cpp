@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "runtime/base/json.hpp"
 
 namespace mainstay {
@@ -24,7 +26,7 @@ bool has_room(Units units) {
 
 Failure no_room() {
   return fail(Errc::invalid_argument,
-              "the number has more than " + std::to_string(Decimal::digits_max) + " digits");
+              fmt::format("the number has more than {} digits", Decimal::digits_max));
 }
 
 // Times 10^`exponent`; nothing when there is no room.
