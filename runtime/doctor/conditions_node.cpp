@@ -104,11 +104,11 @@ void slow_disk(const Evidence& evidence, Found& found) {
     const double worst = std::max(node.view->fsync_ms, node.before ? node.before->fsync_ms : 0.0);
     // One slow flush happens to every disk; two looks in a row, or the mean, do not.
     const double steady = node.before ? std::min(node.view->fsync_ms, node.before->fsync_ms) : 0;
+    // `worst` covers only two seconds, so it can miss the writes that raised the mean.
+    const std::string up_to = worst < mean ? "" : fmt::format(" and up to {:.0f} ms", worst);
     if (std::max(mean, steady) > fsync_ms_max)
       found.add(name_of(node),
-                fmt::format("a durable write takes {:.0f} ms on average, and took up to {:.0f} ms "
-                            "during this check",
-                            mean, worst),
+                fmt::format("a durable write takes {:.0f} ms on average{}", mean, up_to),
                 "check the disk with `iostat -x 1`. Then, " +
                     if_node_can_stop(node.id, "stop the node and move its data to a faster disk"),
                 {{"node", node.id}, {"mean_ms", mean}, {"worst_ms", worst}});

@@ -244,11 +244,11 @@ std::vector<Case> cases() {
       {"slow flushes",
        [](Evidence& e) { e.nodes[2].metrics["mainstay_log_write_seconds_sum"] += 30; },
        {"slow-disk"},
-       "302 ms on average"},
+       "302 ms on average\n"},  // No maximum follows, because it is below the mean.
       {"two slow seconds",
        [](Evidence& e) { e.nodes[2].view->fsync_ms = e.nodes[2].before->fsync_ms = 250; },
        {"slow-disk"},
-       "took up to 250 ms during this check"},
+       "up to 250 ms"},
       {"a full disk",
        [](Evidence& e) {
          e.nodes[2].view->disk_low = true;
@@ -430,7 +430,7 @@ TEST(Findings, EachConditionIsFoundAloneWithItsEvidence) {
     const auto findings = examine(evidence);
     EXPECT_THAT(names_of(findings), ElementsAreArray(each.conditions)) << each.title;
     if (findings.empty()) continue;
-    EXPECT_THAT(findings[0].evidence, HasSubstr(each.evidence)) << each.title;
+    EXPECT_THAT(findings[0].evidence + "\n", HasSubstr(each.evidence)) << each.title;
     for (const Finding& finding : findings) {
       EXPECT_NE(finding.subject, "") << each.title;
       EXPECT_NE(finding.mend, "") << each.title;
