@@ -60,7 +60,7 @@ export function LoadCharts({ events, node }: { events: Loaded<Events>; node?: nu
     { title: t.requests, lines: [[t.reads, 'reads_per_second'], [t.writes, 'writes_per_second'], [t.errors, 'errors_per_second']] },
     { title: t.writeLatency, lines: [['p99', 'write_p99_ms'], ['p50', 'write_p50_ms']], format: formatDuration },
     { title: t.readLatency, lines: [['p99', 'read_p99_ms'], ['p50', 'read_p50_ms']], format: formatDuration },
-    { title: t.flush, lines: [[t.mean, 'flush_ms']], format: formatDuration },
+    { title: t.flush, lines: [[t.slowest, 'flush_ms']], format: formatDuration },
   ];
   return (
     <div className="stack stack-tight">
