@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "runtime/base/json.hpp"
 
 namespace mainstay {
@@ -25,8 +23,8 @@ bool has_room(Units units) {
 }
 
 Failure no_room() {
-  return fail(Errc::invalid_argument,
-              fmt::format("the number has more than {} digits", Decimal::digits_max));
+  const std::string limit = std::to_string(Decimal::digits_max);
+  return fail(Errc::invalid_argument, "the number has more than " + limit + " digits");
 }
 
 // Times 10^`exponent`; nothing when there is no room.
