@@ -30,8 +30,8 @@ Decimal Move::quantity() const {
   Decimal::Units units = 0;
   unsigned scale = 0;
   bool is_fraction = false;
-  const std::string_view digits = field("quantity").source();
-  for (const char c : digits) {
+  const std::string_view number = field("quantity").source();
+  for (const char c : number) {
     is_fraction = is_fraction || c == '.';
     if (!is_digit(c)) continue;
     units = units * 10 + (c - '0');

@@ -34,7 +34,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'token-expired': ['令牌 {token} 已于 {expires} 过期', '使用该令牌的请求会失败，状态码为 401。', '为使用者创建新令牌，然后吊销旧令牌。'],
   'token-expiring': ['令牌 {token} 将于 {expires} 过期', '过期后，使用该令牌的请求会失败，状态码为 401。', '为使用者创建新令牌，然后吊销旧令牌。'],
   'clock-skew': ['节点 {node} 与节点 {reference} 的时钟相差 {offset_ms}', '如果多数时钟有误，时间戳也会出错。', '在所有主机上启用 NTP 时间同步。'],
-  'slow-disk': ['节点 {node} 的磁盘刷盘很慢', '写入变慢，Leader 可能因此退位。', '减少该磁盘上的其他负载，或更换更快的磁盘。'],
+  'slow-disk': ['节点 {node} 刷盘很慢', '写入变慢，Leader 可能因此退位。', '减少该磁盘上的其他负载，或更换更快的磁盘。'],
   'disk-filling': ['节点 {node} 的磁盘即将写满：剩余 {free_bytes}，共 {total_bytes}', '多数节点空间不足时，写入会失败。', '释放磁盘空间或扩容。'],
   'lasting-overload': ['节点 {node} 已持续过载 {seconds} 秒', '写入方会积压，重试可能超时。', '减少同时运行的批量写入，或增加 CPU 核心、换用更快的磁盘。'],
   'queue-saturated': ['节点 {node} 的请求队列几乎已满', '该节点会以 busy 错误拒绝请求。', '降低负载，并检查磁盘速度。'],
