@@ -8,11 +8,12 @@
 #include "runtime/base/assert.hpp"
 #include "runtime/sys/random.hpp"
 
-// CAF makes its node id from the MAC addresses and the process id. Two containers of one host can
-// agree in both, and one started again has the same as before its end: handles would then reach
-// another node or an earlier life. This definition takes the place of CAF's own (the dynamic linker
-// prefers the executable's), so that every actor system gets a random number where the process id
-// was.
+// CAF derives its node ID from the MAC addresses and the process ID. Two containers on one host can
+// have the same values for both, and a restarted container has the same values as before. Actor
+// handles could then reach the wrong node or refer to an earlier process.
+//
+// This definition overrides CAF's function, because the dynamic linker prefers the executable's
+// symbol. Every actor system therefore gets a random number instead of the process ID.
 namespace caf::detail {
 __attribute__((visibility("default"))) unsigned get_process_id();
 unsigned get_process_id() {

@@ -1,5 +1,5 @@
-// The settings of the process's actor system, each for a measured reason
-// (docs/decisions/0003-frames-over-basp.md).
+// The configuration of the process's CAF actor system. The settings are based on measurements,
+// which docs/decisions/0003-frames-over-basp.md describes.
 #pragma once
 
 #include <cstddef>
@@ -11,16 +11,21 @@
 namespace mainstay::kit {
 
 struct SystemOptions {
-  bool networking = true;  // load the middleman; tests without links do without
+  // Loads CAF's network module (the middleman). Tests without peer links turn this off.
+  bool networking = true;
   bool virtual_time =
-      false;  // one thread, time advanced by hand: tests only, never with networking
+      // Runs all actors on one thread, with a clock that the test advances. This is for tests only,
+      // and `networking` must be false.
+      false;
   std::size_t scheduler_threads = 2;
-  // Between nodes: a link that carries nothing for `silence_max` is cut. At least 10 heartbeats,
-  // because they queue behind payload.
+  // The interval between heartbeats on a connection to another node. A connection that carries no
+  // data for `silence_max` is closed. `silence_max` must be at least 10 heartbeat intervals,
+  // because heartbeats share a queue with the payload.
   Millis heartbeat{500};
   Millis silence_max{5'000};
 };
 
+// Pass this to the constructor of caf::actor_system. It must outlive the actor system.
 class ActorSystemConfig final : public caf::actor_system_config {
  public:
   explicit ActorSystemConfig(const SystemOptions& options = {});

@@ -1,6 +1,6 @@
-// What a supervisor does when a child ends: pure, without actors, so that every rule is tested
-// alone. The words and the rules are OTP's
-// ("Supervisor Behaviour", OTP design principles); what differs is said at the place.
+// Decides how a supervisor reacts when a child exits. The logic uses no actors, so each rule can be
+// tested in isolation. The terms and rules come from Erlang/OTP ("Supervisor Behaviour" in the OTP
+// design principles). Differences are noted where they occur.
 #pragma once
 
 #include <cstddef>
@@ -13,19 +13,20 @@
 namespace mainstay::kit {
 
 enum class RestartStrategy : std::uint8_t {
-  one_for_one,   // only the child that ended is started again
-  rest_for_one,  // the children after it depend on it: they are stopped (last first), then all of
-                 // them are started in order
+  one_for_one,  // Restarts only the child that exited.
+  // The later children depend on the child that exited. They are stopped in reverse order. Then
+  // that child and the later children are started in order.
+  rest_for_one,
 };
 
 enum class RestartKind : std::uint8_t {
-  permanent,  // always started again, also after a normal end
-  transient,  // started again after a failure only
-  temporary,  // never started again
+  permanent,  // The child is always restarted, even after a normal exit.
+  transient,  // The child is restarted only after a failure.
+  temporary,  // The child is never restarted.
 };
 
-// More than `restarts_max` restarts `within` this time means that restarting does not help: the
-// supervisor gives up (escalates).
+// Allows at most `restarts_max` restarts in any period of length `within`. Beyond that, restarting
+// evidently does not help, so the supervisor fails too (it escalates).
 struct RestartBudget {
   std::size_t restarts_max = 5;
   Millis within{10'000};
@@ -33,33 +34,38 @@ struct RestartBudget {
 
 struct ChildRule {
   RestartKind restart = RestartKind::permanent;
-  // A failure is never repaired here: it escalates at once, whatever the budget (promise P7:
-  // storage and replica).
+  // A critical child is never restarted after a failure. The failure escalates immediately,
+  // regardless of the budget. Storage and the replica are critical (guarantee P7 in
+  // docs/guarantees.md).
   bool critical = false;
 };
 
+// The reason why a supervisor must fail instead of restarting a child.
 enum class Escalation : std::uint8_t { none, critical_child, budget_spent };
 
-// Indexes into the list of children. `stop` is last first, `start` first to last; the supervisor
-// leaves out of `start` those that were not running when the plan was made.
+// The supervisor's next steps, as indexes into its list of children. `stop` is in descending order,
+// and `start` is in ascending order. Apart from the child that exited, the supervisor skips any
+// child in `start` that was not running when the plan was made.
 struct RestartPlan {
   Escalation escalation = Escalation::none;
   std::vector<std::size_t> stop;
   std::vector<std::size_t> start;
 };
 
-// Not thread-safe; owned by one supervisor.
+// Applies the restart rules and tracks the restart budget. One supervisor owns the object, which is
+// not thread-safe.
 class RestartPolicy {
  public:
   RestartPolicy(RestartStrategy strategy, RestartBudget budget, std::vector<ChildRule> children);
 
-  // Child `child` ended, which nobody had asked it to. `normal`: without an error. REQUIRES: times
-  // do not decrease.
+  // Returns the plan for a child that exited without being asked to stop. `normal` means that it
+  // exited without an error. REQUIRES: `now` does not decrease between calls.
   RestartPlan on_exit(std::size_t child, bool normal, MonotonicTime now);
 
   std::uint64_t restarts_total() const { return restarts_total_; }
 
  private:
+  // Charges one restart to the budget. Returns false if the budget is exhausted.
   bool spend(MonotonicTime now);
 
   const RestartStrategy strategy_;

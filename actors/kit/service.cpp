@@ -58,7 +58,8 @@ void Self::send_due_timers() {
   arm_earliest_timer();
 }
 
-// A timer that was cancelled or replaced while it was in the mailbox ends here.
+// Handles the timeout that drives the timers. Also drops a Timer message if its timer was cancelled
+// or replaced while the message was in the mailbox.
 caf::invoke_message_result Self::consume(caf::mailbox_element& element) {
   if (element.content().match_elements<caf::timeout_msg>() &&
       element.content().get_as<caf::timeout_msg>(0).type == timer_timeout) {

@@ -1,5 +1,6 @@
-// What the author of a service writes: an actor that the cluster runs, on one node or on each,
-// starts again when it fails and moves when its node dies. docs/writing-an-actor.md is the guide.
+// The interface for writing a service. A service is an actor that the cluster runs on one node or
+// on every node. The cluster restarts it when it fails, and moves it when its node dies. See
+// docs/writing-an-actor.md.
 //
 //   class Counter {
 //    public:
@@ -13,8 +14,8 @@
 //   };
 //   MAINSTAY_SERVICES(kinds) { kinds.add<Counter>("counter"); }
 //
-// A service has a thread of its own, on which everything of it happens, its construction too: it
-// may wait. It may be killed at any instruction: what it must remember belongs into records.
+// Each service has its own thread, so it may block. All of its code runs on that thread, including
+// its constructor. A service may be killed at any moment, so it must keep durable state in records.
 #pragma once
 
 #include <cstdint>
@@ -50,13 +51,17 @@ class NodeStore;
 
 namespace mainstay::service {
 
-// To a service that follows collections: what changed there, in order. The next come when these are
-// finished. With `from_start` there are none, and the service looks at the records as they are: so
-// it is the first time, and after a rest that was longer than the change feed reaches back.
+// A service that follows collections receives their changes, in order, as Changes messages. The
+// next message arrives after the service has called finish() for the previous one.
+//
+// If `from_start` is set, the message has no changes, and the service must read the current records
+// instead. This happens on the first start, and when the change feed no longer reaches back to the
+// service's position.
 using cluster::Change;
 using cluster::Changes;
 
-// Answers to Self::submit and Self::reach, under the number that was given there.
+// Submitted and Reached are the responses to Self::submit and Self::reach. `ticket` is the number
+// that the service passed to the call.
 struct Submitted {
   std::uint64_t ticket = 0;
   Result<record::Outcome> outcome;
@@ -69,64 +74,68 @@ struct Reached {
 // Arrives when a timer of Self::set_timer expires.
 struct Timer {
   std::string name;
-  std::uint64_t serial = 0;  // Internal. It tells a timer from one that it has replaced.
+  // Internal. It distinguishes this timer from an earlier timer of the same name.
+  std::uint64_t serial = 0;
 };
 
-// The value, or an exception with the error's text: the service ends, and starts again from what is
-// committed.
+// Returns the value, or throws std::runtime_error with the error's text. An uncaught exception ends
+// the service, which then restarts from the committed state.
 template <class T>
 T must(Result<T> result) {
   if (!result) throw std::runtime_error{to_string(result.error())};
   if constexpr (!std::is_void_v<T>) return *std::move(result);
 }
 
-// As must(), but also throws if the cluster has rejected the write. Only a failed condition is
-// returned as an outcome, because it means that the service should look at the records again.
+// Works like must(), but also throws if the cluster rejected the write. The exception to this is a
+// failed condition. It is returned as an outcome, because the service should read the records
+// again.
 record::Outcome must_accept(Result<record::Outcome> result);
 
-// The service as an actor of CAF, and all that it may use. Made by its host; for the service's own
-// thread, but for cluster().
+// The service's CAF actor, and its interface to the cluster and the node. The service host creates
+// and owns it. Call it only from the service's own thread, unless a function is described as
+// thread-safe.
 class Self : public caf::event_based_actor {
  public:
   using caf::event_based_actor::event_based_actor;
 
-  // --- its definition ---
-  virtual const std::string& service() const = 0;  // its name
+  // --- The service's definition ---
+  virtual const std::string& service() const = 0;  // Returns the service's name.
   virtual const json::Value& settings() const = 0;
 
-  // --- the cluster, waiting for the answer ---
-  // Runs the command at most once, if the service is this node's still: else it ends. An empty
-  // operation id is filled in. A refusal is an Outcome. Errors: busy, outcome_unknown (it may
-  // happen yet): best is must_accept(), to go on from what is committed.
+  // Runs the command at most once and waits for the outcome. If another instance has taken over the
+  // service, the command is not applied and this instance stops. An empty `operation` (the
+  // idempotency key) is filled in. A rejection is returned as an Outcome, not as an error.
+  //
+  // Errors: busy, outcome_unknown (the command may still be applied). The simplest handling is
+  // must_accept(), which restarts the service from the committed state.
   virtual Result<record::Outcome> commit(record::Command command) = 0;
-  // The records as this node has applied them, with all that was committed here. To be dropped
-  // before the next call of this kind. Errors: busy, not_ready.
+  // Returns a view of the records that this node has applied, including this service's commits.
+  // Release the view before the next blocking call to the cluster. Errors: busy, not_ready.
   virtual Result<std::shared_ptr<const record::StateReader>> view() = 0;
 
-  // --- the cluster, with the answer as a message: Submitted, Reached ---
-  // One answer each, soon after `within` at the latest. For commands as in commit().
+  // Works like commit(), but returns immediately. The service receives exactly one Submitted
+  // message, at the latest shortly after `within` has passed.
   virtual void submit(std::uint64_t ticket, record::Command command, Millis within) = 0;
-  // When view() shows everything that was acknowledged anywhere before.
+  // Requests a linearizable read barrier. The service receives exactly one Reached message, at the
+  // latest shortly after `within` has passed. On success, view() shows every write that any node
+  // acknowledged before this call.
   virtual void reach(std::uint64_t ticket, Millis within) = 0;
 
-  // --- changes of records ---
-  // From now on Changes come, from where the service had finished last, in whatever life and on
-  // whatever node.
+  // Subscribes to Changes messages for these collections. Delivery resumes after the last changes
+  // that the service finished, even if an earlier instance on another node finished them.
   virtual void follow(std::vector<std::string> collections) = 0;
-  // Commits that these changes are done, together with `command`: both, once, or none. Refused, for
-  // a condition of the command: they come again, with what is new. As commit() else.
+  // Marks these changes as processed and runs `command`, atomically and at most once. If a
+  // condition of the command fails, the changes are delivered again, together with any later
+  // changes. In all other respects, it works like commit().
   virtual Result<record::Outcome> finish(const Changes& changes, record::Command command = {}) = 0;
 
-  // --- timers ---
-  // Sends one Timer message after the delay or at the time. It replaces a running timer of the same
-  // name. Timers do not survive a restart of the service.
+  // Sends the service one Timer message after `delay` or at `time`. The timer replaces a running
+  // timer of the same name. Timers do not survive a restart of the service.
   void set_timer(std::string name, Millis delay);
   void set_timer(std::string name, WallTime time);
   void cancel_timer(const std::string& name);
 
-  // --- children ---
-  // As in CAF, but the new actor is killed when this instance of the service ends. The children of
-  // all services share a few threads, so a child that may block needs the option caf::detached.
+  // --- Child actors ---
   template <class Actor, caf::spawn_options Options = caf::no_spawn_options, class... Args>
   auto spawn(Args&&... args) {
     return adopted(caf::event_based_actor::spawn<Actor, Options>(std::forward<Args>(args)...));
@@ -137,35 +146,37 @@ class Self : public caf::event_based_actor {
         caf::event_based_actor::spawn<Options>(std::move(function), std::forward<Args>(args)...));
   }
 
-  // --- to the outside ---
-  // A line of the node's log.
+  // Writes one line to the node's log.
   virtual void log(LogLevel level, std::string_view text) = 0;
   template <class... Args>
   void info(fmt::format_string<Args...> format, Args&&... args) {
     log(LogLevel::info, fmt::format(format, std::forward<Args>(args)...));
   }
-  // Instruments mainstay_service_<kind>_<name> in /metrics, with the service as a label. Names of
-  // counters end in _total.
+  // These update the metric mainstay_service_<kind>_<name> in /metrics, which has the service's
+  // name as a label. count() adds `more` to a counter, whose name should end in _total. show() sets
+  // a gauge.
   virtual void count(const std::string& name, const std::string& help, double more) = 0;
   virtual void show(const std::string& name, const std::string& help, double value) = 0;
 
-  // --- the world ---
+  // --- The node's facilities ---
   virtual WallTime wall() const = 0;
   virtual Random& random() = 0;
-  // The same cluster for actors that the service spawns: thread-safe, never waits. Its writes are
-  // fenced like commit(). When this instance of the service has ended, calls fail with not_ready.
+  // Returns an interface to the cluster for actors that the service spawns. The interface is
+  // thread-safe and never blocks. As with commit(), its writes are rejected once another instance
+  // has taken over. When this instance of the service has ended, calls fail with not_ready.
   virtual cluster::Cluster& cluster() = 0;
-  // Keeps the log of this node from this entry on, up to a bound; 0: no more. The cluster's status
-  // shows it.
+  // Keeps this node from discarding its Raft log entries from index `from` on, up to a limit. Pass
+  // 0 to release the hold. The cluster status shows the hold.
   virtual void hold_log(std::uint64_t from) = 0;
-  // This node's log and records as they lie on its disk, for services that save them
-  // (runtime/store/row_export.hpp, LogStore::read). Reading only.
+  // Returns this node's on-disk log and records, for services that back them up (see
+  // runtime/store/row_export.hpp and LogStore::read). The service must not write to the store.
   virtual store::NodeStore& store() = 0;
-  // The signature of a text by this node's certificate, as runtime/tls/signature.hpp makes it; "":
-  // the node has none. Any thread.
+  // Signs `text` with the key of this node's certificate, as described in
+  // runtime/tls/signature.hpp. Returns "" if the node has no certificate. This function is
+  // thread-safe.
   virtual Result<std::string> sign(std::string_view text) const = 0;
 
-  // Called by CAF.
+  // CAF calls this for each message. Services do not call it.
   using caf::event_based_actor::consume;
   caf::invoke_message_result consume(caf::mailbox_element& element) override;
 
@@ -175,9 +186,11 @@ class Self : public caf::event_based_actor {
   virtual Millis on_timer_due(const std::string& /*name*/) { return Millis{0}; }
 
  private:
-  using Deadline = std::pair<MonotonicTime, std::uint64_t>;  // With the timer's serial number.
+  // A timer's due time and serial number.
+  using Deadline = std::pair<MonotonicTime, std::uint64_t>;
 
   template <class Handle>
+  // Reports a spawned child to on_spawned(), so that it can be killed with the service.
   Handle adopted(Handle child) {
     on_spawned(caf::actor_cast<caf::actor>(child));
     return child;
@@ -185,30 +198,34 @@ class Self : public caf::event_based_actor {
   void arm_earliest_timer();
   void send_due_timers();
 
-  std::map<std::string, Deadline> timers_;     // Until they are delivered.
-  std::map<Deadline, std::string> deadlines_;  // Until they are in the mailbox.
+  std::map<std::string, Deadline> timers_;  // All timers that have not been delivered yet, by name.
+  // The timers whose Timer message has not been sent yet, by due time.
+  std::map<Deadline, std::string> deadlines_;
   MonotonicTime armed_ = MonotonicTime::max();
   std::uint64_t timers_set_ = 0;
 };
 
-// One life of a service; internal, made by Kinds::add.
+// Internal. A Life is one type-erased instance of a service's class, created by Kinds::add.
 class Life {
  public:
   virtual ~Life() = default;
   virtual caf::behavior make_behavior() = 0;
 };
 
+// A kind of service, with functions that create an instance and validate its settings.
 struct Kind {
   std::function<std::unique_ptr<Life>(Self&)> make;
-  // Errors: invalid_argument, naming the setting and what is expected.
+  // Errors: invalid_argument, with a message that names the setting and the expected value.
   std::function<Result<void>(const json::Value& settings)> check;
 };
 
-// The kinds of services that a process can make. Filled at the start, constant afterwards.
+// The registry of the service kinds that this process can run. It is filled at startup and is
+// constant afterwards.
 class Kinds {
  public:
-  // `Actor` is constructed with a Self&, which outlives it, and has make_behavior(). If it has a
-  // static check(settings) -> Result<void>, --check-config calls it.
+  // Registers the class `Actor` under the name `kind`. The class needs a constructor that takes a
+  // Self&, and a function make_behavior(). The Self outlives the object. If the class has a static
+  // function check(settings) -> Result<void>, then --check-config calls it.
   template <class Actor>
   void add(std::string kind) {
     class Made final : public Life {
@@ -227,7 +244,7 @@ class Kinds {
     };
   }
 
-  // Errors: not_found, naming the kinds there are.
+  // Errors: not_found, with a message that lists the available kinds.
   Result<Kind> find(const std::string& kind) const {
     if (const auto at = kinds_.find(kind); at != kinds_.end()) return at->second;
     std::string known;
@@ -239,15 +256,17 @@ class Kinds {
   std::map<std::string, Kind> kinds_;
 };
 
-// All of the above is C++ and CAF, whose layouts change from release to release: a library is made
-// for one of them, and refused by every other. This is not `inline`, because the dynamic linker
-// would then give all libraries the value of the first one that was loaded.
+// The release that a service library is built for. Every other release refuses to load the library,
+// because the memory layouts of this interface and of CAF change between releases.
+//
+// The constant is not `inline`, because the dynamic linker would then give all libraries the value
+// from the first library that was loaded.
 constexpr char interface_release[] = "0.8.0";
 using AddServices = void (*)(Kinds& kinds);
 
 }  // namespace mainstay::service
 
-// A shared library with services defines, with this, one C function that adds its kinds.
+// A shared library of services uses this macro to define the C function that registers its kinds.
 #define MAINSTAY_SERVICES(kinds)                                                                 \
   extern "C" __attribute__((visibility("default"))) const char* const mainstay_service_release = \
       ::mainstay::service::interface_release;                                                    \

@@ -93,13 +93,14 @@ caf::behavior Supervisor::make_behavior() {
           [this](const FindChild& wanted) { return on_find(wanted); }};
 }
 
-// Also reached when this supervisor itself fails or is killed: no child may be left behind without
-// one.
+// This also runs when the supervisor itself fails or is killed, so no child is left running
+// unsupervised.
 void Supervisor::on_exit() {
   for (std::size_t i = children_.size(); i-- > 0;)
     if (children_[i].handle) caf::anon_send_exit(children_[i].handle, caf::exit_reason::kill);
   children_.clear();
-  clock().cancel_timeouts(this);  // They would keep the thread of a detached supervisor.
+  // Pending timeouts would keep the thread of a detached supervisor alive.
+  clock().cancel_timeouts(this);
 }
 
 void Supervisor::on_down(const caf::down_msg& down) {
@@ -135,7 +136,8 @@ void Supervisor::on_heartbeat() {
   delayed_send(this, ask_every, HeartbeatTick{});
 }
 
-// Every actor of CAF answers this by itself, between two of its messages.
+// Sends a liveness probe to a child. Every CAF actor responds to this system request automatically,
+// between two of its messages.
 void Supervisor::ask_for_life(std::size_t index) {
   const Child& child = children_[index];
   const Millis within = spec_.children[index].answers_within;
@@ -222,7 +224,8 @@ void Supervisor::carry_out(const RestartPlan& plan, std::size_t failed) {
     if (children_[index].state == ChildState::running &&
         std::find(to_stop_.begin(), to_stop_.end(), index) == to_stop_.end())
       to_stop_.push_back(index);
-  // Crashes may overlap: the order over all of them is last first.
+  // Several children may crash at about the same time. Sorting keeps the overall stop order
+  // reversed.
   std::sort(to_stop_.begin(), to_stop_.end(), std::greater<>{});
   for (std::size_t index : plan.start)
     if (index == failed || children_[index].state == ChildState::running) to_start_.insert(index);
@@ -254,8 +257,8 @@ void Supervisor::begin_stop(caf::error reason) {
     if (children_[index].state == ChildState::running) to_stop_.push_back(index);
 }
 
-// The one place that moves things on: one child stops at a time, and nothing starts before all that
-// must stop have stopped.
+// Performs the pending stops and starts. Children are stopped one at a time, and no child starts
+// until all pending stops have completed.
 void Supervisor::proceed() {
   while (mode_ != Mode::killed) {
     if (stop_next()) return;
@@ -267,7 +270,8 @@ void Supervisor::proceed() {
   }
 }
 
-// False when no child is stopping and none has to.
+// Asks the next child to stop, unless a child is already stopping. Returns false if no child is
+// stopping and none is waiting to be stopped.
 bool Supervisor::stop_next() {
   for (const Child& child : children_)
     if (child.state == ChildState::stopping) return true;

@@ -1,20 +1,21 @@
-// A supervisor: starts its children in order, starts those again that fail (restart_policy.hpp),
-// stops them in reverse order.
+// A supervisor is an actor that starts its children in order, restarts failed children (see
+// restart_policy.hpp) and stops them in reverse order.
 //
-// A restarted child is a new actor with a new handle. Whoever needs another child's handle gets it
-// in its own start function (StartContext::find), so a child is listed after those it needs, under
-// rest_for_one. What `start` returned counts as started: work that later children rely on belongs
-// in the start function or the actor's constructor, not in its first message.
+// A restarted child is a new actor with a new handle. A child that needs a sibling's handle gets it
+// in its start function, from StartContext::find. List such a child after the sibling, and use the
+// strategy rest_for_one.
 //
-// A start function that fails is a failure of its child like any other, also at the first start.
+// A child counts as started as soon as its start function returns. Work that later children rely on
+// therefore belongs in the start function or the actor's constructor, not in its first message. A
+// failed start function counts as a failure of the child, even at the first start.
 //
-// Giving up (budget spent): the children are stopped in reverse order, then the supervisor ends
-// with an error; a critical child's failure ends it at once and its children are killed, because
-// nothing may act on state that is no longer trusted. The root's owner stops the process when the
-// root ends with an error.
+// When the restart budget is exhausted, the supervisor stops its children in reverse order and
+// exits with an error. When a critical child fails, the supervisor exits immediately and kills its
+// children, so that none of them acts on untrusted state. If the root supervisor exits with an
+// error, its owner stops the process.
 //
-// Owner: its parent supervisor, or the daemon. Stop it with an exit message of reason
-// user_shutdown; it ends when its children have.
+// The owner of a supervisor is its parent supervisor or the daemon. To stop a supervisor, send it
+// an exit message with the reason user_shutdown. It exits after all its children have exited.
 #pragma once
 
 #include <functional>
@@ -33,21 +34,22 @@ namespace mainstay::kit {
 
 class Supervisor;
 
-// What a start function works with; valid only during the call.
+// The argument of a child's start function. It is valid only during that call.
 class StartContext {
  public:
   StartContext(Supervisor& supervisor, caf::event_based_actor& self)
       : supervisor_{supervisor}, self_{self} {}
 
-  // context.spawn<Admin>(args...): a scheduled actor. Detached: context.spawn<LogWriter,
-  // caf::detached>(args...).
+  // Spawns an actor. context.spawn<Admin>(args...) runs it on the shared scheduler threads, and
+  // context.spawn<LogWriter, caf::detached>(args...) gives it its own thread.
   template <class Actor, caf::spawn_options Options = caf::no_spawn_options, class... Args>
   auto spawn(Args&&... args) {
     return self_.spawn<Actor, Options>(std::forward<Args>(args)...);
   }
 
   caf::actor_system& system() { return self_.system(); }
-  // A child started before this one. REQUIRES: listed before it.
+  // Returns the handle of the sibling with this name. REQUIRES: the sibling is listed before the
+  // child that is being started.
   caf::actor find(const std::string& name) const;
 
  private:
@@ -56,22 +58,26 @@ class StartContext {
 };
 
 struct ChildSpec {
-  std::string name;  // unique among its siblings
-  // Makes the child. An error or an exception counts as a failure of the child.
+  std::string name;  // The name must be unique among the supervisor's children.
+  // Creates the child. An error or an exception counts as a failure of the child.
   std::function<Result<caf::actor>(StartContext&)> start;
   RestartKind restart = RestartKind::permanent;
+  // The failure of a critical child makes the supervisor exit immediately.
   bool critical = false;
-  Millis shutdown{5'000};  // time to end by itself after user_shutdown; then it is killed
-  // Zero: not asked. Else it is asked again and again whether it lives, and shown as what it is if
-  // it does not answer in this time. It goes on: what it waits for may come.
+  // The time that the child gets to exit after user_shutdown. After that it is killed.
+  Millis shutdown{5'000};
+  // The timeout of the periodic liveness probe. Zero disables the probe. A child that misses the
+  // timeout is reported as not_started or not_answering. It is not restarted, because it may be
+  // waiting for something that will still arrive.
   Millis answers_within{0};
-  // The others work without it. It restarts alone and does not spend the shared budget. When it
-  // keeps failing, it waits up to a minute before each start.
+  // The other children can work without an optional child. It restarts alone and does not use the
+  // shared restart budget. If it keeps failing, the supervisor waits up to a minute before each
+  // start.
   bool optional = false;
 };
 
 struct SupervisorSpec {
-  std::string name;  // component of its log lines
+  std::string name;  // The component name in the supervisor's log lines.
   RestartStrategy strategy = RestartStrategy::one_for_one;
   RestartBudget budget;
   std::vector<ChildSpec> children;
@@ -92,15 +98,19 @@ class Supervisor final : public caf::event_based_actor {
   struct Child {
     caf::actor handle;
     ChildState state = ChildState::stopped;
+    // The child has been started before, so its next start counts as a restart.
     bool attempted = false;
     std::uint64_t restarts = 0;
-    std::uint64_t round = 0;  // guards against a shutdown timer of an earlier life
-    std::uint64_t life = 0;   // counts its starts
-    bool answered = false;    // in this life
-    bool late = false;        // the last question got no answer in time
+    // Counts stop requests, so that the timer of an earlier request is ignored.
+    std::uint64_t round = 0;
+    std::uint64_t life = 0;  // Counts the child's starts.
+    bool answered = false;   // The child has responded to a liveness probe since its last start.
+    bool late = false;       // The last liveness probe timed out.
+    // The reason for the child's last exit.
     std::string last_end;
     MonotonicTime started;
-    std::size_t short_lives = 0;  // Counts the consecutive early ends of an optional child.
+    // The number of consecutive times that an optional child exited soon after its start.
+    std::size_t short_lives = 0;
   };
 
   void on_down(const caf::down_msg& down);
@@ -124,19 +134,17 @@ class Supervisor final : public caf::event_based_actor {
   void start_child(std::size_t index);
   Result<caf::actor> call_start(std::size_t index);
 
-  // constant after construction
   const SupervisorSpec spec_;
-  // state
   RestartPolicy policy_;
   std::vector<Child> children_;
   Mode mode_ = Mode::running;
-  std::vector<std::size_t> to_stop_;  // the next one to stop is in front
+  std::vector<std::size_t> to_stop_;  // The children to stop. The first element is stopped next.
   std::set<std::size_t> to_start_;
   caf::error end_reason_;
 };
 
-// Spawns a root or inner supervisor. Detached supervisors may have start functions that block
-// (opening files).
+// These spawn a root or nested supervisor. A detached supervisor has its own thread, so its start
+// functions may block, for example to open files.
 caf::actor spawn_supervisor(caf::actor_system& system, SupervisorSpec spec);
 caf::actor spawn_detached_supervisor(caf::actor_system& system, SupervisorSpec spec);
 

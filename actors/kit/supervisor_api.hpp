@@ -1,4 +1,4 @@
-// Messages that a supervisor understands, and what it tells about its children.
+// The messages that a supervisor handles, and the status that it reports for its children.
 #pragma once
 
 #include <cstdint>
@@ -12,16 +12,18 @@
 namespace mainstay::kit {
 
 enum class ChildState : std::uint8_t {
+  // The child has not been started, or it stopped on request.
   stopped,
   running,
   stopping,
+  // The child exited without being asked to, or its start function failed.
   ended,
-  failed,  // its supervisor gave up
-  // Of those that are asked whether they live (ChildSpec::answers_within):
-  starting,       // it has not answered yet
-  not_started,    // nor in time: its start does not end
-  not_answering,  // it did, and does not any more
-  quarantined,    // A service whose code has crashed a node.
+  failed,  // The child kept failing, so its supervisor has stopped restarting it or is backing off.
+  // The next three states apply to children with a liveness probe (ChildSpec::answers_within).
+  starting,       // The child has not responded to its first probe yet.
+  not_started,    // The child has never responded, and a probe has timed out.
+  not_answering,  // The child responded earlier, but its last probe timed out.
+  quarantined,    // The child is a service whose code has crashed a node.
 };
 std::string_view to_string(ChildState state);
 
@@ -29,18 +31,19 @@ struct ChildStatus {
   std::string name;
   ChildState state = ChildState::stopped;
   bool critical = false;
-  std::uint64_t restarts = 0;  // since the supervisor started
-  caf::actor_id actor = 0;     // 0: not running
-  std::string last_end;        // why it last ended, "" if it never did
+  std::uint64_t restarts = 0;  // The number of restarts since the supervisor started.
+  caf::actor_id actor = 0;     // The child's actor ID, or 0 if it is not running.
+  std::string last_end;        // The reason for the last exit, or "" if the child never exited.
 };
 
-// Answered by ChildList: children in start order.
+// Requests the status of all children. The response is a ChildList in start order.
 struct ListChildren {};
 struct ChildList {
   std::vector<ChildStatus> children;
 };
 
-// Answered by ChildFound; `child` is empty while it does not run.
+// Requests a child's handle. The response is a ChildFound, whose `child` is empty if the child is
+// not running.
 struct FindChild {
   std::string name;
 };
@@ -48,13 +51,13 @@ struct ChildFound {
   caf::actor child;
 };
 
-// Timer of the supervisor: a child that was asked to stop has had its time.
+// The supervisor sends this to itself when a child's shutdown timeout expires.
 struct ShutdownTick {
   std::size_t child = 0;
   std::uint64_t round = 0;
 };
 
-// Timer of the supervisor: ask a child whether it lives.
+// The supervisor sends this to itself when a child's next liveness probe is due.
 struct LifeTick {
   std::size_t child = 0;
   std::uint64_t life = 0;

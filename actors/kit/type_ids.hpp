@@ -1,17 +1,19 @@
-// Numbers for the message types of all actors, and how an actor declares its messages.
+// The CAF type IDs of all actor messages, and the macros that declare messages.
 //
-// Each actor folder declares its messages at the end of its x_api.hpp, sorted by name, in the block
-// that is reserved for it below:
+// Each actor directory declares its messages at the end of its *_api.hpp file, sorted by name. It
+// uses the block of IDs that is reserved for it below:
 //
 //   MAINSTAY_BEGIN_MESSAGES(gateway)
 //   MAINSTAY_MESSAGE(gateway, mainstay::gateway::CancelRequest)
 //   MAINSTAY_MESSAGE(gateway, mainstay::gateway::SubmitCommand)
 //   MAINSTAY_END_MESSAGES(gateway)
 //
-// These are local messages: plain structs that may hold anything copyable and default-constructible
-// (shared pointers, functions), need no inspect function and cannot be serialized, so that they can
-// never leave the process. CAF 0.17 matches local messages by C++ type; the numbers exist for a
-// later CAF, where every message needs one. What leaves the process is one type, WireFrame.
+// These messages are local. They are plain structs that may hold anything copyable and
+// default-constructible, including shared pointers and functions. They need no inspect function and
+// cannot be serialized, so they never leave the process. Only WireFrame is sent to other nodes.
+//
+// CAF 0.17 matches local messages by C++ type. The IDs exist for later versions of CAF, which
+// require an ID for every message.
 #pragma once
 
 #include <string>
@@ -22,7 +24,7 @@
 
 namespace mainstay::kit::first_id {
 
-// 50 numbers each. A new actor takes the next free block; blocks never move.
+// Each block has 50 IDs. Give an added actor the next free block, and never move a block.
 inline constexpr caf::type_id_t block_size = 50;
 inline constexpr caf::type_id_t kit = 200;
 inline constexpr caf::type_id_t peer_link = 250;
@@ -38,7 +40,7 @@ inline constexpr caf::type_id_t region = 700;
 inline constexpr caf::type_id_t upgrade = 750;
 inline constexpr caf::type_id_t services = 800;
 inline constexpr caf::type_id_t service = 850;
-inline constexpr caf::type_id_t tests = 10'000;  // messages that only tests know
+inline constexpr caf::type_id_t tests = 10'000;  // The block for messages that only tests use.
 
 static_assert(kit >= caf::first_custom_type_id);
 
@@ -55,15 +57,15 @@ static_assert(kit >= caf::first_custom_type_id);
                     ::mainstay::kit::first_id::actor + ::mainstay::kit::first_id::block_size, \
                 "the block of actor " #actor " in actors/kit/type_ids.hpp is full");
 
-// A message that an actor sends to itself only (its timers, answers of its threads): declared in
-// its own header, without a number.
+// Declares a message that an actor sends only to itself, such as a timer or a result from one of
+// its threads. Such a message is declared in the actor's own header and has no type ID.
 #define MAINSTAY_OWN_MESSAGE(type) CAF_ALLOW_UNSAFE_MESSAGE_TYPE(type)
 
 namespace mainstay::kit {
 
-// The one message that crosses between nodes; only actors/peer_link sends and receives it. Its
-// bytes are our own (docs/decisions/0003), so that CAF's type layout is never part of what two
-// versions must agree on.
+// The only message type that travels between nodes. Only actors/peer_link sends and receives it.
+// Mainstay defines the encoding of `blob` (docs/decisions/0003), so two releases never have to
+// agree on CAF's type layout.
 struct WireFrame {
   std::string blob;
 };
@@ -75,8 +77,7 @@ typename Inspector::result_type inspect(Inspector& f, WireFrame& x) {
 
 }  // namespace mainstay::kit
 
-// Numbered apart from the actors' blocks, at the end of the custom range: this number must never
-// change.
+// WireFrame has a separate block, after all the actors' blocks. Its type ID must never change.
 CAF_BEGIN_TYPE_ID_BLOCK(mainstay_wire, 20'000)
 CAF_ADD_TYPE_ID(mainstay_wire, (mainstay::kit::WireFrame))
 CAF_END_TYPE_ID_BLOCK(mainstay_wire)

@@ -49,7 +49,8 @@ class MemoryCluster final : public cluster::Cluster {
                     std::function<void(Result<void>)> done) override {
     done({});
   }
-  // Only a write ends the wait, so that a long run() of an idle service costs nothing.
+  // Ignores the deadline. Only a write ends the wait, so a long run() of an idle service costs
+  // nothing.
   void wait_revision(record::Revision after, MonotonicTime,
                      std::function<void(Result<record::Revision>)> done) override {
     if (revision() > after) return done(revision());
@@ -92,7 +93,8 @@ class MemoryCluster final : public cluster::Cluster {
 }  // namespace
 
 struct Sandbox::Impl {
-  // Timers keep ended actors alive, and the actor system waits for them.
+  // Pending timers must be cancelled. They keep exited actors alive, and the actor system's
+  // destructor waits for all actors.
   ~Impl() {
     stop();
     scheduler.clock().cancel_all();

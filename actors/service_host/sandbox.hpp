@@ -27,6 +27,7 @@ namespace mainstay::service {
 
 class Sandbox {
  public:
+  // A change that the service failed to process, with the reason.
   struct DeadLetter {
     Change change;
     std::string error;
@@ -58,16 +59,18 @@ class Sandbox {
   void post(const std::string& ledger, const std::string& id, const std::string& entry);
   void commit(record::Command command);
 
-  // The record's value as JSON without spaces, or nothing if the record does not exist.
+  // Returns the record's value as compact JSON, or nullopt if the record does not exist.
   std::optional<std::string> get(const std::string& collection, const std::string& key) const;
   const record::StateReader& view() const;
 
   std::vector<DeadLetter> dead_letters() const;
-  // As `mainstay service retry --all`. The service receives the changes in the next run().
+  // Retries all dead letters, like `mainstay service retry --all`. The service receives the changes
+  // in the next run().
   void retry_dead_letters();
-  // Why the service has failed or is stuck, or which of its writes was lost. Otherwise "".
+  // Returns the reason why the service has failed, is stuck or has lost a write. Returns "" if
+  // there is no problem.
   std::string problem() const;
-  // The metrics in the Prometheus text format.
+  // Returns the metrics in the Prometheus text format.
   std::string metrics() const;
 
  private:

@@ -1,4 +1,5 @@
-// Lets a service say that a failure is temporary. See docs/writing-an-actor.md#temporary-failures.
+// The exception with which a service reports a temporary failure. See
+// docs/writing-an-actor.md#temporary-failures.
 #pragma once
 
 #include <stdexcept>

@@ -17,6 +17,7 @@ namespace mainstay::actor {
 
 namespace {
 
+// The node starts this program with the connection open on this file descriptor.
 constexpr int node_descriptor = 3;
 
 struct TurnEnded : std::runtime_error {
@@ -24,7 +25,8 @@ struct TurnEnded : std::runtime_error {
   const char* end;
 };
 
-// `convert` returns nothing for a value of the wrong form.
+// Returns the converted field, or the default `value` if the field is missing or null. `convert`
+// returns nullopt for a value of the wrong type.
 template <class T, class Convert>
 T field_of(const Json& object, std::string_view field, std::optional<T> value, const char* expected,
            const Convert& convert) {
@@ -53,7 +55,7 @@ std::map<std::string, Json> records_in(const Json& response) {
   return records;
 }
 
-// The connection to the node. The program ends with it.
+// The connection to the node. The program exits when the connection closes.
 class Connection {
  public:
   Connection() {
@@ -85,7 +87,9 @@ class Connection {
   std::size_t capacity_ = 0;
 };
 
-// Returns one line for each turn. They are sent together, so that the node wakes once.
+// Runs a group of turns and returns one result line for each. The lines are sent together, so the
+// node wakes up only once. A turn in a group cannot read records. If it tries, it ends with
+// "needs_read", and the node runs it again on its own.
 std::string run_group(const Kind& kind, const Json& group, const Json& settings) {
   const auto until = std::chrono::steady_clock::now() + Millis{group.integer("within")};
   bool needs_read = false;
@@ -198,6 +202,7 @@ void Turn::retry_later(std::string reason) const {
 }
 
 Json Turn::read(Json request) {
+  // The pending effects are sent along, so that the read sees the turn's earlier writes.
   request.set("effects", Json::array(std::exchange(effects_, {})));
   json::Value response = ask_(request);
   if (response.find("value") != nullptr) return response;
@@ -217,7 +222,8 @@ Turn::Page Turn::list(const std::string& collection, const std::string& prefix,
                            {"after", after},
                            {"limit", limit}});
   Page page{records_in(found)};
-  page.more = found.flag("more", page.size() == limit);  // Release 0.7.0 does not tell.
+  // A node of release 0.7.0 does not send the field "more".
+  page.more = found.flag("more", page.size() == limit);
   return page;
 }
 

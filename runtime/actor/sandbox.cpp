@@ -43,7 +43,8 @@ struct Sandbox::Impl {
     if (outcome.refused) throw Refused{{*outcome.refused, outcome.detail}};
   }
 
-  // Does all that can be done now, and returns when there will be more.
+  // Runs all work that is due. Returns the time at which the next timer or retry is due, in
+  // milliseconds since 1970.
   std::uint64_t settle() {
     for (std::size_t round = 0; round < rounds_max; ++round) {
       bool has_worked = false;
@@ -73,7 +74,9 @@ struct Sandbox::Impl {
     call.caller = author.view();
     call.within_ms = limits::request_ms_max;
     const auto reply = std::make_shared<std::optional<wire::ActorReply>>();
-    if (!call.is_async) settle();  // A call that waited for changes would advance the clock.
+    // Pending changes are delivered first. Otherwise the call would wait for them, which would
+    // advance the clock.
+    if (!call.is_async) settle();
     running->second.shard.call(call, [reply](wire::ActorReply one) { *reply = std::move(one); });
     const std::uint64_t deadline = clock.millis + call.within_ms;
     for (std::uint64_t next = settle(); !*reply && next < deadline; next = settle())

@@ -19,7 +19,7 @@ namespace mainstay::actor {
 
 class Sandbox {
  public:
-  // Each function throws this where a client would get an error.
+  // The functions below throw this exception in cases where a client would get an error.
   struct Refused : std::runtime_error {
     explicit Refused(const Error& error) : std::runtime_error{error.message}, code{error.code} {}
     Errc code;
@@ -31,16 +31,17 @@ class Sandbox {
   Sandbox(const Sandbox&) = delete;
   Sandbox& operator=(const Sandbox&) = delete;
 
-  // `settings` is the table [settings] of the definition, such as `follow` and `values`. A second
-  // start of a kind replaces its code and keeps its data.
+  // Starts a kind of actor. `settings` is the table [settings] of its definition file, with fields
+  // such as `follow` and `values`. Starting a kind again replaces its code and keeps its data.
   void start(const Kind& kind, Json settings = {});
-  // Both also deliver all messages that follow from this one. `id` is the idempotency key.
+  // call() returns the actor's reply, and send() sends an asynchronous message. Both also deliver
+  // all further messages that the actors send as a result. `id` is the idempotency key.
   Json call(const std::string& kind, const std::string& key, const std::string& method,
             const Json& body = {}, const std::string& id = {});
   void send(const std::string& kind, const std::string& key, const std::string& method,
             const Json& body = {}, const std::string& id = {});
-  // Sets `turn.caller` for later calls, messages and followed writes. `kind` is "token" or
-  // "person".
+  // Sets `turn.caller` for later calls, messages and writes to followed collections. `kind` is
+  // "token" or "person".
   void act_as(const std::string& name, const std::string& note = {},
               const std::string& kind = "token");
   // Advances the clock. Meanwhile timers fire, and changes and messages are delivered.
@@ -53,14 +54,15 @@ class Sandbox {
   void remove(const std::string& collection, const std::string& key);
   void post(const std::string& ledger, const std::string& id, const Json& entry);
 
-  // Null if the record is missing. An actor's state is the record `key` of the collection `kind`.
+  // Returns the record's value, or null if it is missing. To read an actor's state, pass its kind
+  // as `collection` and its key as `key`.
   Json get(const std::string& collection, const std::string& key) const;
   Decimal balance(const std::string& ledger, const Position& at) const;
   const record::StateReader& view() const;
-  // As in the API, with the fields key, method, body and error.
+  // Returns the dead letters as the HTTP API does, with the fields key, method, body and error.
   std::vector<Json> dead_letters(const std::string& kind) const;
   void retry_dead_letters(const std::string& kind);
-  // Why a kind is stuck, or "".
+  // Returns the reason why a kind of actor is stuck, or "" if none is.
   std::string problem() const;
 
  private:

@@ -1,6 +1,6 @@
-// Assertions that stay on in release builds. They are for our own mistakes only; a failure of the
-// outside world (disk, network, input) is a Result<T>. A process that finds itself wrong stops:
-// going on would put acknowledged records at risk.
+// Assertions that stay enabled in release builds. Use them only for programming errors, and return
+// a Result<T> for external failures (disk, network, input). A failed assertion aborts the process,
+// because continuing would put acknowledged records at risk.
 #pragma once
 
 #include <cstdio>
@@ -8,7 +8,8 @@
 
 namespace mainstay::detail {
 
-// Starts the last words of a dying process. start_logging() sets it to the journal's error level.
+// The prefix of the message that a failed assertion prints. If standard error goes to the systemd
+// journal, start_logging() sets the prefix to the journal's marker for errors.
 inline const char* fatal_line_prefix = "";
 
 [[noreturn]] inline void assert_failed(const char* expression, const char* file, int line,

@@ -1,5 +1,5 @@
-// Immutable bytes shared between threads without copying: what an entry's payload, a frame's body
-// and a record's value travel as.
+// An immutable byte buffer that threads can share without copying. It holds the payloads of log
+// entries, the bodies of network frames and the values of records.
 #pragma once
 
 #include <memory>
@@ -9,15 +9,15 @@
 
 namespace mainstay {
 
-// A reference-counted, never changing run of bytes, possibly a part of a larger one that it keeps
-// alive. Copying costs one counter. Safe to share between threads.
+// A reference-counted, immutable byte range. It may be a slice of a larger buffer, which it keeps
+// alive. A copy only increments the reference count. Threads can share it safely.
 class Bytes {
  public:
   Bytes() = default;
   explicit Bytes(std::string owned)
       : owner_{std::make_shared<const std::string>(std::move(owned))}, view_{*owner_} {}
 
-  // Part of these bytes, sharing their owner. REQUIRES: offset + size <= this->size().
+  // Returns a slice that shares this buffer. REQUIRES: offset + size <= this->size().
   Bytes slice(std::size_t offset, std::size_t size) const {
     Bytes part;
     part.owner_ = owner_;
@@ -25,7 +25,7 @@ class Bytes {
     return part;
   }
 
-  // The same bytes for a `part` that lies within them. REQUIRES: `part` points into view().
+  // Returns `part` as a slice that shares this buffer. REQUIRES: `part` points into view().
   Bytes slice(std::string_view part) const {
     Bytes result;
     result.owner_ = owner_;

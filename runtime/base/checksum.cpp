@@ -12,7 +12,8 @@ namespace mainstay {
 namespace {
 
 #if defined(__x86_64__)
-// The processor's own instruction, 8 bytes at a time: about 20 times faster than a table.
+// Uses the processor's CRC instruction on 8 bytes at a time. This is about 20 times faster than a
+// lookup table.
 __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(std::string_view data,
                                                              std::uint32_t crc) {
   std::uint64_t wide = crc;
@@ -29,8 +30,8 @@ __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(std::string_view da
 #endif
 
 std::uint32_t crc32c_portable(std::string_view data, std::uint32_t crc) {
-  // boost::crc takes and gives remainders before the final reflection; seeded with the reflected
-  // register it continues exactly.
+  // boost::crc expects the initial remainder in unreflected bit order, but `crc` is reflected.
+  // Reversing its bits makes Boost continue the checksum exactly.
   constexpr std::uint32_t polynomial = 0x1EDC6F41;
   std::uint32_t reflected = 0;
   for (int bit = 0; bit < 32; ++bit)

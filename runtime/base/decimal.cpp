@@ -27,7 +27,7 @@ Failure no_room() {
   return fail(Errc::invalid_argument, "the number has more than " + limit + " digits");
 }
 
-// Times 10^`exponent`; nothing when there is no room.
+// Returns `units` * 10^`exponent`, or nullopt if the result has too many digits.
 std::optional<Units> shifted(Units units, unsigned exponent) {
   for (unsigned i = 0; i < exponent; ++i) {
     if (units == 0) return units;
@@ -44,13 +44,14 @@ Result<Decimal> Decimal::parse(std::string_view text) {
   if (!json::is_number(text))
     return fail(Errc::invalid_argument,
                 "'" + std::string{text.substr(0, 64)} + "' is not a decimal number");
-  // The zeros behind the point count in the scale, as they came.
+  // Trailing zeros after the decimal point count toward the scale, so "1.50" has the scale 2.
   const std::size_t e = std::min(text.find_first_of("eE"), text.size());
   const std::size_t point = text.substr(0, e).find('.');
   const std::size_t behind = point == std::string_view::npos ? 0 : e - point - 1;
   const json::Number number = json::number_of(text);
   const std::string mantissa{text.substr(0, e)};
-  // How far the exponent moves the point, from the two readings of the same digits.
+  // The exponent is the distance between the positions of the decimal point when the text is parsed
+  // with and without its exponent part.
   const json::Number plain = json::number_of(mantissa);
   std::int64_t exponent = number.point - plain.point;
   if (number.is_zero()) exponent = 0;
@@ -103,7 +104,7 @@ Result<Decimal> Decimal::times(const Decimal& other) const {
 
 std::string Decimal::to_string() const {
   std::string text;
-  // The smallest units are not representable when negated, but are far outside of 38 digits.
+  // Negating the smallest __int128 would overflow, but that value has more than 38 digits.
   Units rest = units_ < 0 ? -units_ : units_;
   do {
     text += static_cast<char>('0' + static_cast<int>(rest % 10));
@@ -115,6 +116,8 @@ std::string Decimal::to_string() const {
   return text;
 }
 
+// The integer parts and the fractions are compared separately, because converting both numbers to a
+// common scale could overflow.
 std::strong_ordering operator<=>(const Decimal& a, const Decimal& b) {
   const Units a_unit = power_of_ten(a.scale_);
   const Units b_unit = power_of_ten(b.scale_);

@@ -1,5 +1,5 @@
-// Exact decimal numbers: an integer of up to 38 digits and a scale. Quantities and balances are
-// these, never floating point. Pure values.
+// Exact decimal numbers, stored as an integer of up to 38 digits and a scale. Quantities and
+// balances always use this type instead of floating point. It is a plain value type.
 #pragma once
 
 #include <compare>
@@ -12,7 +12,7 @@
 
 namespace mainstay {
 
-// `units` / 10^`scale`. The scale is part of the value's form, not of its size: 1.50 == 1.5.
+// The value is `units` / 10^`scale`. Comparisons use the numeric value, so 1.50 == 1.5.
 class Decimal {
  public:
   using Units = __int128;
@@ -22,8 +22,9 @@ class Decimal {
   constexpr Decimal() = default;
   constexpr Decimal(Units units, unsigned scale) : units_{units}, scale_{scale} {}
 
-  // "-12.500", also with an exponent as JSON numbers have it ("1e3"); no spaces, no leading '+'.
-  // Errors: invalid_argument (not a number; more than 38 digits or a scale above 18).
+  // Parses a number in JSON syntax, such as "-12.500" or "1e3". Spaces and a leading '+' are not
+  // allowed. Errors: invalid_argument if the text is not a number, has more than 38 digits or has a
+  // scale above 18.
   static Result<Decimal> parse(std::string_view text);
 
   constexpr Units units() const { return units_; }
@@ -31,18 +32,19 @@ class Decimal {
   bool is_zero() const { return units_ == 0; }
   bool is_negative() const { return units_ < 0; }
 
-  // With exactly this many digits behind the point. Errors: invalid_argument, when digits other
-  // than 0 would be lost or the number has no room.
+  // Returns the same number with exactly `scale` digits after the decimal point. Errors:
+  // invalid_argument if nonzero digits would be lost, or if the result would exceed `digits_max` or
+  // `scale_max`.
   Result<Decimal> rescaled(unsigned scale) const;
   Decimal negated() const { return {-units_, scale_}; }
-  // Errors: invalid_argument (more than 38 digits).
+  // Errors: invalid_argument if the exact result exceeds `digits_max` or `scale_max`.
   Result<Decimal> plus(const Decimal& other) const;
   Result<Decimal> minus(const Decimal& other) const { return plus(other.negated()); }
   Result<Decimal> times(const Decimal& other) const;
 
-  std::string to_string() const;  // "12.500": all digits of the scale
+  std::string to_string() const;  // Prints all digits of the scale, as in "12.500".
 
-  // By size, whatever the scales.
+  // Compares the numeric values, even if the scales differ.
   friend std::strong_ordering operator<=>(const Decimal& a, const Decimal& b);
   friend bool operator==(const Decimal& a, const Decimal& b) { return (a <=> b) == 0; }
 

@@ -1,4 +1,4 @@
-// Identifiers. Each is its own type, so that a node id cannot be passed where a group id is wanted.
+// Strongly typed identifiers. Each has its own type, so a node ID cannot be passed as a group ID.
 #pragma once
 
 #include <array>
@@ -20,15 +20,15 @@ struct NumericId {
   auto operator<=>(const NumericId&) const = default;
 };
 
-// A host's place in the cluster, given by the operator, 1 or more; 0 means "none".
+// Identifies a node in the cluster. The operator assigns it, starting at 1. 0 means "none".
 using NodeId = NumericId<struct NodeTag>;
-// One life of a node's disk: made at random when a data directory is initialised. A node that lost
-// its disk has another incarnation and is therefore another member, even under the same node id. 0
-// means "none".
+// A random ID that is generated when a data directory is initialised. A node that has lost its disk
+// gets a different incarnation. It then counts as a different cluster member, even with the same
+// node ID. 0 means "none".
 using Incarnation = NumericId<struct IncarnationTag>;
-// One life of a process: made at random at every start.
+// Identifies one run of a process. It is generated at random on every start.
 using BootId = NumericId<struct BootTag>;
-// One Raft group; there is one a cluster today.
+// Identifies a Raft group. A cluster has exactly one group.
 using GroupId = NumericId<struct GroupTag>;
 
 inline constexpr GroupId first_group{1};
@@ -36,7 +36,7 @@ inline constexpr GroupId first_group{1};
 // 128 random bits, printed as 32 lower-case hexadecimal digits.
 template <class Tag>
 struct WideId {
-  std::array<std::uint64_t, 2> words{};  // most significant first
+  std::array<std::uint64_t, 2> words{};  // The most significant word comes first.
 
   constexpr explicit operator bool() const { return words[0] != 0 || words[1] != 0; }
   auto operator<=>(const WideId&) const = default;
@@ -45,6 +45,7 @@ struct WideId {
 using ClusterId = WideId<struct ClusterTag>;
 
 std::string hex_of(const std::array<std::uint64_t, 2>& words);
+// Parses the output of hex_of(). Errors: invalid_argument unless the text is 32 hexadecimal digits.
 Result<std::array<std::uint64_t, 2>> words_of_hex(std::string_view text);
 
 template <class Tag>

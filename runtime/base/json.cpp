@@ -13,7 +13,8 @@ namespace mainstay::json {
 
 namespace {
 
-// Objects this small are searched for a repeated name pair by pair, larger ones are sorted.
+// Objects with at most this many fields are searched linearly. Larger objects are first sorted or
+// indexed by name.
 constexpr std::size_t few_members = 16;
 
 const std::string* repeated_name(const Object& members) {
@@ -33,7 +34,7 @@ const std::string* repeated_name(const Object& members) {
   return at == names.end() ? nullptr : *at;
 }
 
-// Takes the parser's events and builds the value. The parser counts the depth.
+// Builds a Value from the parser's events. The parser enforces the depth limit.
 class Builder : public Listener {
  public:
   bool on_object_begin(Code&) { return open(Value::object()); }
@@ -41,7 +42,7 @@ class Builder : public Listener {
     const std::string* name = repeated_name(open_.back().value.members());
     if (name != nullptr) {
       repeated_ = "the name '" + *name + "' stands twice in one object";
-      code = boost::json::error::incomplete;  // any: stops the parser
+      code = boost::json::error::incomplete;  // Any error code stops the parser.
       return false;
     }
     return close();
@@ -73,7 +74,7 @@ class Builder : public Listener {
  private:
   struct Open {
     Value value;
-    std::string name;  // of the member that comes next
+    std::string name;  // The name of the field whose value is parsed next.
   };
 
   bool more(Text part) {
@@ -126,7 +127,8 @@ const Value* item_at(const Array& items, const std::string& step) {
   return good ? &items[index] : nullptr;
 }
 
-// Shortest text of a number: plain while that is short, else digits with an exponent.
+// Appends the shortest text of a number. Very large and very small numbers get an exponent, and all
+// others use plain notation.
 void append_canonical_number(std::string& out, std::string_view text) {
   constexpr std::int64_t plain_max = 40;
   const Number number = number_of(text);
@@ -201,7 +203,7 @@ void append_canonical(std::string& out, const Value& value) {
 bool same_members(const Object& a, const Object& b) {
   if (a.size() != b.size()) return false;
   if (a.size() > few_members) {
-    // Both sorted, so that large objects stay cheap to compare.
+    // Sorting both objects avoids a quadratic comparison.
     std::vector<const Member*> left;
     std::vector<const Member*> right;
     for (const Member& member : a) left.push_back(&member);
@@ -341,7 +343,7 @@ bool Value::operator==(const Value& other) const {
   UNREACHABLE();
 }
 
-// --- texts ---
+// --- Parsing and serialization ---
 
 Result<Value> parse(std::string_view text) {
   Reading<Builder> reading{text};
@@ -497,7 +499,8 @@ const Value* find(const Value& root, std::string_view pointer) {
   return at;
 }
 
-// Linear in the sizes of both: a large patch of a large object must not hold up who applies it.
+// The time is linear in the sizes of the target and the patch, so that a large patch of a large
+// object does not stall the calling thread.
 void merge(Value& target, const Value& patch) {
   if (!patch.is(Type::object)) {
     target = patch;
@@ -505,7 +508,8 @@ void merge(Value& target, const Value& patch) {
   }
   if (!target.is(Type::object)) target = Value::object();
   Object& members = target.members();
-  std::unordered_map<std::string_view, std::size_t> places;  // of large patches only
+  // Maps field names to indexes in `members`. It is filled only for large patches.
+  std::unordered_map<std::string_view, std::size_t> places;
   const bool is_large = patch.members().size() > few_members;
   const std::size_t before = members.size();
   if (is_large)
@@ -520,7 +524,9 @@ void merge(Value& target, const Value& patch) {
     return at == places.end() ? members.size() : at->second;
   };
   std::vector<std::size_t> erased;
-  Object added;  // apart, so that no name moves while it is looked up
+  // Added fields are collected separately. Appending to `members` could move the names that
+  // `places` points to.
+  Object added;
   for (const auto& [name, change] : patch.members()) {
     const std::size_t at = place_of(name);
     if (change.is(Type::null) && !MUTANT(patch_keeps_null)) {

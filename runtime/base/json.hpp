@@ -1,6 +1,8 @@
-// JSON values whose numbers keep the digits they came with: records and quantities are exact, so
-// nothing passes through floating point. For work on a value (patches, pointers, indexes, schemas);
-// a text that is only stored is not parsed into this. Plain values.
+// A JSON value type with a parser and a serializer. Numbers keep their original digits and never
+// pass through floating point, because records and quantities must be exact.
+//
+// Use it to inspect or change a value, as patches, pointers, indexes and schemas do. JSON text that
+// is only stored is not parsed into this type. All types here are plain values.
 #pragma once
 
 #include <compare>
@@ -28,7 +30,8 @@ class TypeError : public std::runtime_error {
 class Value;
 using Array = std::vector<Value>;
 using Member = std::pair<std::string, Value>;
-using Object = std::vector<Member>;  // in the order of the text; each name once
+// The fields are in their original order, and their names are unique.
+using Object = std::vector<Member>;
 
 class Value {
  public:
@@ -47,18 +50,19 @@ class Value {
   bool is(Type type) const { return type_ == type; }
   // These accessors, set() and erase() throw TypeError if the value has another type.
   bool as_boolean() const;
-  const std::string& text() const;  // of a string; the digits of a number
+  const std::string& text() const;  // Returns a string's content or a number's digits.
   const Array& items() const;
   Array& items();
   const Object& members() const;
   Object& members();
 
-  const Value* find(std::string_view name) const;  // a member of an object, else null
+  // Returns the field, or nullptr if it is missing or this value is not an object.
+  const Value* find(std::string_view name) const;
   Value* find(std::string_view name);
-  void set(std::string name, Value value);  // replaces in place, or adds at the end
+  void set(std::string name, Value value);  // Replaces the field in place, or appends it.
   bool erase(std::string_view name);
 
-  // Equal as JSON: members in any order, numbers by size (1.0 == 1).
+  // Compares as JSON. The order of fields is ignored, and numbers are compared by value (1.0 == 1).
   bool operator==(const Value& other) const;
 
  private:
@@ -71,21 +75,25 @@ class Value {
 
 inline constexpr std::size_t depth_max = 32;
 
-// One JSON text (RFC 8259), nothing behind it. Errors: invalid_argument, with the byte: not JSON,
-// deeper than depth_max, a member name twice.
+// Parses exactly one JSON text (RFC 8259). Errors: invalid_argument, with the byte offset, if the
+// text is not JSON, has trailing content, nests deeper than depth_max or repeats a field name in an
+// object.
 Result<Value> parse(std::string_view text);
-// Without spaces, members in their order, numbers as they came.
+// Returns compact JSON. Fields keep their order, and numbers keep their original digits.
 std::string to_text(const Value& value);
 void append_text(std::string& out, const Value& value);
-void append_string(std::string& out, std::string_view text);  // quoted and escaped
+// Appends `text` as a quoted and escaped JSON string.
+void append_string(std::string& out, std::string_view text);
 
-// The same text for equal values: members sorted by name, numbers in their shortest form.
+// Returns a text that is identical for all equal values. Fields are sorted by name, and numbers
+// have their shortest form.
 std::string canonical_text(const Value& value);
 
-// A number as its digits, whatever its length: 0.`digits` * 10^`point`. Zero has no digits.
+// A number of any length, in normalised form. Its magnitude is 0.`digits` * 10^`point`. For zero,
+// `digits` is empty.
 struct Number {
   bool negative = false;
-  std::string digits;  // no zeros at either end
+  std::string digits;  // The digits, without leading or trailing zeros.
   std::int64_t point = 0;
 
   bool is_zero() const { return digits.empty(); }
@@ -95,16 +103,17 @@ struct Number {
 };
 // Throws TypeError unless the text is a JSON number.
 Number number_of(std::string_view text);
-bool is_number(std::string_view text);  // as RFC 8259 has it
+bool is_number(std::string_view text);  // Checks the number syntax of RFC 8259.
 
-// RFC 6901. Errors of check_pointer: invalid_argument. find: null when nothing is there.
+// Checks the syntax of a JSON pointer (RFC 6901). Errors: invalid_argument.
 Result<void> check_pointer(std::string_view pointer);
+// Returns the value that the JSON pointer refers to, or nullptr if there is none.
 const Value* find(const Value& root, std::string_view pointer);
 
-// The text of a string that is a member of an object; "" if there is none.
+// Returns a string field of an object, or "" if the field is missing or is not a string.
 std::string text_of(const Value& object, std::string_view member);
 
-// RFC 7396: `target` changed by `patch`.
+// Applies a JSON merge patch (RFC 7396) to `target`.
 void merge(Value& target, const Value& patch);
 
 }  // namespace mainstay::json

@@ -22,7 +22,7 @@ namespace {
 constexpr const char* text_pattern = "%Y-%m-%dT%H:%M:%S.%eZ %^%-5l%$ %v";
 constexpr const char* json_pattern = R"({"time":"%Y-%m-%dT%H:%M:%S.%eZ","level":"%l",%v})";
 
-// Set once by start_logging before other threads exist; read-only afterwards.
+// start_logging() sets this once, before other threads exist. It is read-only afterwards.
 bool json_lines = false;
 
 spdlog::level::level_enum level_of(LogLevel level) {
@@ -41,8 +41,8 @@ spdlog::level::level_enum level_of(LogLevel level) {
 
 using StandardError = spdlog::sinks::stderr_color_sink_mt;
 
-// Whoever reads standard error may stop doing so. A line that would have to wait for it is lost
-// instead, and counted, because lines also come from threads that nothing may hold up.
+// A sink that drops and counts lines while standard error is not writable. The process that reads
+// standard error may stop reading, and some threads that log must never block.
 class UnwaitingSink final : public StandardError {
  public:
   void log(const spdlog::details::log_msg& line) override {

@@ -1,6 +1,6 @@
-// The log facade; the only place behind which spdlog stands. A line is an event: a level, the
-// component, what happened with its values. Thread-safe; waits for nobody who reads the lines.
-// Never logs record values or secrets.
+// The logging interface, which hides spdlog from the rest of the code. Each line describes one
+// event and has a level, a component and a message. The functions are thread-safe, and drop a line
+// instead of blocking if the output is full. Never log record values or secrets.
 #pragma once
 
 #include <string_view>
@@ -13,16 +13,18 @@ enum class LogLevel { debug, info, warn, error };
 
 struct LogOptions {
   LogLevel level = LogLevel::info;
-  bool json = false;  // one JSON object a line instead of text
+  bool json = false;  // Writes one JSON object per line instead of plain text.
 };
 
-// Sets level and form; call once at start, before other threads log. Without it: info, text,
-// standard error.
+// Sets the level and the format. Call it once at startup, before other threads log. The default is
+// plain text at the level info, on standard error.
 void start_logging(const LogOptions& options);
 bool log_enabled(LogLevel level);
 void log_line(LogLevel level, std::string_view component, std::string_view text);
 
-// log_info("replica", "leads term {} with {} voters", term, voters);
+// These format a message and log it, for example:
+//
+//   log_info("replica", "leads term {} with {} voters", term, voters);
 template <class... Args>
 void log_at(LogLevel level, std::string_view component, fmt::format_string<Args...> format,
             Args&&... args) {

@@ -1,5 +1,5 @@
-// Random numbers as an interface, so that a whole cluster runs from one seed. The real source is in
-// runtime/sys.
+// The interface to random numbers. It lets a test run a whole cluster from one seed. The
+// implementation for production is in runtime/sys.
 #pragma once
 
 #include <cstdint>
@@ -9,18 +9,18 @@ namespace mainstay {
 class Random {
  public:
   virtual ~Random() = default;
-  // Uniform over all 64-bit values.
+  // Returns a number that is uniformly distributed over all 64-bit values.
   virtual std::uint64_t next() = 0;
 
-  // Uniform in [low, high]. REQUIRES: low <= high. The bias of the modulo is below 2^-32 for every
-  // range used here.
+  // Returns a uniformly distributed number in [low, high]. REQUIRES: low <= high. The modulo bias
+  // is below 2^-32 for every range that Mainstay uses.
   std::uint64_t between(std::uint64_t low, std::uint64_t high) {
     return low + next() % (high - low + 1);
   }
 };
 
-// xoshiro256** 1.0 (Blackman, Vigna, 2018), seeded by splitmix64: the same seed gives the same
-// sequence on every platform.
+// The generator xoshiro256** 1.0 (Blackman and Vigna, 2018), seeded with splitmix64. The same seed
+// gives the same sequence on every platform. The class is not thread-safe.
 class SeededRandom final : public Random {
  public:
   explicit SeededRandom(std::uint64_t seed) {

@@ -1,5 +1,5 @@
-// Result<T>: a value or an Error. Used for everything the outside world can do to us; our own
-// mistakes are ASSERTs.
+// Result<T> holds either a value or an Error. Use it for all failures with an external cause, such
+// as I/O or invalid input. Use ASSERT for programming errors.
 #pragma once
 
 #include <optional>
@@ -13,23 +13,25 @@
 
 namespace mainstay {
 
-// The kinds of failure; errc.def is the table that defines them.
+// The error codes. The table in errc.def defines them.
 enum class Errc {
 #define X(name, status, exit_code, title) name,
 #include "runtime/base/errc.def"
 #undef X
 };
 
-// Stable name of the kind ("not_found"): problem type, log field, test expectation.
+// Returns the stable name of an error code, such as "not_found". Problem types in HTTP responses,
+// log lines and tests use this name.
 std::string_view to_string(Errc code);
-// The kind with this name; nothing for a name this release does not know. Kinds are stored and sent
-// by name, never by number.
+// Returns the error code with this name, or nullopt if this release has no such code. Error codes
+// are always stored and sent by name, never by number.
 std::optional<Errc> errc_of(std::string_view name);
 std::string_view title_of(Errc code);
 int http_status_of(Errc code);
 int exit_code_of(Errc code);
 
-// What went wrong: the kind for programs, the message for people (what, where, what to do).
+// An error has a code for programs and a message for people. The message should state what failed,
+// where it failed and what to do.
 struct Error {
   Errc code = Errc::internal;
   std::string message;
@@ -37,12 +39,14 @@ struct Error {
   bool operator==(const Error&) const = default;
 };
 
-// "not_found: collection 'orders' holds no record 'A-1'"
+// Returns a text such as "not_found: collection 'orders' holds no record 'A-1'".
 std::string to_string(const Error& error);
 
 using Failure = tl::unexpected<Error>;
 
-// return fail(Errc::not_found, "collection 'orders' holds no record 'A-1'");
+// Creates an error that converts to any Result, for example:
+//
+//   return fail(Errc::not_found, "collection 'orders' holds no record 'A-1'");
 inline Failure fail(Errc code, std::string message) {
   return Failure{Error{code, std::move(message)}};
 }
@@ -61,7 +65,7 @@ class [[nodiscard]] Result<void> : public tl::expected<void, Error> {
 
 }  // namespace mainstay
 
-// Leaves the function with the error of `expression` (a Result<void>).
+// Evaluates `expression`, a Result<void>. If it failed, the enclosing function returns its error.
 #define TRY(expression)                                                           \
   do {                                                                            \
     auto try_result_ = (expression);                                              \
@@ -74,6 +78,7 @@ class [[nodiscard]] Result<void> : public tl::expected<void, Error> {
   auto name = (expression);                                       \
   if (!name) return ::mainstay::Failure{std::move(name).error()}; \
   declaration = std::move(*name)
-// TRY_ASSIGN(auto file, fs.open(path)): declares `file`, or leaves the function with the error.
+// TRY_ASSIGN(auto file, fs.open(path)) declares `file` and moves the result's value into it. If the
+// expression failed, the enclosing function returns its error.
 #define TRY_ASSIGN(declaration, expression) \
   MAINSTAY_TRY_ASSIGN_(MAINSTAY_CONCAT(try_value_, __LINE__), declaration, expression)

@@ -80,7 +80,7 @@ std::optional<WallTime> time_of(std::string_view text) {
   using std::chrono::year;
   const auto time = time_parts_of(text);
   if (!time || !time->ends_as_rfc3339) return std::nullopt;
-  // Nanoseconds in 64 bits reach from September 1677 to April 2262.
+  // A 64-bit count of nanoseconds covers only September 1677 to April 2262.
   if (time->date.year() < year{1678} || time->date.year() > year{2261}) return std::nullopt;
   return WallTime{time->unix_time()};
 }

@@ -1,4 +1,5 @@
-// Times as rows and answers have them: RFC 3339 with milliseconds, UTC. Pure.
+// Converts times to and from text. Stored rows and API responses use RFC 3339 in UTC, with
+// milliseconds. The functions have no side effects.
 #pragma once
 
 #include <optional>
@@ -9,7 +10,7 @@
 
 namespace mainstay {
 
-std::string time_text(WallTime time);  // "2026-01-02T03:04:05.678Z"
+std::string time_text(WallTime time);  // Returns a text such as "2026-01-02T03:04:05.678Z".
 // Reads any RFC 3339 time of the years 1678 to 2261, such as "2026-01-02T03:04:05Z" or
 // "2026-01-02T11:04:05.5+08:00". Digits after the milliseconds are ignored.
 std::optional<WallTime> time_of(std::string_view text);

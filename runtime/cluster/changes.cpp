@@ -12,10 +12,12 @@ namespace mainstay::cluster {
 namespace {
 
 constexpr std::size_t bytes_max = 1 * limits::mib;
-// So that nobody holds a view for long: changes that were looked at, wanted or not.
+// The most changes that one call examines, including changes to other collections. This limits how
+// long the caller holds its view.
 constexpr std::size_t looked_at_max = 20'000;
 
-// A superseded version is kept for as long as the change that superseded it.
+// Returns the record's value before the change, or empty bytes if there is none. A superseded
+// version is kept for as long as the change that superseded it.
 Bytes previous_of(const record::StateReader& view, const record::Change& change) {
   if (change.previous == 0) return {};
   const auto old = record::record_at(view, change.collection, change.key, change.previous);

@@ -1,4 +1,5 @@
-// What changed in some collections, in pieces that a reader takes one after the other. Pure.
+// Reads the change feed of selected collections in consecutive batches. The code only reads from
+// the view that it is given.
 #pragma once
 
 #include <compare>
@@ -14,7 +15,7 @@
 
 namespace mainstay::cluster {
 
-// A record that was written or removed, with the value that it had then.
+// One write or deletion of a record. `value` is the value directly after the change.
 struct Change {
   std::string collection;
   std::string key;
@@ -28,26 +29,29 @@ struct Change {
   WallTime time = {};             // When that transaction was committed.
 };
 
-// Everything up to this revision, and the first so many changes of the next.
+// A position in the change feed. It lies after all changes up to and including `revision`, and
+// after the first `changes` changes of the next revision.
 struct FeedPosition {
   record::Revision revision = 0;
   std::uint64_t changes = 0;
   auto operator<=>(const FeedPosition&) const = default;
 };
 
+// One batch from the change feed.
 struct Changes {
-  // What came before is not known: look at the records as they are.
+  // The earlier changes are not available, so the consumer must read the current records instead.
   bool from_start = false;
-  std::vector<Change> changes;  // at most 100, so that a command can do something for each
-  FeedPosition up_to;           // what is before it is in them, or was before
+  // A batch has at most 100 changes, so that one command can hold an action for each.
+  std::vector<Change> changes;
+  FeedPosition up_to;  // The position after this batch, at which the next batch starts.
   // The only change is a dead letter that an operator is retrying, so it is out of order.
   bool is_retry = false;
 };
 
 inline constexpr std::size_t changes_max = 100;
 
-// The next ones behind `after`, or none. Where the timeline does not reach so far back,
-// `from_start`.
+// Returns up to `most` changes that follow the position `after`. The batch may be empty. If the
+// changes after that position are no longer retained, the result has `from_start` set.
 Result<Changes> changes_after(const record::StateReader& view, const FeedPosition& after,
                               const std::vector<std::string>& collections,
                               std::size_t most = changes_max);

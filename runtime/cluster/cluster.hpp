@@ -1,7 +1,10 @@
-// The cluster as one node offers it: commands, reads, and who leads. The HTTP API, the integration
-// hub and services all stand on this; actors/gateway implements it, tests have a fake. All calls
-// are thread-safe and return at once; `done` is called exactly once, on any thread, possibly before
-// the call returns. For threads that may wait: port.hpp.
+// The interface through which code on a node submits commands, reads records and finds the leader.
+// The HTTP API, the integration hub and services all use it. actors/gateway implements it, and
+// tests use a fake.
+//
+// All functions are thread-safe and return without waiting for the cluster. Each `done` callback is
+// called exactly once, on any thread, possibly before the function returns. port.hpp has a blocking
+// wrapper.
 #pragma once
 
 #include <cstdint>
@@ -18,64 +21,72 @@
 
 namespace mainstay::cluster {
 
-// What a read may show (promise P2).
+// The consistency level of a read (guarantee P2 in docs/guarantees.md).
 enum class ReadLevel {
-  linearizable,  // everything acknowledged anywhere before the request
-  session,       // everything up to ReadNeed::at_least, which the client saw before
-  local,         // what this node has applied
+  linearizable,  // The read sees every write that any node acknowledged before the request.
+  // The read sees all writes up to ReadNeed::at_least, a revision that the client saw earlier.
+  session,
+  local,  // The read sees the writes that this node has applied.
 };
 
 struct ReadNeed {
   ReadLevel level = ReadLevel::linearizable;
-  record::Revision at_least = 0;  // session only
+  record::Revision at_least = 0;  // The minimum revision. Only the level `session` uses it.
 };
 
-// How this node stands in the cluster.
+// This node's current status in the cluster.
 struct Standing {
-  bool started = false;  // it has heard a leader
+  bool started = false;  // The cluster is formed, and this node has been in contact with a leader.
   bool draining = false;
   NodeId self;
-  NodeId leader;  // none: unknown
+  NodeId leader;  // The current leader, or 0 if it is unknown.
   bool leads = false;
-  std::vector<NodeId> active;  // itself; who leads: those that it has heard lately, too
+  // This node. On the leader, the list also has the other members that responded recently and are
+  // not draining.
+  std::vector<NodeId> active;
   std::uint32_t cluster_version = 1;
-  std::int64_t clock_difference_ms = 0;  // this node's clock minus the cluster time
+  std::int64_t clock_difference_ms = 0;  // This node's clock minus the cluster time.
 };
 
 class Cluster {
  public:
   virtual ~Cluster() = default;
 
-  // Runs a validated command at most once. Buffers and re-sends through elections until `deadline`
-  // (promise P4). Errors: busy, storage_full, outcome_unknown (deadline passed, may still happen),
-  // not_ready (draining). A refusal by the state machine is an Outcome.
+  // Runs a validated command at most once. During elections, the node buffers the command and
+  // resends it until `deadline` (guarantee P4). A rejection by the state machine is returned as an
+  // Outcome.
+  //
+  // Errors: busy, storage_full, not_ready (the node is draining), outcome_unknown (the deadline
+  // passed, and the command may still be applied).
   virtual void submit(record::Command command, MonotonicTime deadline,
                       std::function<void(Result<record::Outcome>)> done) = 0;
 
-  // Completes when view() shows at least what `need` asks for. Errors: deadline_exceeded, busy,
-  // not_ready (quarantined).
+  // Completes when view() is recent enough for the consistency level in `need`. Errors:
+  // deadline_exceeded, busy, not_ready (the node is quarantined).
   virtual void read_barrier(ReadNeed need, MonotonicTime deadline,
                             std::function<void(Result<void>)> done) = 0;
 
-  // For feeds: completes when this node has applied a revision above `after` (at once if it has),
-  // or at the deadline, with the newest applied revision. Errors: busy, not_ready (the node stops).
+  // Completes when this node has applied a revision greater than `after`, or at the deadline. The
+  // result is the latest applied revision. Readers of the change feed use this to wait for changes.
+  // Errors: busy, not_ready (the node is stopping).
   virtual void wait_revision(record::Revision after, MonotonicTime deadline,
                              std::function<void(Result<record::Revision>)> done) = 0;
 
-  // A consistent view of the node's applied state, for the calling thread, to be dropped soon.
-  // Errors: busy, not_ready.
+  // Returns a consistent view of the node's applied state. Use the view only on the calling thread,
+  // and release it soon. Errors: busy, not_ready.
   virtual Result<std::shared_ptr<const record::StateReader>> view() = 0;
 
-  // One record, as a view would show it, and the revision that it is as of. Never waits for a
-  // commit: for what every request needs. Errors: as of view().
+  // Returns one record and the revision at which it was read. Unlike view(), this never waits for a
+  // commit, so it suits lookups that every request makes. Errors: busy, not_ready.
   virtual Result<record::Lookup> look_up(const std::string& collection, const std::string& key) = 0;
 
-  // The newest revision that this node has applied. Never waits, unlike view().
+  // Returns the latest revision that this node has applied. Unlike view(), it never waits.
   virtual record::Revision revision() = 0;
 
   virtual Standing standing() = 0;
 
-  // Makes an operation id for who has none of its own: unique for this boot.
+  // Generates an idempotency key for a caller that has none. The key is unique within this run of
+  // the process.
   virtual std::string make_operation_id() = 0;
 };
 

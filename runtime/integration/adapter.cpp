@@ -68,7 +68,8 @@ bool version_covers_content(const RawMessage& message) {
   return message.content_type.find(covers_parameter) < topic_start(message.content_type);
 }
 
-// In the receipt, which a failure has no other use for: layouts of the interface stay.
+// The pause is stored in the receipt, which a failed result does not otherwise use. An additional
+// field would change the memory layout that adapter libraries depend on.
 EffectResult asked_to_wait(EffectResult result, Millis pause) {
   result.receipt = json::Value::object({{wait_member, json::Value::number(pause.count())}});
   return result;

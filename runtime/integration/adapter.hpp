@@ -1,11 +1,14 @@
-// What the author of an adapter writes: how one counterpart (an ERP, an MES, a WMS, a folder, a
-// broker) is read and written. Everything else is the kit's: positions, deduplication, order per
-// key, retries, the breaker, dead letters, reconciliation. docs/writing-an-adapter.md is the guide.
+// The interface for writing an adapter. An adapter reads from and writes to one external system,
+// such as an ERP, MES, WMS, folder or message broker. The integration hub handles the rest: read
+// positions, deduplication, ordering per key, retries, the circuit breaker, dead letters and
+// reconciliation. See docs/writing-an-adapter.md.
 //
-// An adapter is made anew for each of its workers (source, lanes, reconciliation) and used by that
-// worker's thread alone. Its functions may block, up to the time-outs it was given. It may be
-// killed at any instruction: what it must remember belongs into its position or to the counterpart,
-// never into itself.
+// The hub creates a separate Adapter object for each worker (the source, each delivery worker, and
+// reconciliation). The worker owns the object, and only its thread calls it. An adapter's functions
+// may block for up to the configured timeouts.
+//
+// An adapter may be killed at any moment. It must keep durable state in its read position or in the
+// external system, never in the object.
 #pragma once
 
 #include <cstdint>
@@ -23,28 +26,40 @@
 
 namespace mainstay::integration {
 
-// --- in: from the counterpart ---
+// --- Inbound: messages from the external system ---
 
-// One message of the external system, as it arrived. Its identity is its `type`, `id`, `version`
-// and topic (set_topic). The hub drops a message whose identity it knows. `id` alone names the
-// object as the external system does ("sale.sale,17", "orders.csv#4").
+// One message from the external system, as it arrived. A message is identified by its `type`, `id`,
+// `version` and topic (see set_topic). The hub drops a message whose identity it has already seen.
+// `id` is the external system's name for the object, such as "sale.sale,17" or "orders.csv#4".
 struct RawMessage {
   std::string id;
-  std::string version;  // a token, an LSN, a control number, a hash; "" if the id is enough
-  std::string type;     // chooses the mapping: "order", "shipment"; the adapter's own words
-  // Messages of one subject stay in order, and wait for one another. "": the id.
+  // The object's version, such as a token, an LSN, a control number or a hash. It is "" if the ID
+  // alone identifies the message.
+  std::string version;
+  // Selects the mapping. The adapter defines the types, such as "order" or "shipment".
+  std::string type;
+  // The ordering key. Messages with the same key are processed in order, so each waits for the
+  // earlier ones. If it is "", the ID is used.
   std::string subject;
   std::string content_type = "application/json";
   std::string body;
 };
 
-// A version for a thing that is read as it is now and has none of its own: the hash of its state.
-// Such a message is a repetition only if the thing came last in the same state: blocked, free and
-// blocked again are three. Not for what may be delivered again late.
+// Returns a version for an object that has no version of its own and is read in its current state.
+// The version is a hash of `content`.
+//
+// A message with such a version is a duplicate only if the object's previous message had the same
+// state. For example, "blocked", "free" and "blocked" again count as three messages. Do not use it
+// if old messages can be redelivered late.
 std::string state_version(std::string_view content);
 bool is_state_version(std::string_view version);
 
-// The next two properties are stored as parameters of `content_type`, so set that member first.
+// The two properties below (the topic and "version covers content") are stored as parameters in
+// `content_type`, so set `content_type` first.
+//
+// set_topic() names the topic, queue or other channel on which the message arrived. Use it if IDs
+// are unique only within a channel. Mappings read the topic with {"$context": "topic"}. REQUIRES:
+// `topic` is UTF-8.
 
 // Names the topic, queue or other channel on which the message arrived, if IDs are unique only
 // within a channel. Mappings read it with {"$context": "topic"}. REQUIRES: it is UTF-8.
@@ -52,55 +67,64 @@ void set_topic(RawMessage& message, std::string_view topic);
 // Returns "" if no topic was set.
 std::string topic_in(std::string_view content_type);
 
-// Declares that the ID and the version contain everything that matters. A known message that
-// arrives with another body, for example with a later timestamp, is a duplicate and not a conflict.
+// Declares that the ID and the version fully identify the message's content. If a known message
+// arrives with a different body, for example with a later timestamp, the hub then treats it as a
+// duplicate instead of a conflict.
 void set_version_covers_content(RawMessage& message);
 bool version_covers_content(const RawMessage& message);
 
-// What one fetch brought. `position` is where the next one goes on; it is committed together with
-// the messages, never before. `more`: fetch again at once.
+// The result of one fetch. The next fetch continues at `position`. The hub commits the position
+// together with the messages, never before them. If `more` is set, the hub fetches again
+// immediately.
 struct Page {
   std::vector<RawMessage> messages;
   std::string position;
   bool more = false;
 };
 
-// A part of the past that is read again while the source goes on (backfill). The words are the
-// adapter's: a type, and bounds in its own form ("2026-01-01", "1000").
+// A range of past data that a backfill reads again while normal fetching continues. The adapter
+// defines the meaning of the type and the format of the bounds, such as "2026-01-01" or "1000".
 struct Range {
   std::string type;
   std::string from;
   std::string to;
 };
 
-// --- out: to the counterpart ---
+// --- Outbound: operations for the external system ---
 
-// Something the counterpart shall do or know, once. `key` is its deterministic name: the same
-// effect has the same key whoever makes it and however often.
+// An Effect is one outbound operation, which should take effect exactly once in the external
+// system. `key` is deterministic. The same operation always has the same key, regardless of which
+// node creates it and how often.
 struct Effect {
-  std::string key;       // "shipment/S-17/2"
-  std::string type;      // "shipment"; the mapping that made it names it
-  std::string subject;   // effects of one subject are carried out in order, one at a time
-  json::Value document;  // what the mapping made
+  std::string key;   // For example, "shipment/S-17/2".
+  std::string type;  // The type that the mapping assigned, such as "shipment".
+  // The ordering key. Operations with the same key are delivered in order, one at a time.
+  std::string subject;
+  json::Value document;  // The output of the mapping.
   std::uint32_t attempt = 1;
 };
 
-// What became of a call. Only `unknown` and `done` may have changed anything at the counterpart.
+// The outcome of a call to the external system. Only after `unknown` and `done` may the external
+// system have changed.
 enum class Verdict : std::uint8_t {
-  done,        // it happened; `receipt` proves it
-  transient,   // it surely did not happen, later it may: refused connection, 429
-  unknown,     // it may have happened: time-out after sending, broken connection, 5xx
-  conflict,    // the counterpart's state is another than was assumed: look again, then repeat
-  refused,     // the counterpart understood and said no: somebody must decide
-  unparsable,  // the answer makes no sense: somebody must look
+  done,  // The operation succeeded, and EffectResult::receipt is the proof.
+  // The operation certainly did not happen, but a retry may succeed (connection refused, HTTP 429).
+  transient,
+  unknown,  // The operation may have happened (timeout after sending, broken connection, HTTP 5xx).
+  // The external system was not in the expected state. The state must be read again before a retry.
+  conflict,
+  // The external system understood the operation and rejected it. An operator must decide what to
+  // do.
+  refused,
+  unparsable,  // The response could not be understood. An operator must investigate.
 };
 std::string_view to_string(Verdict verdict);
 std::optional<Verdict> verdict_of(std::string_view name);
 
 struct EffectResult {
   Verdict verdict = Verdict::done;
-  json::Value receipt;  // done: the counterpart's own name of it, its number, its version
-  std::string detail;   // else: for people
+  json::Value receipt;  // For `done`, the ID, number or version that the external system assigned.
+  std::string detail;   // For other verdicts, a human-readable explanation.
 
   static EffectResult done(json::Value receipt = {}) {
     return {Verdict::done, std::move(receipt), {}};
@@ -110,109 +134,127 @@ struct EffectResult {
   }
 };
 
-// Of a transient or unknown failure: the counterpart wants to be left alone for so long
-// (Retry-After). The kit calls nothing of it until then, at most a day.
+// Marks a `transient` or `unknown` result with a pause that the external system requested, as with
+// Retry-After. The hub makes no calls to that system during the pause, which is limited to one day.
 EffectResult asked_to_wait(EffectResult result, Millis pause);
 std::optional<Millis> wait_asked_by(const EffectResult& result);
 
-// Of an effect whose key the counterpart knows, with other content than this call had. A restored
-// cluster may number a thing's revisions as the lost records did: the kit sends such a one again
-// under the next number.
+// Marks a result to show that the external system already has an operation with this key, but with
+// different content. After a restore, the cluster may reuse the revision numbers of lost records,
+// which are part of the keys. In that case, the hub sends the operation again with the next number.
 EffectResult known_otherwise(EffectResult result);
 bool is_known_otherwise(const EffectResult& result);
 
-// --- looking: for reconciliation ---
+// --- Reading the external system for reconciliation ---
 
-// One thing as the counterpart holds it now, read from the counterpart itself.
+// The current state of one object, read directly from the external system.
 struct Observed {
   std::string id;
   json::Value document;
 };
 struct ObservedPage {
   std::vector<Observed> items;
-  std::string next;  // "": that was all
+  std::string next;  // The cursor of the next page, or "" if this is the last page.
 };
 
-// What an adapter says of itself. Constant.
+// The capabilities of an adapter. They must not change.
 struct AdapterTraits {
+  // The adapter fetches inbound messages.
   bool has_source = false;
+  // The adapter delivers outbound operations.
   bool has_effects = false;
-  // The counterpart drops what comes twice under one effect key (a unique index, a file name): the
-  // kit repeats at once instead of looking first.
+  // The external system ignores a second operation with the same key, for example because of a
+  // unique index or a file name. The hub can then retry without calling lookup() first.
   bool idempotent = false;
-  // apply() makes several calls: none begins later than `call_timeout` after it did, and the last
-  // one may take as long again. Whoever takes over waits for that, too.
+  // Set this if apply() makes several calls to the external system. Each call must begin within
+  // `call_timeout` of the start of apply(), and the last call may take another `call_timeout`. An
+  // instance that takes over from this one waits for that longer time.
   bool several_calls = false;
 };
 
+// The base class of all adapters. Only traits() and decode() must be implemented. By default,
+// acknowledge() does nothing, and the other functions report that they are unsupported.
 class Adapter {
  public:
   virtual ~Adapter() = default;
 
   virtual AdapterTraits traits() const = 0;
 
-  // What is new behind `position` ("" the first time), at most `messages_max` messages. An empty
-  // page is an answer: for news the kit waits in wait_for_news(). Errors: unavailable,
-  // deadline_exceeded (the kit tries again later); unauthorized and invalid_argument are shown to
-  // people. Repeating a fetch with the same position must bring everything again that was not
-  // acknowledged.
+  // Returns at most `messages_max` messages that follow `position`, which is "" for the first
+  // fetch. Return an empty page if there are none, because the hub waits in wait_for_news(). A
+  // repeated fetch with the same position must return all unacknowledged messages again.
+  //
+  // Errors: unavailable and deadline_exceeded make the hub retry later. unauthorized and
+  // invalid_argument are shown to the operator.
   virtual Result<Page> fetch(const std::string& position, std::size_t messages_max);
 
-  // Waits until the counterpart tells that there may be something new since the last fetch: true;
-  // at most `longest`. The kit calls it when it has nothing else to do, and fetches once in a poll
-  // period all the same: news may be lost, or be for nothing. Errors: unsupported (nothing tells of
-  // news); unavailable (the counterpart cannot be heard: the kit fetches at once, which says why).
+  // Waits at most `longest` for a notification from the external system. Returns true if messages
+  // may have arrived since the last fetch. The hub calls this when it is idle. It still fetches
+  // once per poll period, because notifications may be lost or spurious.
+  //
+  // Errors: unsupported if the external system sends no notifications. unavailable if notifications
+  // cannot be received. In that case the hub fetches immediately, and the fetch reports the cause.
   virtual Result<bool> wait_for_news(Millis longest);
 
-  // The documents within one message, each for the mapping of its type. Pure. Errors:
-  // invalid_argument (unparsable: the message becomes a dead letter as it came).
+  // Splits a message into JSON documents, which go to the mapping for the message's type. It must
+  // have no side effects. Errors: invalid_argument if the message cannot be parsed. The unchanged
+  // message then becomes a dead letter.
   virtual Result<std::vector<json::Value>> decode(const RawMessage& message) = 0;
 
-  // Everything up to `position` is committed: archive files, delete outbox rows, acknowledge. May
-  // be repeated, may be lost. Errors are logged and the call comes again with a later position.
+  // Reports that all messages up to `position` are committed. The adapter can then archive files,
+  // delete outbox rows or acknowledge messages. The call may be repeated or skipped. After an
+  // error, the hub logs it and calls again with a later position.
   virtual Result<void> acknowledge(const std::string& position);
 
-  // Carries out an effect. The intent is committed before, the receipt afterwards.
+  // Performs an outbound operation. The hub commits its intent to do so before the call, and
+  // commits the receipt after the call.
   virtual EffectResult apply(const Effect& effect);
 
-  // Whether an effect of this key has happened already: asked when an earlier call's outcome is
-  // unknown. Nothing: it has not, and cannot any more (time-outs are over). Errors: cannot be
-  // known now; the kit asks again.
+  // Checks whether the operation with this key has already happened. The hub calls this when the
+  // outcome of an earlier call is unknown. Returns the receipt if it has happened. Returns nullopt
+  // if it has not happened and no longer can, because all timeouts have expired. After an error,
+  // the hub tries again later.
   virtual Result<std::optional<json::Value>> lookup(const Effect& effect);
 
-  // Asks the counterpart something that changes nothing, so that its answer shows that effects
-  // could be carried out: for heartbeats. Errors: unsupported (there is no such question; then a
-  // heartbeat ends at the lane); else the counterpart cannot be reached, which counts as a failed
-  // call.
+  // Sends a harmless request to check that the external system could accept outbound operations.
+  // The hub uses it for heartbeats.
+  //
+  // Errors: unsupported if there is no such request. A heartbeat then ends at the delivery worker.
+  // Any other error means that the external system is unreachable, and counts as a failed call.
   virtual Result<void> probe();
 
-  // As fetch, for a part of the past. `position` as the last page gave it, "" at first.
+  // Works like fetch(), but reads a range of past data. `position` is "" at first, and then the
+  // position from the previous page.
   virtual Result<Page> backfill(const Range& range, const std::string& position,
                                 std::size_t messages_max);
 
-  // Everything of this kind that the counterpart holds, in any order but without repetition, for a
-  // comparison with the records. `after` as the last page gave it, "" at first.
+  // Returns one page of the external system's objects of this kind, for comparison with the
+  // records. Together, the pages must contain each object exactly once, in any order. `after` is ""
+  // at first, and then `next` from the previous page.
   virtual Result<ObservedPage> observe(const std::string& kind, const std::string& after);
 };
 
-// What an adapter is made with: the settings of its definition.
+// The configuration from an adapter's definition file. The adapter's factory receives it.
 struct AdapterContext {
-  std::string name;             // of the instance: "erp"
-  json::Value settings;         // the table [settings] of its definition
-  Millis call_timeout{10'000};  // no call to the counterpart takes longer
-  std::string directory;        // of the definition: relative paths start here
+  std::string name;             // The name of this adapter instance, such as "erp".
+  json::Value settings;         // The table [settings] of the definition.
+  Millis call_timeout{10'000};  // No call to the external system may take longer than this.
+  // The directory of the definition file. Relative paths are resolved against it.
+  std::string directory;
 };
 
-// Errors: invalid_argument, naming the setting and what is expected.
+// Creates an adapter. Errors: invalid_argument, with a message that names the setting and the
+// expected value.
 using AdapterFactory = std::function<Result<std::unique_ptr<Adapter>>(const AdapterContext&)>;
 
-// The kinds of adapters that this process can make. Filled at the start, constant afterwards.
+// The registry of the adapter kinds that this process can create. It is filled at startup and is
+// constant afterwards.
 class AdapterKinds {
  public:
   void add(std::string kind, AdapterFactory factory) {
     factories_.insert_or_assign(std::move(kind), std::move(factory));
   }
-  // Errors: not_found, naming the kinds there are.
+  // Errors: not_found, with a message that lists the available kinds, or the factory's error.
   Result<std::unique_ptr<Adapter>> make(std::string_view kind, const AdapterContext& context) const;
   std::vector<std::string> names() const;
 
@@ -220,8 +262,8 @@ class AdapterKinds {
   std::map<std::string, AdapterFactory, std::less<>> factories_;
 };
 
-// A shared library with adapters defines, with MAINSTAY_ADAPTERS below, one C function that adds
-// its kinds. `interface_version` must be the one it was compiled with.
+// A shared library of adapters uses MAINSTAY_ADAPTERS to define the C function that registers its
+// kinds. The library must be compiled with the same `adapter_interface_version` as the node.
 inline constexpr std::uint32_t adapter_interface_version = 2;
 using AddAdapters = void (*)(AdapterKinds& kinds);
 

@@ -12,7 +12,8 @@ Decimal balance_of(const StateReader& view, const std::string& ledger, const Dim
   if (!record || record->tombstone) return {};
   const auto declared = parse_declaration(record->value.view());
   if (!declared || !declared->ledger) return {};
-  // A position begins with the first dimension: where that is given, only its own are read.
+  // A balance's key starts with the value of the first dimension. If `at` includes that dimension,
+  // only keys with that prefix need to be scanned.
   std::string prefix;
   for (const auto& [name, value] : at)
     if (name == declared->ledger->dimensions.front()) prefix = value + '\0';

@@ -1,4 +1,4 @@
-// Balances of a ledger as its readers ask for them. Pure.
+// Reads the balances of a ledger from a view of the records.
 #pragma once
 
 #include <string>
@@ -9,8 +9,9 @@
 
 namespace mainstay::record {
 
-// What all positions with these dimension values add up to: {{"item", "A"}, {"location", "R1"}} is
-// what is there of A in any lot. 0 where there is no such ledger.
+// Returns the sum of all balances that have these dimension values. For example, {{"item", "A"},
+// {"location", "R1"}} gives the quantity of item A at R1 across all lots. Returns 0 if the ledger
+// does not exist.
 Decimal balance_of(const StateReader& view, const std::string& ledger, const Dimensions& at);
 
 }  // namespace mainstay::record

@@ -1,4 +1,6 @@
-// Records as rows: JSON objects in collections that Mainstay itself writes. Pure.
+// Helpers that read rows and build commands to write them. A row is a record whose value is a JSON
+// object, typically in a collection that Mainstay itself writes. The helpers have no side effects,
+// so the caller must submit the commands.
 #pragma once
 
 #include <cstdint>
@@ -15,19 +17,23 @@
 
 namespace mainstay::record {
 
-// Reads the members of one row; the first that is wrong is remembered.
+// Reads the fields of one row and remembers the first error, which result() reports. `value` must
+// outlive the reader. `what` names the row in the error message.
 class RowReader {
  public:
   RowReader(const json::Value& value, const char* what);
 
-  // "", 0, false, null for a member that is not there.
+  // These return "", 0, false or null for a missing field. If `must` is set, a missing field is an
+  // error.
   std::string text(const char* name, bool must = false);
   std::uint64_t number(const char* name);
   bool boolean(const char* name);
   json::Value any(const char* name);
 
+  // Records an error for the field `name`. `wanted` describes the expected value.
   void wrong(const char* name, const char* wanted);
-  // Errors: corrupt, naming what is missing.
+  // Returns `row` if all fields were valid. Errors: corrupt, with the first missing or invalid
+  // field.
   template <class Row>
   Result<Row> result(Row row) const {
     if (wrong_.empty()) return row;
@@ -42,43 +48,49 @@ class RowReader {
   std::string wrong_;
 };
 
-// Sets a member of a row, unless it has nothing to say: rows stay short.
+// Sets a field unless the text is empty, which keeps rows short.
 void set_if_any(json::Value& row, const char* name, const std::string& text);
-void set_if_any(json::Value& row, const char* name, const json::Value& value);  // null: nothing
+// Skips a null value.
+void set_if_any(json::Value& row, const char* name, const json::Value& value);
 
-// The value of a live record. Nothing: there is none, or it is no JSON.
+// Returns the parsed value of a record. Returns nullopt if the record is missing or deleted, or if
+// its value is not JSON.
 std::optional<json::Value> find_value(const StateReader& view, std::string_view collection,
                                       std::string_view key);
-// Every live record whose key begins with `prefix` and whose value is JSON, in key order, until
-// `visit` says false.
+// Visits the records whose keys start with `prefix`, in key order, until `visit` returns false.
+// Deleted records and values that are not JSON are skipped.
 void scan_rows(const StateReader& view, std::string_view collection, const std::string& prefix,
                const std::function<bool(std::string_view key, const json::Value& value)>& visit);
 
-// Declares a collection of rows. One that is declared so already stays as it is.
+// Returns a command that declares a collection. It changes nothing if the collection already has
+// this declaration.
 Command declare_rows(const std::string& collection, const std::string& declaration);
 
-// Texts of counterparts may hold any bytes: those that are no UTF-8 become U+FFFD.
+// Writes a record's complete value. Invalid UTF-8 is replaced with U+FFFD, because text from
+// external systems may contain any bytes.
 Action put_action(std::string_view collection, std::string key, const json::Value& value);
-// A merge patch of a record that is there.
+// Applies a JSON merge patch to an existing record.
 Action patch_action(std::string_view collection, std::string key, const json::Value& patch);
 // Deletes a record. The command is rejected with not_found if the record does not exist.
 Action remove_action(std::string_view collection, std::string key);
 // Posts an entry to a ledger. Posting the same entry again under the same ID changes nothing.
 Action post_action(std::string_view ledger, std::string id, const json::Value& entry);
-// Deletes the record if it is still as `view` shows it. If `view` shows no record, the command has
-// only that condition and no action, so append it to another command.
+// Returns a command that deletes the record if it has not changed since `view`. If `view` has no
+// such record, the command has only the condition that it is still absent, and no action. Append it
+// to another command in that case.
 Command guarded_remove(const StateReader& view, std::string_view collection,
                        const std::string& key);
-// Puts the row if its record is still as `view` shows it.
+// Returns a command that writes the row if its record has not changed since `view`.
 Command guarded_put(const StateReader& view, std::string_view collection, const std::string& key,
                     const json::Value& value);
-// A patch of a row that must be there; `state`: what its member state must be, if given.
+// Adds a merge patch to `command`, with the condition that the row exists. If `state` is not empty,
+// the row's field "state" must also have that value.
 void add_patch(Command& command, std::string_view collection, const std::string& key,
                const json::Value& patch, std::string_view state = {});
-// A row that must not be there yet.
+// Adds a write to `command`, with the condition that the row does not exist yet.
 void add_put(Command& command, std::string_view collection, const std::string& key,
              const json::Value& value);
-// Both in one: the checks and actions of `more` behind those of `command`.
+// Appends the conditions and actions of `more` to those of `command`.
 void append(Command& command, Command more);
 
 }  // namespace mainstay::record
