@@ -1,4 +1,5 @@
-// The rows of a running node at one moment, for a backup (frozen_rows.hpp). One thread.
+// Gives a backup a consistent view of a running node's rows, as of one applied log entry. The view
+// is built on FrozenRows (frozen_rows.hpp). Only one thread may use it.
 #pragma once
 
 #include <cstdint>
@@ -12,15 +13,17 @@
 
 namespace mainstay::store {
 
-// get() and read() fail with busy if a snapshot is to be installed, the node stops or `go_on` says
-// no. They fail with storage_full if the rows that change meanwhile do not fit on the disk.
+// get() and read() fail with `busy` if a snapshot is about to be installed, if the node stops, or
+// if `go_on` returns false. The old values of rows that change during the backup are saved on disk.
+// If they do not fit, both functions fail with `storage_full`.
 class LiveRows {
  public:
   // Loads the data file into the page cache if it fits, so that read() takes less time.
   static void prefetch(NodeStore& node, const GoOn& go_on);
 
-  // As of the last applied entry. `node` must outlive the result. Errors: conflict: nothing is
-  // applied yet; busy: try again later.
+  // Opens a view of the rows as of the last applied entry. `node` must outlive the result. Fails
+  // with `conflict` if no entry has been applied yet, and with `busy` if the caller should retry
+  // later.
   static Result<std::unique_ptr<LiveRows>> open(NodeStore& node, GoOn go_on);
   ~LiveRows();
   LiveRows(const LiveRows&) = delete;
@@ -31,9 +34,10 @@ class LiveRows {
   std::uint32_t data_format() const;
   Result<std::uint64_t> count(std::uint8_t table) const;
 
-  // The value stays valid until the next call.
+  // Returns the value of a row, if the row exists. The value stays valid until the next call.
   Result<std::optional<std::string_view>> get(std::uint8_t table, std::string_view key);
-  // As RowExport::read(). No call of get() or read() may follow.
+  // Passes every row to `take`, like RowExport::read(). Fails with `corrupt` if the rows do not
+  // match the stored state hash. Neither get() nor read() may be called afterwards.
   Result<void> read(const std::function<Result<void>(const StoredRow&)>& take);
 
  private:

@@ -24,13 +24,15 @@ Errc kind_of(int code) {
     case MDB_INVALID:
     case MDB_INCOMPATIBLE:
       return Errc::corrupt;
-    default:  // also MDB_PANIC: an earlier write failed, and nothing may follow it
+    // This includes MDB_PANIC, which means that an earlier write failed and no write may follow.
+    default:
       return Errc::io_error;
   }
 }
 
-// What people should do about it. LMDB says EIO of a write that was cut short, whatever cut it:
-// whether the disk is full, the disk says. (File systems keep some blocks back.)
+// Returns advice for the operator, to be appended to the error message. LMDB reports EIO for every
+// short write, regardless of the cause, so the free space is checked to detect a full disk. Less
+// than 1 MiB counts as full, because file systems reserve some blocks.
 std::string_view advice_on(int code, const std::filesystem::path& where) {
   if (code == MDB_MAP_FULL)
     return " (the database has reached its maximum size: increase storage.log_map_max for the log "
@@ -41,7 +43,7 @@ std::string_view advice_on(int code, const std::filesystem::path& where) {
   return free && *free < limits::mib ? sys::full_disk_advice : "";
 }
 
-// An environment that should be there; LMDB would make an empty one in its place.
+// Checks that an environment exists. Without this check, LMDB would silently create an empty one.
 Result<void> check_there(const std::filesystem::path& directory) {
   const auto file = directory / "data.mdb";
   std::error_code error;
@@ -50,8 +52,8 @@ Result<void> check_there(const std::filesystem::path& directory) {
   return {};
 }
 
-// LMDB reads its file through a memory map: a page beyond the end of a file that was cut would be a
-// bus error.
+// Pads a truncated data file to its expected size. LMDB reads the file through a memory map, so
+// accessing a page beyond the end of the file would cause a bus error.
 Result<void> fill_up(MDB_env* env, const std::filesystem::path& directory) {
   MDB_envinfo info{};
   MDB_stat stat{};
@@ -101,8 +103,9 @@ Env& Env::operator=(Env&& other) noexcept {
   return *this;
 }
 
-// LMDB reports the address only of a fixed mapping. But a reader's keys lie in the mapping, and
-// each page begins with its own number.
+// LMDB reports the address of the mapping only if the mapping is fixed, so this function computes
+// it. A key returned by a read transaction points into the mapping, and each page begins with its
+// own page number.
 Result<std::span<const char>> Env::mapping() const {
   MDB_envinfo info{};
   MDB_stat stat{};
@@ -113,7 +116,8 @@ Result<std::span<const char>> Env::mapping() const {
   TRY_ASSIGN(const MDB_dbi names, txn.open_table(nullptr, 0));
   TRY_ASSIGN(Cursor cursor, Cursor::open(txn, names));
   TRY_ASSIGN(const auto row, cursor.first());
-  // A file from a machine with other pages is not aligned as the next lines assume.
+  // The address calculation below assumes that the file's page size equals this machine's. That may
+  // be false for a file from another machine.
   if (!row || stat.ms_psize != sys::memory_page_bytes())
     return Failure{error_of(MDB_INCOMPATIBLE, "inspect", directory_)};
   const char* const key = row->key.data();
@@ -141,7 +145,7 @@ Env::Usage Env::usage(std::initializer_list<MDB_dbi> tables) const {
   if (mdb_env_info(env_, &info) != 0 || mdb_env_stat(env_, &stat) != 0) return usage;
   usage.map_bytes = info.me_mapsize;
   usage.file_bytes = (info.me_last_pgno + 1) * std::uint64_t{stat.ms_psize};
-  std::uint64_t pages = 2;  // the two headers
+  std::uint64_t pages = 2;  // These are LMDB's two header pages.
   const auto txn = Txn::begin(*this, Txn::Kind::read);
   if (!txn) return usage;
   for (const MDB_dbi table : tables)

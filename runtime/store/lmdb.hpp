@@ -1,6 +1,6 @@
-// LMDB with owners: environments, transactions and cursors that close themselves, and errors with
-// words. Private to runtime/store; the only place that includes <lmdb.h>. A transaction is used by
-// one thread; an environment by any.
+// RAII wrappers for LMDB's environments, transactions and cursors, and readable messages for its
+// error codes. This header is private to runtime/store, and no other file includes <lmdb.h>. Only
+// one thread may use a transaction. Any thread may use an environment.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +18,10 @@
 
 namespace mainstay::store::lmdb {
 
-// "log '/var/…/log': cannot commit: <LMDB's words>". A full map is storage_full, damage is corrupt,
-// a full reader table is busy, everything else io_error. Where the disk is full, it says so.
+// Converts an LMDB error code to an Error with a message such as "'/var/…/log': cannot commit:
+// <LMDB's message>". A full map or disk becomes `storage_full`, corruption `corrupt`, a full reader
+// table `busy`, and another LMDB file version `wrong_version`. Every other code becomes `io_error`.
+// If the disk is full, the message mentions that.
 Error error_of(int code, std::string_view action, const std::filesystem::path& where);
 
 inline MDB_val to_val(std::string_view bytes) {
@@ -30,18 +32,18 @@ inline std::string_view to_view(const MDB_val& value) {
 }
 
 struct EnvOptions {
-  std::filesystem::path directory;  // must exist
+  std::filesystem::path directory;  // The directory must exist.
   std::uint64_t map_bytes = 0;
-  unsigned flags = 0;  // beside MDB_NOTLS, which is always set
+  unsigned flags = 0;  // MDB_NOTLS is always added to these flags.
   unsigned tables_max = 4;
   unsigned readers_max = 126;
-  bool create = true;  // false: a missing data file is corrupt, not a new environment
+  bool create = true;  // If false, a missing data file causes the error `corrupt`.
 };
 
 class Env {
  public:
-  // Opens or creates. A data file shorter than its own header says is filled up with zeros, so that
-  // reading what is lost gives an error instead of a signal.
+  // Opens or creates an environment. If the data file is shorter than its header states, it is
+  // padded with zeros. Reading the lost part then returns an error instead of raising SIGBUS.
   static Result<Env> open(const EnvOptions& options);
 
   Env() = default;
@@ -53,16 +55,18 @@ class Env {
   const std::filesystem::path& directory() const { return directory_; }
   explicit operator bool() const { return env_ != nullptr; }
 
-  // Data and directory entry are durable afterwards.
+  // Makes the data file and its directory entry durable.
   Result<void> sync();
-  // Bytes of the pages in use by the given tables and LMDB's own, and of the file.
+  // `used_bytes` counts the pages of the tables passed to usage(), plus LMDB's two header pages.
+  // The other fields are the sizes of the data file and of the memory map.
   struct Usage {
     std::uint64_t used_bytes = 0;
     std::uint64_t file_bytes = 0;
     std::uint64_t map_bytes = 0;
   };
   Usage usage(std::initializer_list<MDB_dbi> tables) const;
-  // Where the data file is mapped, until the environment closes. It must have a named table.
+  // Returns the memory range to which the data file is mapped. The range is valid until the
+  // environment closes. The environment must contain at least one named table.
   Result<std::span<const char>> mapping() const;
   // Frees reader slots of dead processes.
   void check_readers();
@@ -76,7 +80,7 @@ class Txn {
  public:
   enum class Kind : std::uint8_t { read, write };
   static Result<Txn> begin(const Env& env, Kind kind);
-  // Takes over a read transaction that was reset and renewed elsewhere.
+  // Takes ownership of a read transaction that the caller has begun or renewed.
   Txn(const Env& env, MDB_txn* txn) : txn_{txn}, env_{&env} {}
 
   Txn(Txn&& other) noexcept : txn_{other.release()}, env_{other.env_} {}
@@ -95,14 +99,15 @@ class Txn {
   Result<void> commit();
 
   Result<MDB_dbi> open_table(const char* name, unsigned flags);
-  // Absent: nullopt. The view is valid until the next write in this transaction, or its end.
+  // Returns nullopt if the key does not exist. The view is valid until the next write in this
+  // transaction, or until the transaction ends.
   Result<std::optional<std::string_view>> get(MDB_dbi table, std::string_view key) const;
   Result<void> put(MDB_dbi table, std::string_view key, std::string_view value, unsigned flags = 0);
-  // Absent is fine.
+  // Erases a row. A missing key is not an error.
   Result<void> erase(MDB_dbi table, std::string_view key);
   Result<std::uint64_t> count(MDB_dbi table) const;
-  // Each observer is called before each write of a row, also through a cursor. It may read. It
-  // stays behind if the transaction is moved.
+  // Each observer is called before each write of a row, including writes through a cursor. An
+  // observer may read from the transaction. Moving the transaction does not transfer its observers.
   using Observer = std::function<void(MDB_dbi table, std::string_view key)>;
   void before_write(Observer observer) { observers_.push_back(std::move(observer)); }
   Error error(int code, std::string_view action) const {
@@ -121,7 +126,7 @@ class Txn {
   std::vector<Observer> observers_;
 };
 
-// Must end before its write transaction commits.
+// A cursor of a write transaction must be destroyed before that transaction commits.
 class Cursor {
  public:
   static Result<Cursor> open(const Txn& txn, MDB_dbi table);

@@ -65,7 +65,8 @@ void LogCache::compact(LogStart start) {
     tail_bytes_ -= tail_.front().bytes();
     tail_.pop_front();
   }
-  // A run that spans the new start stays: it is still right for what is left of it.
+  // A run that spans the new start is kept, because it still gives the term of its remaining
+  // entries.
   while (runs_.size() > 1 && runs_[1].first <= start_.index + 1) runs_.pop_front();
   while (!memberships_.empty() && memberships_.front() <= start_.index) memberships_.pop_front();
 }

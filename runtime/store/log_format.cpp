@@ -83,8 +83,8 @@ Result<LogHeader> check_log_record(std::string_view record, consensus::Index exp
 }
 
 Result<consensus::Entry> decode_log_record(std::string_view record, const LogHeader& header) {
-  const Bytes whole{
-      std::string{record}};  // out of the database page, which the next write may reuse
+  const Bytes whole{// The record is copied, because the next write may reuse its database page.
+                    std::string{record}};
   const Bytes encoded = whole.slice(log_header_bytes, record.size() - log_header_bytes);
   TRY_ASSIGN(consensus::Entry entry, wire::decode_entry(encoded));
   if (entry.index != header.index || entry.term != header.term || entry.kind != header.kind)

@@ -1,15 +1,17 @@
-// The bytes of one log record. Private to runtime/store; docs/formats/log.md tells the same.
+// The binary format of one log record, which docs/formats/log.md also describes. This header is
+// private to runtime/store.
 //
-//   record := crc32c:u32   of all that follows
+//   record := crc32c:u32   checksum of the rest of the record
 //           ∙ version:u8   1
-//           ∙ kind:u8      consensus::EntryKind: memberships are found without decoding
+//           ∙ kind:u8      consensus::EntryKind, to find membership entries without decoding
 //           ∙ zero:u16
-//           ∙ chain:2×u64  XXH3-128 of (previous chain ∙ index ∙ term ∙ XXH3-128 of entry):
-//                          a record fits only behind its predecessor
+//           ∙ chain:2×u64  XXH3-128 of (previous chain ∙ index ∙ term ∙ XXH3-128 of entry)
 //           ∙ index:u64
 //           ∙ term:u64
 //           ∙ entry        wire::encode(Entry)
-//   Little-endian; the high word of a 128-bit value first.
+//
+// The chain hash makes a record valid only directly after its predecessor. Numbers are
+// little-endian, and the high word of a 128-bit value comes first.
 #pragma once
 
 #include "runtime/base/checksum.hpp"
@@ -31,18 +33,20 @@ struct LogHeader {
 Hash128 next_chain(const Hash128& previous, consensus::Index index, consensus::Term term,
                    std::string_view encoded);
 
-// Fills `out` (log_header_bytes + encoded.size() bytes) and returns the record's chain.
+// Writes a record to `out`, which must have room for log_header_bytes + encoded.size() bytes.
+// Returns the record's chain hash.
 Hash128 write_log_record(char* out, const consensus::Entry& entry, std::string_view encoded,
                          const Hash128& previous);
 
-// Checks checksum and place, not the chain. Errors: corrupt, wrong_version.
+// Parses the header, and verifies the checksum and that the record has the index `expected`. Does
+// not verify the chain hash. Fails with `corrupt` or `wrong_version`.
 Result<LogHeader> read_log_header(std::string_view record, consensus::Index expected);
 
-// Checks everything, the chain included.
+// Works like read_log_header(), and also verifies the chain hash against the predecessor's.
 Result<LogHeader> check_log_record(std::string_view record, consensus::Index expected,
                                    const Hash128& previous);
 
-// The entry of a record that was checked.
+// Decodes the entry of a record that one of the two functions above has verified.
 Result<consensus::Entry> decode_log_record(std::string_view record, const LogHeader& header);
 
 }  // namespace mainstay::store

@@ -30,8 +30,8 @@ void append_persist(std::string& out, const Persist& persist) {
   if (with_hard_state) append_text(out, wire::encode(*persist.hard_state));
 }
 
-// Reads a frame from its front. The frame's checksum was good, so anything that does not fit is a
-// format we do not know.
+// Reads the fields of a frame in order. The frame's checksum has already been verified, so a field
+// that does not fit indicates an unknown format.
 class Reader {
  public:
   explicit Reader(std::string_view rest) : rest_{rest} {}

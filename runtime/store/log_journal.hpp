@@ -1,12 +1,13 @@
-// What the log's journal holds: each frame is one write() of the log store. Private to
-// runtime/store.
+// The format of the log's write-ahead journal. Each frame holds one LogStore::write() call. This
+// header is private to runtime/store.
 //
 //   frame   := persist …
-//   persist := parts:u8 (1 snapshot, 2 truncation, 4 hard state) ∙ [snapshot:text] ∙
-//   [truncate_from:u64] ∙ entries:u32 ∙ entry:text … ∙
-//              [hard_state:text]
-//   text    := bytes:u32 ∙ what wire::encode() made of it
-//   Little-endian.
+//   persist := parts:u8 ∙ [snapshot:text] ∙ [truncate_from:u64] ∙ entries:u32 ∙ entry:text …
+//              ∙ [hard_state:text]
+//   text    := bytes:u32 ∙ the output of wire::encode()
+//
+// `parts` is a bit mask of the optional fields that are present (1 snapshot, 2 truncation, 4 hard
+// state). Numbers are little-endian.
 #pragma once
 
 #include <string>
@@ -18,10 +19,12 @@
 namespace mainstay::store {
 
 std::string encode_frame(const std::vector<const consensus::Persist*>& persists);
-// Marks are not kept: they mean nothing in another life. Errors: corrupt, wrong_version.
+// Decodes a frame. Persist::mark is not stored, because it has no meaning after a restart. Fails
+// with `corrupt` or `wrong_version`.
 Result<std::vector<consensus::Persist>> decode_frame(std::string_view frame);
 
-// The note of the log's checkpoint.
+// Encodes the journal position at which recovery must start. The result is stored as the note of
+// the log's checkpoint (checkpoint.hpp).
 std::string encode_position(const Journal::Position& position);
 Result<Journal::Position> decode_position(std::string_view note);
 

@@ -1,15 +1,16 @@
-// The log of one group. Two tables:
+// Creates and opens the log store of one Raft group. The log has two LMDB tables:
 //
-//   "log"    key := index:u64 native (MDB_INTEGERKEY), contiguous from start.index + 1
-//            value := log_format.hpp
-//   "meta"   sealed_meta.hpp, and
+//   "log"    key := index:u64 in native byte order (MDB_INTEGERKEY), no gaps from start.index + 1
+//            value := a record as defined in log_format.hpp
+//   "meta"   the rows defined in sealed_meta.hpp, and these rows:
 //     "hard_state"  wire::encode(HardState)
-//     "start"       what the log starts behind:
+//     "start"       the position just before the first entry, encoded as
 //                   index:u64 ∙ term:u64 ∙ chain:2×u64 ∙ wire::encode(Membership)
-//     "snapshot"    wire::encode(SnapshotMeta); absent: none to offer
+//     "snapshot"    wire::encode(SnapshotMeta), absent if no snapshot is offered to peers
 //
-// A checkpointed environment (checkpoint.hpp) with a journal (log_journal.hpp): a write is durable
-// with the one flush of its journal frame; the tables follow without any.
+// The tables are in a checkpointed environment (checkpoint.hpp) with a write-ahead journal
+// (log_journal.hpp). A write is durable after a single flush of its journal frame. The tables are
+// updated without a flush.
 #include <cstring>
 
 #include "runtime/base/mutant.hpp"
@@ -100,6 +101,7 @@ Result<void> LogStore::Impl::create(const Ownership& owner) {
   return env.checkpoint(encode_position({1, 1}));
 }
 
+// Verifies every record in the tables, and fills the cache and the writer's position from them.
 Result<void> LogStore::Impl::load() {
   Index bad = 0;
   {
@@ -124,9 +126,10 @@ Result<void> LogStore::Impl::load() {
   return cut_from(bad);
 }
 
-// From the tables of the checkpoint to what was durable when the last life ended. The new
-// checkpoint at the end makes it so again before anything is acted on: a killed process may have
-// left a frame in the page cache that no flush covers.
+// Replays the journal on top of the last checkpoint, to recover all writes that were durable when
+// the previous process ended. A killed process may have left a frame in the page cache that was
+// never flushed. The function therefore takes a checkpoint, so that all replayed writes are durable
+// before the node acts on them.
 Result<void> LogStore::Impl::replay_journal() {
   if (!env.note())
     return fail(Errc::corrupt, "the log is corrupted because its checkpoint is missing");
@@ -146,8 +149,9 @@ Result<void> LogStore::Impl::replay_journal() {
   return {};
 }
 
-// Only ever reached by the mutant: a damaged record may be committed, cutting it off forgets an
-// acknowledged write.
+// Removes the records from index `bad` onwards. Only the test mutant `corrupt_tail_truncated` calls
+// this function. A corrupted record may be committed, so removing it can lose an acknowledged
+// write.
 Result<void> LogStore::Impl::cut_from(Index bad) {
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
   {

@@ -1,3 +1,5 @@
+// The read side of LogStore::Impl (log_store_impl.hpp). These functions read log records from LMDB
+// and verify them.
 #include <fmt/format.h>
 
 #include "runtime/store/log_store_impl.hpp"
@@ -63,8 +65,8 @@ Result<bool> LogStore::Impl::stands(const Txn& txn, const LogStart& start, const
   return header.chain == at.chain;
 }
 
-// Piece by piece, each in a transaction of its own. Records that were compacted away or truncated
-// meanwhile make the walk begin again at the log's start.
+// Verifies the log in pieces, each in its own transaction. If the last verified record was
+// compacted or truncated between two pieces, verification restarts at the beginning of the log.
 Result<void> LogStore::Impl::verify(const GoOn& go_on) const {
   std::optional<Walk> at;
   while (!at || !at->ended) {
@@ -85,7 +87,8 @@ Result<void> LogStore::Impl::verify(const GoOn& go_on) const {
 Result<std::vector<Entry>> LogStore::Impl::read(Index low, Index high,
                                                 std::size_t bytes_max) const {
   TRY_ASSIGN(const Txn txn, Txn::begin(env.env(), Txn::Kind::read));
-  // The writer may have compacted since the caller looked: what counts is this moment of the disk.
+  // The writer may have compacted the log since the caller checked the cache, so the log's start is
+  // read again in this transaction.
   TRY_ASSIGN(const LogStart start, get_start(txn, meta));
   std::vector<Entry> found;
   if (low <= start.index) return found;
@@ -138,7 +141,7 @@ Result<std::optional<Membership>> LogStore::Impl::membership_at(Index index) con
   TRY_ASSIGN(const Txn txn, Txn::begin(env.env(), Txn::Kind::read));
   TRY_ASSIGN(LogStart start, get_start(txn, meta));
   if (index < start.index) return std::optional<Membership>{};
-  // The change itself may have been forgotten since the cache was asked.
+  // The entry that changed the membership may have been compacted since the cache was read.
   if (changed <= start.index) return std::optional{std::move(start.membership)};
   TRY_ASSIGN(const Entry entry, entry_at(txn, changed));
   return std::optional{*entry.membership};

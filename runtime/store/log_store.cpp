@@ -22,8 +22,8 @@ using lmdb::Txn;
 
 LogStore::LogStore(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 
-// A clean close leaves nothing to replay. If it fails, nothing is lost: the next start replays
-// more.
+// The final checkpoint saves the next start from replaying the journal. If the checkpoint fails, no
+// data is lost, because the next start then replays the journal.
 LogStore::~LogStore() {
   if (!impl_ || impl_->failed) return;
   if (const auto closed = impl_->checkpoint(); !closed)
@@ -142,7 +142,7 @@ Result<std::vector<Entry>> LogStore::read(Index low, Index high, std::size_t byt
   }
   auto found = impl_->read(low, high, bytes_max);
   if (!found) impl_->stop(found.error());
-  if (found->empty()) return forgotten();  // since the cache was asked
+  if (found->empty()) return forgotten();  // The log was compacted after the cache check.
   return found;
 }
 

@@ -1,5 +1,5 @@
-// The inside of a log store, shared by the files log_open, log_write and log_read. Private to
-// runtime/store.
+// The internal state and methods of LogStore, which log_open.cpp, log_write.cpp and log_read.cpp
+// implement. This header is private to runtime/store.
 #pragma once
 
 #include <atomic>
@@ -15,8 +15,8 @@
 
 namespace mainstay::store {
 
-// A log key: the index in the machine's own byte order, as MDB_INTEGERKEY wants it. The view points
-// into `index`.
+// Returns the LMDB key of a log entry, which is the index in native byte order, as MDB_INTEGERKEY
+// requires. The returned view points into `index`.
 inline std::string_view log_key_of(const consensus::Index& index) {
   return {reinterpret_cast<const char*>(&index), sizeof index};
 }
@@ -25,12 +25,13 @@ consensus::Index index_of_log_key(std::string_view key);
 Result<void> put_start(lmdb::Txn& txn, MDB_dbi meta, const LogStart& start);
 Result<LogStart> get_start(const lmdb::Txn& txn, MDB_dbi meta);
 
-// Where the writer stands inside a transaction; becomes the truth with its commit.
+// The bounds of the log as seen inside the writer's open transaction. They apply to the tables once
+// that transaction commits.
 struct LogPosition {
   consensus::Index start = 0;
   Hash128 start_chain{};
   consensus::Index last = 0;
-  Hash128 chain{};  // of the record at `last`
+  Hash128 chain{};  // The chain hash of the record at `last`.
   consensus::Index snapshot = 0;
 };
 
@@ -42,22 +43,28 @@ struct LogStore::Impl {
   MDB_dbi log = 0;
   MDB_dbi meta = 0;
 
-  // Writer thread only.
+  // Only the writer thread modifies the members of this group.
   LogPosition position;
-  std::optional<lmdb::Txn> gathering;  // written to the journal, not in the tables yet
+  // The open transaction, which holds writes that are in the journal but are not yet committed to
+  // the tables.
+  std::optional<lmdb::Txn> gathering;
   std::size_t gathered_bytes = 0;
-  // Of the journal's first file. All nodes write the same log: without it they would all go on to
-  // the other file, and flush a checkpoint, at the same entry.
+  // The number of bytes that this node leaves unused in the first journal file after it starts. The
+  // value depends on the node id. All nodes write the same log, so without this offset they would
+  // all switch journal files and flush a checkpoint at the same entry.
   std::uint64_t journal_left_out = 0;
   bool failed = false;
-  std::optional<consensus::HardState> late_hard_state;  // mutant hard_state_not_in_commit
-  std::optional<LogStart> late_start;                   // mutant snapshot_switch_not_durable
+  // Used only by the test mutant `hard_state_not_in_commit`.
+  std::optional<consensus::HardState> late_hard_state;
+  // Used only by the test mutant `snapshot_switch_not_durable`.
+  std::optional<LogStart> late_start;
   std::atomic<std::uint64_t> commits{0};
 
-  // Guards what follows; held for copies only, never while the disk is asked.
+  // Guards the members below. It is held only to copy values, and never during disk I/O.
   mutable std::mutex mutex;
   LogCache cache;
-  consensus::Index settled = 0;  // as far as the tables show the log; the cache has the rest
+  // The last index that is committed to the tables. Later entries can be read only from the cache.
+  consensus::Index settled = 0;
   consensus::HardState hard_state;
   consensus::SnapshotMeta snapshot;
 
@@ -78,7 +85,8 @@ struct LogStore::Impl {
   bool has_room_for(const std::vector<const consensus::Persist*>& persists,
                     std::size_t bytes) const;
   Result<void> write(const std::vector<const consensus::Persist*>& persists);
-  // Into the transaction that gathers, and from there into the tables.
+  // gather() adds writes to the open transaction `gathering`, and settle() commits that
+  // transaction. absorb() applies the writes to the cache.
   Result<void> gather(const std::vector<const consensus::Persist*>& persists, std::size_t bytes);
   Result<void> settle();
   void absorb(const std::vector<const consensus::Persist*>& persists);
@@ -91,7 +99,8 @@ struct LogStore::Impl {
   void absorb(const consensus::Persist& persist);
   Result<consensus::Index> compact(consensus::Index to);
 
-  // A walk along the records, which may be done in pieces: the last one that was seen.
+  // The progress of a scan that verifies the records in order, possibly in several pieces. The
+  // fields describe the last verified record.
   struct Walk {
     consensus::Index last = 0;
     Hash128 chain{};
@@ -100,10 +109,11 @@ struct LogStore::Impl {
   };
   using Visit = std::function<void(const LogHeader& header)>;
   Result<LogPosition> walk(const lmdb::Txn& txn, const LogStart& start, const Visit& visit) const;
-  // Goes on from `at`, which a walk begins with the log's start, for so many bytes of records.
+  // Continues a scan after the record `at`, until about `bytes_max` bytes of records are verified.
+  // For the first call, `at` is the log's start.
   Result<void> walk_on(const lmdb::Txn& txn, const LogStart& start, Walk& at, std::size_t bytes_max,
                        const Visit& visit) const;
-  // Whether the record that the walk saw last still stands.
+  // Returns true if the last record that the scan verified is still unchanged in the log.
   Result<bool> stands(const lmdb::Txn& txn, const LogStart& start, const Walk& at) const;
   Result<void> verify(const GoOn& go_on) const;
   Result<std::string_view> record_at(const lmdb::Txn& txn, consensus::Index index) const;

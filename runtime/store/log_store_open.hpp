@@ -1,4 +1,4 @@
-// How a log store comes to be. Private to runtime/store.
+// Functions that create or open a log store. This header is private to runtime/store.
 #pragma once
 
 #include "runtime/base/limits.hpp"
@@ -11,19 +11,20 @@ namespace mainstay::store {
 struct LogStoreOptions {
   std::filesystem::path directory;
   std::uint64_t map_bytes = 0;
-  std::uint64_t journal_bytes = 0;  // of each of its two files
-  bool background = true;           // flush in a thread of its own
+  std::uint64_t journal_bytes = 0;  // The size of each of the two journal files.
+  bool background = true;           // If true, a background thread flushes checkpoints.
   std::size_t scrub_piece_bytes = limits::scrub_piece_bytes;
   Ownership owner;
   FatalHandler fatal;
 };
 
-// A new log in an empty directory, durable when it returns.
+// Creates a log in an empty directory. The log is durable when the function returns.
 Result<std::unique_ptr<LogStore>> create_log_store(const LogStoreOptions& options);
 
-// An existing log, every record of it checked. Its cluster may be set where the owner's is still
-// zero: formation was interrupted, and `found_cluster` says with what to finish it. Errors:
-// corrupt, wrong_version, wrong_cluster, io_error.
+// Opens an existing log and verifies every record. `found_cluster` receives the cluster id that the
+// log stores. If that id is set while `options.owner.cluster` is still zero, cluster formation was
+// interrupted, and the caller must complete it with that id. Fails with `corrupt`, `wrong_version`,
+// `wrong_cluster` or `io_error`.
 Result<std::unique_ptr<LogStore>> open_log_store(const LogStoreOptions& options,
                                                  ClusterId* found_cluster);
 

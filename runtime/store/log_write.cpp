@@ -1,3 +1,6 @@
+// The write side of LogStore::Impl (log_store_impl.hpp): appending, truncation, snapshot
+// installation and compaction. A write is made durable by a journal frame, and is also added to an
+// LMDB transaction that several writes share.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -19,11 +22,12 @@ using lmdb::Txn;
 
 namespace {
 
-// A commit copies every page that it touches: appended entries gather until there are so many, or a
-// checkpoint is taken. The cache keeps more than that, so that nobody misses them in the tables.
+// An LMDB commit copies every page that it touches. Appended entries therefore accumulate in one
+// transaction until they reach this size, or until a checkpoint is taken. The cache is larger than
+// this limit, so readers find those entries there.
 constexpr std::size_t gathered_bytes_max = 256 * limits::kib;
 static_assert(2 * gathered_bytes_max <= limits::log_tail_bytes_max);
-// For the pages above the records, which a commit copies.
+// Map space reserved for the B-tree's branch pages, which each commit copies.
 constexpr std::size_t map_reserve_bytes = 256 * limits::kib;
 
 // Writes wait for one step of compaction, which reads and verifies the entries that it removes.
@@ -43,10 +47,12 @@ Result<void> LogStore::Impl::commit(Txn& txn) {
   return {};
 }
 
-// A frame is a promise, so there must be room in the map for what it says when it is committed to
-// the tables, which LMDB knows for certain only when that is done. While there is plenty, the frame
-// comes first, and many frames share a commit. Else it comes last: a commit that fails has promised
-// nothing, and one that the frame does not follow is seen by no later life, which begins at the
+// A write is durable once its frame is in the journal, so its later commit to the tables must not
+// fail for lack of map space. Only the commit itself shows for certain whether the space suffices.
+//
+// While there is plenty of space, the frame is written first, and many frames share one commit.
+// Otherwise the commit comes first. If that commit fails, no frame has been written. If the process
+// crashes between the commit and the frame, the commit is lost, because recovery starts from the
 // checkpoint.
 Result<void> LogStore::Impl::write(const std::vector<const Persist*>& persists) {
   const std::string frame = encode_frame(persists);
@@ -61,10 +67,12 @@ Result<void> LogStore::Impl::write(const std::vector<const Persist*>& persists) 
   if (!journaled || !can_wait || gathered_bytes >= gathered_bytes_max) TRY(settle());
   absorb(persists);
   if (journaled) return {};
-  return checkpoint();  // larger than a journal file: the checkpoint itself makes it durable
+  // The frame is larger than a journal file, so a checkpoint makes the write durable instead.
+  return checkpoint();
 }
 
-// Behind the last page, beside what gathers already, whatever pages are free.
+// Returns true if the map certainly has room for these writes in addition to the uncommitted ones.
+// The estimate counts only the space after the last used page, and ignores free pages.
 bool LogStore::Impl::has_room_for(const std::vector<const Persist*>& persists,
                                   std::size_t bytes) const {
   MDB_envinfo info{};
@@ -73,7 +81,8 @@ bool LogStore::Impl::has_room_for(const std::vector<const Persist*>& persists,
     return false;
   const std::uint64_t page_bytes = stat.ms_psize;
   const std::uint64_t file_bytes = (info.me_last_pgno + 1) * page_bytes;
-  // A value with pages of its own takes up to twice its size. LMDB keeps 8 bytes of each free page.
+  // A value that needs overflow pages takes up to twice its size. LMDB's free list takes 8 bytes
+  // for each free page.
   std::uint64_t wanted = 2 * (gathered_bytes + bytes) + map_reserve_bytes + file_bytes / 256;
   for (const Persist* persist : persists)
     if (persist->truncate_from && *persist->truncate_from <= position.last)
@@ -120,10 +129,12 @@ Result<void> LogStore::Impl::checkpoint() {
   return {};
 }
 
-// Makes sure that a frame of this size can be appended, by going on in the other journal file if
-// need be; the checkpoint that frees this one is flushed meanwhile. False: it fits into none.
+// Makes room in the journal for a frame of this size, and switches to the other journal file if
+// necessary. A switch starts a checkpoint, which frees the previous file once it is flushed.
+// Returns false if the frame is too large for a journal file.
 Result<bool> LogStore::Impl::make_room(std::size_t frame_bytes) {
-  // A checkpoint whose flush failed must end the process now, not when this file is full.
+  // If the flush of a checkpoint has failed, the process must stop at once rather than when the
+  // journal file is full.
   TRY(env.poll());
   if (journal.fits(frame_bytes + journal_left_out)) return true;
   journal_left_out = 0;
@@ -143,6 +154,7 @@ Result<void> LogStore::Impl::stage(Txn& txn, LogPosition& at, const Persist& per
   return {};
 }
 
+// Empties the log and makes it start after an installed snapshot.
 Result<void> LogStore::Impl::stage_restart(Txn& txn, LogPosition& at,
                                            const SnapshotMeta& installed) {
   if (const int code = mdb_drop(txn.get(), log, 0); code != 0)
@@ -152,7 +164,8 @@ Result<void> LogStore::Impl::stage_restart(Txn& txn, LogPosition& at,
     late_start = start;
   else
     TRY(put_start(txn, meta, start));
-  // A snapshot older than the log's start leads nowhere: the entries behind it are gone.
+  // A published snapshot that is older than the log's start is useless, because the entries that
+  // follow it are gone.
   if (at.snapshot != 0 && at.snapshot < installed.index) {
     TRY(txn.erase(meta, "snapshot"));
     at.snapshot = 0;
@@ -219,7 +232,7 @@ void LogStore::Impl::absorb(const Persist& persist) {
 
 Result<Index> LogStore::Impl::compact(Index to) {
   TRY(settle());
-  LogStart start = cache.start();  // this thread is the only one that changes it
+  LogStart start = cache.start();  // No lock is needed, because only this thread changes the start.
   to = std::min({to, position.last, start.index + limits::compact_entries_max});
   if (to <= start.index) return start.index + 1;
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
@@ -242,7 +255,8 @@ Result<Index> LogStore::Impl::compact(Index to) {
   TRY(commit(txn));
   position.start = start.index;
   position.start_chain = start.chain;
-  // Once this is gone the node says that release 0.5.0 may follow: no crash must bring it back.
+  // Once the entry that changed the cluster version has left the log, the node reports that release
+  // 0.5.0 can open its data. The checkpoint ensures that a crash cannot bring the entry back.
   const Index version_changed = cache.version_changed();
   if (version_changed > cache.start().index && version_changed <= to) TRY(checkpoint());
   const std::lock_guard guard{mutex};

@@ -26,8 +26,10 @@ std::optional<record::Commit> commit_of_revision(const record::StateReader& stat
   return found;
 }
 
-// A replica that has applied the same log wrongly numbers its commits differently. The other side
-// then still knows the same operations, and has recorded them at the same times.
+// Returns true if the state `later` contains the most recent operations of the state `own`. A
+// replica that has applied the same log incorrectly numbers its commits differently, so revisions
+// alone do not prove a loss. Both states then still contain the same operations, with the same
+// recording times.
 bool knows_last_operations(const record::StateReader& later, const record::StateReader& own) {
   constexpr record::Revision compared_max = 16;
   const record::Counters counters = own.counters();
@@ -36,7 +38,7 @@ bool knows_last_operations(const record::StateReader& later, const record::State
   const record::Revision after = counters.revision - std::min(counters.revision, compared_max);
   own.scan_commits(std::max(after, counters.floor), [&](const record::Commit& commit) {
     const auto ours = own.find_operation(commit.operation);
-    if (!ours) return true;  // The state machine made this commit by itself.
+    if (!ours) return true;  // The state machine made this commit without a client operation.
     const auto theirs = later.find_operation(commit.operation);
     knows_last = theirs && theirs->recorded_millis == ours->recorded_millis;
     if (!knows_last && commit.revision > later.counters().floor) lacks_one = true;
@@ -45,7 +47,9 @@ bool knows_last_operations(const record::StateReader& later, const record::State
   return knows_last && !lacks_one;
 }
 
-// A commit that has left the change feed of either side cannot be compared.
+// Returns true if the state `later` has applied more of the log than `own`, but lacks the last
+// commit of `own`. A commit that has expired from the change feed of either state cannot be
+// compared.
 bool lacks_last_commit(const record::StateReader& later, const record::StateReader& own) {
   const record::Counters counters = own.counters();
   if (counters.revision == 0 || later.counters().applied_index <= counters.applied_index)
@@ -101,7 +105,7 @@ Result<bool> RecordStore::staged_lacks_writes() const {
     TRY(own.add_memory_rows());
     return lacks_last_commit(TableReader{*staged.txn, staged.tables, fatal}, own.state());
   } catch (const DamageMet&) {
-    return false;  // Damaged rows prove nothing, and a snapshot is what repairs them.
+    return false;  // Corrupted rows do not prove a loss, and the snapshot repairs them.
   }
 }
 

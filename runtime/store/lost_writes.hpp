@@ -19,7 +19,7 @@ Result<void> mark_lost_writes(const std::filesystem::path& directory, Incarnatio
 // Returns the evidence, or "" if the directory is not marked. An unreadable file counts as a mark.
 std::string read_lost_writes(const std::filesystem::path& directory, Incarnation incarnation);
 
-// Tells an operator what to do with a marked directory.
+// Returns instructions that explain to an operator how to handle a marked directory.
 std::string lost_writes_advice(const std::string& directory);
 
 }  // namespace mainstay::store

@@ -8,7 +8,8 @@
 
 namespace mainstay::store {
 
-// The bytes follow it in memory, aligned as Cap'n Proto needs them.
+// One version of a row's value. The value's bytes follow this struct in memory, aligned as Cap'n
+// Proto requires.
 struct MemoryTable::Node::Value {
   const Value* older;
   Moment moment;
@@ -69,7 +70,8 @@ MemoryTable::Node* MemoryTable::make_node(Table table, std::string_view key, std
   return node;
 }
 
-// Each level has a quarter of the nodes of the level below. The generator is linear congruential.
+// Picks a random height for a skip list node, so that each level has a quarter of the nodes of the
+// level below. The random numbers come from a linear congruential generator.
 std::uint8_t MemoryTable::draw_height() {
   height_state_ = height_state_ * 6364136223846793005U + 1442695040888963407U;
   const int height = 1 + std::countl_zero(height_state_) / 2;
@@ -93,7 +95,8 @@ void MemoryTable::put(Table table, std::string_view key, std::string_view value)
   if (key < front(table) && !MUTANT(queue_front_not_lowered)) front(table) = key;
 }
 
-// The lowest level comes first, so a reader that finds the node can continue on every level below.
+// Links the node from the lowest level upwards. A concurrent reader that finds the node on one
+// level can therefore continue on every level below.
 void MemoryTable::link(Node& node) {
   Path& tail = list_of(node.table_).tail;
   Path before = tail;
@@ -125,7 +128,9 @@ const MemoryTable::Node* MemoryTable::find(Table table, std::string_view key) co
 
 const MemoryTable::Node* MemoryTable::search(Table table, std::string_view key, Path& path) const {
   Node* before = lists_[static_cast<std::size_t>(table)].head;
-  const Node* after = nullptr;  // This node is on all lower levels too, so it ends their walks.
+  // The node that ended the search on the level above. It is on all lower levels too, so it ends
+  // the search there without a key comparison.
+  const Node* after = nullptr;
   for (std::size_t level = height_max; level-- > 0;) {
     Node* next = before->links()[level].load(std::memory_order_acquire);
     while (next != nullptr && next != after && next->key() < key) {
@@ -149,7 +154,7 @@ const MemoryTable::Node* MemoryTable::last_before(Table table, std::string_view 
   return path[0]->key().empty() ? nullptr : path[0];
 }
 
-// --- both tables together ---
+// --- reading the active and the frozen table together ---
 
 std::optional<std::string_view> MemoryRows::find(Table table, std::string_view key) const {
   for (const Layer* layer : {&active, &frozen}) {

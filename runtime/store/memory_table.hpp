@@ -1,9 +1,10 @@
-// Rows that are applied but not yet written to LMDB (flusher.hpp). Private to runtime/store.
+// An in-memory table of rows that are applied but not yet written to LMDB (flusher.hpp). This
+// header is private to runtime/store.
 //
-// A table only grows. Each key has a list of its values, so a reader sees the rows of its own
-// moment whatever is written later. An empty value means that the row was erased. A hash table
-// finds one key, and a skip list keeps the keys in order. One thread writes, and any thread reads
-// without a lock.
+// A table only grows. Each key has a list of values, each tagged with a Moment, which is a version
+// number. A reader sees the rows as of its own moment, regardless of later writes. An empty value
+// means that the row was erased. A hash table finds single keys, and a skip list keeps the keys in
+// order. One thread writes, and any thread may read without a lock.
 #pragma once
 
 #include <array>
@@ -21,7 +22,8 @@ namespace mainstay::store {
 
 class MemoryTable {
  public:
-  static constexpr std::size_t tables = RecordTables::count - 1;  // all but "meta"
+  // The "meta" table is not kept in memory.
+  static constexpr std::size_t tables = RecordTables::count - 1;
   using Moment = std::uint32_t;
   static constexpr Moment latest = UINT32_MAX;
 
@@ -31,7 +33,7 @@ class MemoryTable {
     std::string_view key() const {
       return {reinterpret_cast<const char*>(links() + height_), key_bytes_};
     }
-    // Nothing if the key was first written after `moment`.
+    // Returns the key's value as of `moment`, or nullopt if the key was first written later.
     std::optional<std::string_view> value_at(Moment moment) const;
     const Node* next() const { return links()->load(std::memory_order_acquire); }
 
@@ -54,17 +56,18 @@ class MemoryTable {
   // The table may exceed `expected_bytes`, but searches then get slower.
   explicit MemoryTable(std::size_t expected_bytes);
 
-  // --- the writer ---
+  // --- For the writer thread only ---
   void put(Table table, std::string_view key, std::string_view value);
-  // Returns a moment that includes all rows so far, and no later ones.
+  // Returns a moment that includes all rows written so far, and none of the rows written later.
   Moment end_moment() { return moment_++; }
-  // No row of `table` sorts before this key, in memory or in LMDB. The consumer of a queue raises
-  // it, so that it passes each erased row only once. put() lowers it.
+  // Returns a lower bound for the keys of `table`, both in memory and in LMDB. Code that consumes
+  // the table as a queue raises the bound, so that it skips each erased row only once. put() lowers
+  // the bound.
   std::string& front(Table table) { return list_of(table).front; }
-  std::size_t bytes() const { return bytes_; }  // of allocated memory
+  std::size_t bytes() const { return bytes_; }  // The size of the allocated memory.
   std::size_t keys() const { return keys_; }
 
-  // --- any thread; null if there is no such key ---
+  // --- For any thread. The searches return null if there is no such key. ---
   const Node* find(Table table, std::string_view key) const;
   const Node* first_from(Table table, std::string_view key) const;
   const Node* last_before(Table table, std::string_view key) const;
@@ -73,7 +76,8 @@ class MemoryTable {
 
  private:
   static constexpr std::uint8_t height_max = 9;
-  using Path = std::array<Node*, height_max>;  // one node for each level
+  // A path has one node for each level of the skip list.
+  using Path = std::array<Node*, height_max>;
   struct List {
     Node* head = nullptr;
     Path tail{};
@@ -82,7 +86,8 @@ class MemoryTable {
 
   List& list_of(Table table) { return lists_[static_cast<std::size_t>(table)]; }
   Node* find(Table table, std::string_view key, std::uint32_t hash) const;
-  // Returns the first node from `key` on, and puts the nodes before it into `path`.
+  // Returns the first node whose key is not less than `key`. Stores its predecessor on each level
+  // in `path`.
   const Node* search(Table table, std::string_view key, Path& path) const;
   void link(Node& node);
   Node* make_node(Table table, std::string_view key, std::uint8_t height);
@@ -101,7 +106,9 @@ class MemoryTable {
   mutable std::atomic<std::size_t> erased_passed_{0};
 };
 
-// What one reader sees in memory. These rows replace those of its LMDB transaction.
+// The in-memory rows that one reader sees. They take precedence over the rows of its LMDB
+// transaction. The `active` table receives writes, and the older `frozen` table is being flushed to
+// LMDB.
 struct MemoryRows {
   struct Layer {
     std::shared_ptr<const MemoryTable> table;  // may be null
@@ -110,13 +117,15 @@ struct MemoryRows {
   Layer active, frozen;
   record::Counters counters;
 
-  // Nothing: LMDB decides. An empty value: the row is erased.
+  // Returns nullopt if the row is not in memory, so that the caller must search LMDB. An empty
+  // value means that the row was erased.
   std::optional<std::string_view> find(Table table, std::string_view key) const;
   std::optional<lmdb::Cursor::Row> last_before(Table table, std::string_view key,
                                                std::string_view prefix) const;
 };
 
-// Walks the rows from a key on while they start with `prefix`, including erased rows.
+// Iterates in key order over the in-memory rows that start with `prefix`, beginning at `from`.
+// Erased rows are included.
 class MemoryCursor {
  public:
   // `rows` may be null. `rows` and `prefix` must outlive the cursor.

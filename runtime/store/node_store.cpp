@@ -75,7 +75,7 @@ Result<void> NodeStore::Impl::open(Random& random) {
   TRY(read_or_make_identity(random));
   if (file.phase == Phase::starting_over) TRY(set_aside(random));
   if (file.phase == Phase::initialising) return create_parts();
-  // Before LMDB comes upon it again.
+  // A fault that an earlier process recorded is checked first, before LMDB can hit it again.
   auto opened = sys::check_noted_fault(options.directory / damage_note_name);
   if (opened) opened = open_parts();
   if (opened || !may_start_over(opened.error())) return opened;
@@ -87,11 +87,14 @@ Result<void> NodeStore::Impl::open(Random& random) {
   return create_parts();
 }
 
-// A disk that fails is for people to look at. Starting over also deletes older evidence, which may
-// be the best copy of the data until a leader, and so a quorum, has taken this node back.
+// Returns true if the node may respond to `error` by setting its data aside and rejoining as a new
+// member. I/O errors do not qualify, because an operator must inspect a failing disk.
+//
+// Starting over also deletes the older data in evidence/. That data may be the best copy until a
+// leader, and therefore a quorum, has accepted this node again.
 bool NodeStore::Impl::may_start_over(const Error& error) const {
-  // wrong_cluster: a part of another node's directory. One that is another's as a whole was refused
-  // before.
+  // Here `wrong_cluster` means that the log or the records were copied from another node. A
+  // directory that belongs entirely to another node was rejected earlier.
   const bool is_damage = error.code == Errc::corrupt || error.code == Errc::wrong_cluster;
   std::error_code unknown;
   const auto evidence = options.directory / evidence_name;
@@ -101,6 +104,7 @@ bool NodeStore::Impl::may_start_over(const Error& error) const {
          (!has_evidence || has_noted_commit(options.directory, file.identity.incarnation));
 }
 
+// Moves the log and the records to evidence/, and gives the node a new incarnation.
 Result<void> NodeStore::Impl::set_aside(Random& random) {
   log_warn("store",
            "this node is moving its local data to a separate directory and will rejoin the cluster "
@@ -135,7 +139,8 @@ Result<void> NodeStore::Impl::open_parts() {
   ClusterId formed;
   TRY_ASSIGN(log, open_log_store(log_options(), &formed));
   const bool forming =
-      formed != file.identity.cluster;  // a crash between the steps of form(): the log came first
+      // The ids differ if a crash interrupted form(), which updates the log first.
+      formed != file.identity.cluster;
   file.identity.cluster = formed;
   TRY(settle_records(record_options(), log->first_index() - 1));
   TRY_ASSIGN(records, open_record_store(record_options()));
@@ -149,8 +154,9 @@ Result<void> NodeStore::Impl::open_parts() {
   return settle_snapshots();
 }
 
-// The log's checkpoint may be older than the last snapshot, which nobody knows of then; and whoever
-// makes room keeps the one that is offered.
+// Makes the snapshot files agree with the log's metadata after a restart. The log's checkpoint may
+// predate the last snapshot, whose file is then unreferenced and is deleted. Only the snapshot that
+// the log offers to peers is kept. If its file is missing, the offer is withdrawn.
 Result<void> NodeStore::Impl::settle_snapshots() {
   const consensus::SnapshotMeta offered = log->snapshot();
   TRY(records->prune_snapshots({offered.index}));
@@ -158,7 +164,7 @@ Result<void> NodeStore::Impl::settle_snapshots() {
   return log->set_snapshot({});
 }
 
-// --- the public face ---
+// --- public methods ---
 
 Result<std::unique_ptr<NodeStore>> NodeStore::open(const StoreOptions& options, Random& random) {
   auto impl = std::make_unique<Impl>(options);
@@ -226,8 +232,9 @@ RecordStore& NodeStore::records() {
   return *impl_->records;
 }
 
-// Until a change has left the log, entries and the snapshot may be of any version that this release
-// knows. Release 0.5.0, which knows version 1 alone, cannot even read the change.
+// While the log still holds an entry that changed the cluster version, its entries and the snapshot
+// may have any version that this release supports. The result is then at least 2, because release
+// 0.5.0 supports only version 1 and cannot even decode that entry.
 record::ClusterVersion NodeStore::needed_version() const {
   const record::ClusterVersion rows = impl_->records->newest_row_version();
   const record::ClusterVersion known = record::newest_version(impl_->options.apply.forms);
@@ -245,7 +252,8 @@ NodeStore::Space NodeStore::space() {
   const auto disk = impl_->options.free_bytes(impl_->options.directory);
   const StoreUsage log = impl_->log->usage();
   const StoreUsage records = impl_->records->usage();
-  const std::uint64_t free = disk.value_or(0);  // a disk that does not answer takes no inserts
+  // If the free space cannot be measured, the disk counts as full and inserts are rejected.
+  const std::uint64_t free = disk.value_or(0);
   const auto total = sys::total_bytes(impl_->options.directory);
   return {impl_->watermark.left(free, log, records), total.value_or(0),
           impl_->watermark.update(free, log, records)};

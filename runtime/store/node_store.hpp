@@ -1,19 +1,20 @@
-// Everything one node keeps on disk, in one data directory:
+// NodeStore manages all data that one node keeps on disk. The data directory contains:
 //
-//   identity.json   cluster id (zero until formed), node id, incarnation, format version; written
-//                   by write-sync-rename
-//   log/            LMDB: entries, hard state, log start (log_store.hpp)
-//   records/        LMDB: the state machine's tables (record_store.hpp); `records.next/` while a
-//                   snapshot is being installed
-//   snapshots/      <id>.snap made here, <id>.part being received
-//   backups/, served.json   what services keep here
-//   rehearsal/      a copy for another release to apply (rehearsal.hpp)
-//   evidence/       what a node that differed from the majority, or was damaged, kept of itself
-//   lock            held while a process uses the directory
+//   identity.json   the cluster id (zero until the cluster is formed), node id, incarnation and
+//                   format version, replaced atomically by write, sync and rename
+//   log/            LMDB with the entries, the hard state and the log's start (log_store.hpp)
+//   records/        LMDB with the state machine's tables (record_store.hpp)
+//   records.next/   a received snapshot, while it is being installed
+//   snapshots/      <id>.snap for a local snapshot, <id>.part for an incomplete download
+//   backups/, served.json   files of the node's services
+//   rehearsal/      a copy of data that another release applies as a test (rehearsal.hpp)
+//   evidence/       the data that this node set aside after it diverged or was corrupted
+//   lock            locked while a process uses the directory
 //
-// Opening checks format version, cluster, node and incarnation of every part and refuses what is
-// foreign, newer or damaged, saying why and what to do. Owner: the daemon (or the simulator), which
-// hands log() to the log writer and records() to the applier.
+// open() checks the format version, cluster, node and incarnation of every part. It rejects data
+// that belongs to another node, is too new or is corrupted, with an error that gives the cause and
+// the remedy. The daemon or the simulator owns the NodeStore. The owner passes log() to the log
+// writer and records() to the applier.
 #pragma once
 
 #include <filesystem>
@@ -29,7 +30,7 @@
 namespace mainstay::store {
 
 struct Identity {
-  ClusterId cluster;  // zero: the node has not joined a cluster yet
+  ClusterId cluster;  // Zero if the node has not joined a cluster yet.
   NodeId node;
   Incarnation incarnation;
 
@@ -38,38 +39,46 @@ struct Identity {
 
 struct StoreOptions {
   std::filesystem::path directory;
-  NodeId node;                                // must match an existing directory
-  std::uint64_t log_map_bytes = 16ULL << 30;  // address space, not disk space
+  NodeId node;  // The node id, which must match the id stored in an existing directory.
+  // The map sizes reserve address space, not disk space.
+  std::uint64_t log_map_bytes = 16ULL << 30;
   std::uint64_t record_map_bytes = 1ULL << 40;
-  std::uint64_t free_bytes_min = 256ULL << 20;     // below: storage_full for inserts
-  std::uint64_t free_bytes_resume = 384ULL << 20;  // above: inserts again (hysteresis)
-  // Other nodes hold the data: a node whose log or records are damaged when it opens sets them
-  // aside and starts over as a new member. It does so again only after it has rejoined.
+  // Below this much free space, inserts fail with `storage_full`.
+  std::uint64_t free_bytes_min = 256ULL << 20;
+  // Above this much free space, inserts are accepted again (hysteresis).
+  std::uint64_t free_bytes_resume = 384ULL << 20;
+  // Set this if other nodes hold the data. If open() then finds the log or the records corrupted,
+  // the node moves them to evidence/ and starts over as a new member. It does so a second time only
+  // after it has rejoined the cluster.
   bool starts_over = false;
-  // Hold the directory's lock file. False in the simulator: several lives in one process.
+  // Whether to lock the directory. The simulator sets this to false, because it restarts a node
+  // several times within one process.
   bool locked = true;
-  // Flush checkpoints in threads of their own. False in the simulator, which has one thread.
+  // Whether background threads flush the checkpoints. The simulator sets this to false, because it
+  // has only one thread.
   bool background = true;
-  // Of each of the log's two journal files: how much is written between two checkpoints of the log.
+  // The size of each of the log's two journal files. This much data is written between two
+  // checkpoints of the log.
   std::uint64_t journal_bytes = limits::journal_bytes;
-  // A scrub reads so much in one transaction. Another value for tests only.
+  // The number of bytes that a scrub reads in one transaction. Only tests change it.
   std::size_t scrub_piece_bytes = limits::scrub_piece_bytes;
   FatalHandler fatal = stop_process();
-  // Free bytes of the disk below a path; empty: the operating system's answer. For tests and the
-  // simulator.
+  // Returns the free bytes of the disk that holds a path. The default queries the operating system.
+  // Tests and the simulator override it.
   FreeBytes free_bytes;
-  // The same on every node. Others in the simulator only.
+  // These options must be equal on all nodes. Only the simulator changes them.
   record::ApplyOptions apply{.window_ms = limits::retention_window_ms};
   // How long RecordStore::install() waits for open views.
   std::uint64_t view_wait_ms = limits::view_wait_ms_max;
-  // Applied rows are written to LMDB when they take this much memory. Another value for tests only.
+  // Applied rows are written to LMDB when they take this much memory. Only tests change it.
   std::size_t memory_table_bytes = memory_table_bytes_default;
 };
 
 class NodeStore {
  public:
-  // Opens, or initialises an empty or missing directory with a fresh incarnation. Finishes or
-  // discards a snapshot installation that a crash interrupted: the old state or the new one, whole.
+  // Opens the data directory. An empty or missing directory is initialised with a fresh
+  // incarnation. A snapshot installation that a crash interrupted is either finished or discarded,
+  // so the store has the complete old state or the complete new state.
   static Result<std::unique_ptr<NodeStore>> open(const StoreOptions& options, Random& random);
   ~NodeStore();
 
@@ -77,38 +86,38 @@ class NodeStore {
   const StoreOptions& options() const;
   const std::filesystem::path& directory() const;
 
-  // Binds a fresh node to its cluster, durably: the initial membership becomes the log's start
-  // (index 0, term 0). Errors: conflict when it belongs to another cluster already.
+  // Durably binds a fresh node to its cluster. The initial membership becomes the log's start
+  // (index 0, term 0). Fails with `conflict` if the node already belongs to another cluster.
   Result<void> form(ClusterId cluster, const consensus::Membership& initial);
 
-  // A node that must come back as a new member (lost trust in its own state): moves log and records
-  // to evidence/, takes a new incarnation, keeps the cluster. Only before log() and records() are
-  // in use, at start.
+  // Resets a node whose state cannot be trusted, so that it rejoins as a new member. Moves the log
+  // and the records to evidence/ and picks a new incarnation, but keeps the cluster id. Call it
+  // only at startup, before log() and records() are in use.
   Result<void> start_over(Random& random);
-  // Asks for start_over() at the next open, durably.
+  // Durably records that the next open() must perform start_over().
   Result<void> mark_for_start_over(const std::string& reason);
 
-  // The last process ended because it met damaged data (fatal.hpp). Until the node starts over or
-  // forgets it.
+  // Returns true if an earlier process stopped because it found corrupted data (fatal.hpp). The
+  // result stays true until the node starts over or forget_damage() is called.
   bool met_damage() const;
   Result<void> forget_damage();
 
   LogStore& log();
   RecordStore& records();
 
-  // The newest version of the cluster of which anything is left here. A release that knows it can
-  // start with this directory, once the process has ended in peace. Any thread.
+  // Returns the highest cluster version of any data in this directory. After a clean shutdown, any
+  // release that supports this version can start with the directory. Thread-safe.
   record::ClusterVersion needed_version() const;
 
-  // For Core's constructor.
+  // Returns the stored state that the constructor of consensus::Core needs.
   consensus::InitialState initial_state() const;
 
   struct Space {
     std::uint64_t free_bytes = 0;
-    std::uint64_t total_bytes = 0;  // of the file system
-    bool low = false;               // below the reserve
+    std::uint64_t total_bytes = 0;  // The size of the file system.
+    bool low = false;               // True if the free space is below the reserve.
   };
-  // Cheap enough for once a second.
+  // Measures the free space. The call is cheap enough to be made once per second.
   Space space();
 
  private:

@@ -20,8 +20,9 @@ Result<void> check_version(const RecordStoreOptions& options) {
   return {};
 }
 
-// The records of the node's own snapshot, or none, as a record store below `anew`. A checkpoint is
-// the last that is made of one: with it the store is complete.
+// Builds a record store in the directory `anew` from the node's own snapshot. The store is empty if
+// there is no snapshot. Its checkpoint is written last, so an existing checkpoint proves that the
+// store is complete.
 Result<void> prepare_records(const RecordStoreOptions& options, const SnapshotMeta& snapshot,
                              const path& anew) {
   TRY(sys::remove_durably(anew));
@@ -44,7 +45,8 @@ Result<void> prepare_records(const RecordStoreOptions& options, const SnapshotMe
   return take_as_records(there);
 }
 
-// The file of the snapshot becomes that of the records, so nobody is offered it any more.
+// Replaces the records with the prepared store. The snapshot's file becomes the records' data file,
+// so the snapshot is no longer offered to peers.
 Result<void> take_prepared(const path& directory, LogStore& log) {
   TRY(log.set_snapshot({}));
   TRY(sys::remove_durably(directory / snapshots_name));

@@ -1,15 +1,18 @@
-// Records computed anew from the log: for a release that does not trust what another one applied.
+// Recomputes a node's records from the log. A release uses this when it does not trust the results
+// that another release applied.
 #pragma once
 
 #include "runtime/store/node_store.hpp"
 
 namespace mainstay::store {
 
-// Puts the records back to the node's last snapshot, or to none at all; the log replays the rest.
-// Nobody may have the directory open; after a crash it is to be called again. `newest`: the last
-// entry that was applied rightly. False: the snapshot is of a later one, or the log does not reach
-// back to it, and the records stay as they are.
-// Errors: wrong_version: this release cannot read the records or the snapshot; they stay, too.
+// Resets the records to the node's last snapshot, or to an empty store if there is no snapshot. The
+// node later replays the remaining entries from the log. The directory must not be open. After a
+// crash, call the function again.
+//
+// `newest` is the last entry that was applied correctly. Returns false if the snapshot includes a
+// later entry, or if the log does not reach back to the snapshot. Fails with `wrong_version` if
+// this release cannot read the records or the snapshot. In both cases the records stay unchanged.
 Result<bool> recompute_records(const StoreOptions& options, consensus::Index newest);
 
 }  // namespace mainstay::store

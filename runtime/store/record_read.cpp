@@ -1,4 +1,5 @@
-// The part of a record store that reads, and watches those who do.
+// The read side of RecordStore: read views, lookups of single records and the scrub. This file also
+// measures how long views stay open.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -16,14 +17,15 @@ using lmdb::Txn;
 
 namespace {
 
-// Each page of a row may have to come from the disk by itself.
+// The largest row that glance() returns. Each page of a larger row may need a separate disk read.
 constexpr std::size_t glance_bytes_max = 16 * limits::kib;
 
 class ScrubViews final : public Scrub::Views {
  public:
   explicit ScrubViews(RecordStore::Impl& owner) : owner_{owner} {}
   Result<Txn> begin() override {
-    // A flush waits for the scrub before it commits, and so does an installation.
+    // This call must not wait for a snapshot installation. A flush waits for the scrub before it
+    // commits, and so does an installation.
     TRY_ASSIGN(MDB_txn* const txn, owner_.begin_read(Millis{0}));
     return Txn{owner_.env.env(), txn};
   }
@@ -134,8 +136,9 @@ void RecordStore::Impl::drop_idle() {
   idle.clear();
 }
 
-// A view of LMDB alone pins no memory, so slow readers neither stop the applier nor exhaust the
-// node.
+// If open views already pin too many memory tables, the view waits for a flush and then reads only
+// LMDB. Such a view pins no memory table, so slow readers neither block the applier nor exhaust the
+// node's memory.
 Result<std::unique_ptr<ReadView>> RecordStore::read() const {
   std::unique_ptr<View> view;
   const auto open = [this, &view]() -> Result<void> {

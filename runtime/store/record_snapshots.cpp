@@ -1,4 +1,5 @@
-// The part of a record store that makes, takes in and switches to snapshots.
+// The snapshot side of RecordStore: creating snapshots, receiving them from peers and installing
+// them.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -30,8 +31,9 @@ Result<void> CopiedRecords::open(const std::filesystem::path& directory, std::ui
   return {};
 }
 
-// The staged copy carries the identity of the node that made it; checked for being ours in
-// everything else, it gets this node's.
+// A received snapshot carries the node id and incarnation of the node that made it. This function
+// verifies its format version, cluster and applied index, and then stores this node's identity in
+// it.
 Result<void> RecordStore::Impl::adopt(const SnapshotMeta& snapshot) const {
   TRY_ASSIGN(CheckpointedEnv staged,
              CheckpointedEnv::open(record_env_options(options, next_records_name),
@@ -80,7 +82,7 @@ Result<void> RecordStore::Impl::wait_for_views() {
     return fail(Errc::busy,
                 "the snapshot cannot be installed yet because reads are still in progress");
   drop_idle();
-  gone = true;  // until the end of install()
+  gone = true;  // install() resets this flag when it succeeds.
   return {};
 }
 
@@ -92,7 +94,7 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
         fmt::format(
             "the received snapshot is at entry {}, but the snapshot to install is at entry {}",
             staged, snapshot.index));
-  // However it ends, nobody must go on waiting for it.
+  // The guard wakes waiting readers on every exit path, including failures.
   struct Guard {
     Impl& impl;
     ~Guard() {
@@ -104,7 +106,7 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
   TRY(wait_for_views());
   scrub.abandon();
   cancel_copies();
-  failed = true;  // without tables until the end of this function
+  failed = true;  // The store has no tables until this function succeeds.
   page_loader.reset();
   env = CheckpointedEnv{};
   TRY(switch_records(options.data_directory));
@@ -119,15 +121,16 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
 
 Result<std::filesystem::path> RecordStore::Impl::copy() {
   const auto go_on = [this] { return copies_go_on(); };
-  // The copy goes by the keys, whose pages lie anywhere. Before the view, so that it lasts shorter.
+  // The copy reads in key order, which scatters its reads across the file, so the file is
+  // prefetched. Prefetching before the view is opened keeps the view shorter.
   sys::read_ahead(options.data_directory / records_name / "data.mdb", go_on);
   if (applied == 0)
     return fail(Errc::conflict,
                 "cannot create a snapshot because no log entries have been applied yet");
   std::filesystem::path made;
   TRY(flusher.with_whole_commits([&]() -> Result<void> {
-    // As long as it is there, an installation waits. It lasts as long as the copy does, and is none
-    // of the readers whose time is watched.
+    // The view makes a snapshot installation wait until the copy ends. It is not timed, so it does
+    // not count for take_longest_view().
     TRY_ASSIGN(MDB_txn* const txn, begin_read());
     const View view{*this, txn, options.fatal, false};
     TRY_ASSIGN(made, files.copy(env.env(), usage().used_bytes, go_on));
@@ -195,7 +198,8 @@ Result<void> RecordStore::stage_chunk(const SnapshotMeta& snapshot, std::uint64_
 Result<void> RecordStore::drop_staged(Index applied) {
   TRY(impl_->files.drop_parts(applied));
   const auto next = impl_->options.data_directory / next_records_name;
-  // One that is being installed is of a later entry. What an earlier life left, open() has settled.
+  // A snapshot that is being installed has an index above `applied`, so it is kept. open() has
+  // already dealt with any staged directory that an earlier process left.
   if (impl_->staged > applied || std::exchange(impl_->staged, 0) == 0) return {};
   return sys::remove_durably(next);
 }
@@ -205,7 +209,7 @@ Result<void> RecordStore::finish_staging(const SnapshotMeta& snapshot) {
   std::error_code error;
   if (staged_bytes(snapshot.id) == 0 && std::filesystem::exists(next, error)) {
     TRY_ASSIGN(const Index staged, applied_of(impl_->options, next_records_name));
-    if (staged == snapshot.index) {  // finished before
+    if (staged == snapshot.index) {  // An earlier call has already finished staging.
       impl_->staged = staged;
       return {};
     }

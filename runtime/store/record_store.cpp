@@ -1,25 +1,27 @@
-// The state machine's tables. Keys sort as bytes, numbers in keys are big-endian:
+// Opens the record store and applies log entries to it. The state machine has the following tables.
+// Keys sort bytewise, and numbers in keys are big-endian.
 //
-//   table          key                                                          value
-//   "records"      collection ∙ 00 ∙ record key                                 Record
-//   "history"      collection ∙ 00 ∙ record key ∙ 00 ∙ revision:u64             Record
+//   table          key                                                            value
+//   "records"      collection ∙ 00 ∙ record key                                   Record
+//   "history"      collection ∙ 00 ∙ record key ∙ 00 ∙ revision:u64               Record
 //               or ff ∙ revision of the next version:u64 ∙ collection ∙ 00 ∙ record key
-//   "commits"      revision:u64                                                 Commit
-//   "operations"   operation id                                                 Operation
-//   "collections"  collection                                                   Collection
-//   "balances"     collection ∙ 00 ∙ position (ledger.hpp)                      Balance
-//   "index"        collection id:u32 ∙ index id:u16 ∙ value ∙ 00 ∙ record key   seal
+//   "commits"      revision:u64                                                   Commit
+//   "operations"   operation id                                                   Operation
+//   "collections"  collection                                                     Collection
+//   "balances"     collection ∙ 00 ∙ position (ledger.hpp)                        Balance
+//   "index"        collection id:u32 ∙ index id:u16 ∙ value ∙ 00 ∙ record key     seal
 //   "expiry"       due:u64 ∙ kind:u8 ∙ collection ∙ 00 ∙ key ∙ 00 ∙ revision:u64  seal
-//   "meta"         sealed_meta.hpp, and
-//     "counters"   Counters, which hold the applied index
+//   "meta"         the rows defined in sealed_meta.hpp, and this row:
+//     "counters"   Counters, which include the applied index
 //
-// Record, Commit and the others: wire::encode() of it. seal: sealed_meta.hpp, of an empty body
-// under the row's own key. `value` is an encoded scalar (index_key.hpp), which has no zero byte;
-// `key` of an expiry is an operation id or a record key.
+// Record, Commit and the other types are encoded with wire::encode(). A `seal` is only a checksum,
+// computed over the row's key and an empty body (sealed_meta.hpp). In an index key, `value` is an
+// encoded scalar (index_key.hpp), which contains no zero byte. In an expiry key, `key` is an
+// operation id or a record key.
 //
 // Entries are applied to memory tables, which are flushed (flusher.hpp) to a checkpointed
-// environment (checkpoint.hpp). The store opens as of its last checkpoint, and the log replays the
-// rest.
+// environment (checkpoint.hpp). The store opens at its last checkpoint, and the later entries are
+// replayed from the log.
 #include "runtime/store/record_store.hpp"
 
 #include <algorithm>
@@ -45,7 +47,9 @@ using consensus::Index;
 using lmdb::Txn;
 using record::Counters;
 
-// A small store gets into memory quickly through its normal use. A checkpoint follows each flush.
+// Options for the thread that loads the data file into memory. A store below `bytes_min` needs no
+// loading, because normal use soon brings it into memory. `flushed_after` is short because a
+// checkpoint follows each flush.
 constexpr sys::PageLoader::Options page_loading{.bytes_min = 64 * limits::mib,
                                                 .flushed_after = Millis{2000}};
 
@@ -54,11 +58,12 @@ lmdb::EnvOptions record_env_options(const RecordStoreOptions& options, const cha
   lmdb::EnvOptions wanted;
   wanted.directory = options.data_directory / name;
   wanted.map_bytes = options.map_bytes;
-  // Keys come in any order. Once the records are larger than the memory, pages read ahead of each
-  // one push out those that are needed.
+  // Read-ahead is disabled because keys are accessed in random order. If the records are larger
+  // than memory, pages that are read ahead would evict useful pages.
   wanted.flags = MDB_NORDAHEAD;
   wanted.tables_max = RecordTables::count;
-  // Beside the views: those kept for reuse, and the readers of two checkpoints and the applier.
+  // Reader slots are needed for the open views, the idle transactions kept for reuse, two
+  // checkpoints and the applier.
   wanted.readers_max = limits::record_readers_max + limits::idle_readers_max + 3;
   wanted.create = create;
   return wanted;
@@ -97,7 +102,8 @@ Result<void> RecordStore::Impl::load() {
   return {};
 }
 
-// Only the space above the reserve counts. A node rejects writes when 80 % of its map are used.
+// Limits the memory tables to the space that is left for flushing them. Only disk space above the
+// reserve counts. Only 80% of the LMDB map counts, because the node rejects writes beyond that.
 void RecordStore::Impl::fit_memory_tables() {
   const auto excess = [](std::uint64_t all, std::uint64_t part) {
     return all - std::min(all, part);
@@ -108,7 +114,8 @@ void RecordStore::Impl::fit_memory_tables() {
                              options.log_map_bytes}));
 }
 
-// The store works without the loader, so a failure is left to the code that needs the file.
+// Errors are ignored because the store works without the page loader. The code that needs the file
+// reports them.
 void RecordStore::Impl::start_page_loader() {
   if (page_loader || !options.background) return;
   const auto mapping = env.env().mapping();
@@ -187,8 +194,8 @@ Result<void> RecordStore::Impl::apply_one(TableWriter& writer, const Entry& entr
   } else {
     record::apply_nothing(writer, declarations, entry.index, entry.term, options.apply);
   }
-  // Not with every entry: they come faster than that could be done, and clients wait for them. The
-  // leader proposes a check with each tick while there is work left.
+  // Rows are converted only at check entries. Converting at every entry could not keep up, and
+  // would delay clients. The leader proposes a check entry on each tick while work remains.
   if (version.converts() && entry.kind == EntryKind::check)
     convert_some(writer, version, options.apply.forms);
   if (entry.kind == EntryKind::version) TRY(change_version(writer, entry));
@@ -200,9 +207,10 @@ Result<void> RecordStore::Impl::apply_one(TableWriter& writer, const Entry& entr
 Result<void> RecordStore::Impl::change_version(const TableWriter& writer, const Entry& entry) {
   TRY_ASSIGN(const record::VersionChange change, wire::decode_version_change(entry.payload.view()));
   if (change.from != version.in_force) return {};
-  // The request was checked, but the cluster may have been paired since.
+  // The request was validated, but the cluster may have been paired with another region since then.
   if (change.to < record::regions_version && record::read_pairing(writer).is_paired()) return {};
-  // The same holds for the retention window, which version 3 did not check here.
+  // The retention window may also have changed since the validation. Cluster version 3 did not
+  // check it here, so the check applies only to changes from later versions.
   if (change.from > record::retention_setting_version &&
       !record::check_retention_allows(writer, change.to))
     return {};
@@ -215,7 +223,8 @@ Result<void> RecordStore::Impl::change_version(const TableWriter& writer, const 
             "up to {}. The node's data is intact. Start a newer release on this node",
             entry.index, change.to, known));
   version = begin_conversion(version, change.to, options.apply.forms);
-  if (writer.counters().revision == 0) version.before = change.to;  // there are no rows
+  // An empty store has no rows to convert.
+  if (writer.counters().revision == 0) version.before = change.to;
   return {};
 }
 
@@ -253,12 +262,12 @@ void RecordStore::Impl::publish() {
   applied = counters.applied_index;
 }
 
-// --- the public face ---
+// --- public methods ---
 
 RecordStore::RecordStore(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 
-// A clean close leaves nothing to replay. If it fails, nothing is lost: the log holds what is
-// missing.
+// The final checkpoint saves the next start from replaying the log. If the checkpoint fails, no
+// data is lost, because the log holds the missing entries.
 RecordStore::~RecordStore() {
   if (!impl_ || impl_->failed || impl_->applied == impl_->durable) return;
   if (const auto synced = sync(); !synced)
@@ -268,7 +277,8 @@ RecordStore::~RecordStore() {
 
 Result<ApplyResult> RecordStore::apply(std::span<const Entry> entries, Flush when) {
   if (impl_->failed) return earlier_write_failed();
-  impl_->failed = true;  // also when the fatal handler leaves by an exception
+  // The flag is set first, so that it also stays set if the fatal handler throws an exception.
+  impl_->failed = true;
   ApplyResult result;
   TRY(impl_->apply(entries, result));
   if (when == Flush::at_once) TRY(impl_->flusher.flush());
@@ -310,7 +320,9 @@ Result<void> RecordStore::sync() {
 Result<void> RecordStore::sync_in_background() {
   if (impl_->failed) return earlier_write_failed();
   if (!impl_->options.background) return impl_->applied == impl_->durable ? flush() : sync();
-  impl_->start_page_loader();  // Only a serving node gets here, not a tool that opens the store.
+  // The loader starts here because only a serving node calls this method. A tool that opens the
+  // store does not.
+  impl_->start_page_loader();
   impl_->fit_memory_tables();
   return impl_->flusher.tick();
 }

@@ -1,5 +1,5 @@
-// The inside of a record store, shared by the files record_store, record_read and record_snapshots.
-// Private to runtime/store.
+// The internal state and methods of RecordStore, which record_store.cpp, record_read.cpp and
+// record_snapshots.cpp implement. This header is private to runtime/store.
 #pragma once
 
 #include <atomic>
@@ -30,9 +30,9 @@ lmdb::EnvOptions record_env_options(const RecordStoreOptions& options, const cha
                                     bool create = false);
 Failure earlier_write_failed();
 
-// What entries are applied in, until their rows are published.
+// The context in which entries are applied. It exists until their rows are published to readers.
 struct Applying {
-  // `tables` and `fatal` must outlive it.
+  // `tables` and `fatal` must outlive this object.
   Applying(lmdb::Txn begun, MemoryRows published, Flusher::Room given, const RecordTables& tables,
            const FatalHandler& fatal)
       : txn{std::move(begun)},
@@ -44,13 +44,14 @@ struct Applying {
 
   bool is_full() const { return room.table->bytes() >= room.bytes_max; }
 
-  lmdb::Txn txn;  // only reads
+  lmdb::Txn txn;  // A read-only transaction. Writes go to the memory table.
   const Flusher::Room room;
   const MemoryRows rows;
   TableWriter writer;
 };
 
-// A compacting copy of the records, for reading. One thread.
+// Opens a compacted copy of the records, such as a snapshot, for reading. Only one thread may use
+// it.
 struct CopiedRecords {
   lmdb::Env env;
   std::optional<lmdb::Txn> txn;
@@ -69,35 +70,48 @@ struct RecordStore::Impl {
 
   RecordStoreOptions options;
   CheckpointedEnv env;
-  std::optional<sys::PageLoader> page_loader;  // must end before `env`; applying thread only
+  // The loader must be destroyed before `env`. Only the applying thread uses it.
+  std::optional<sys::PageLoader> page_loader;
   RecordTables tables;
   ChangeTrackers trackers;
   Scrub scrub;
   SnapshotFiles files;
-  std::mutex one_copy;          // held by whoever makes a copy, until it has a place of its own
-  consensus::Index staged = 0;  // of the snapshot in records.next/; thread of finish_staging()
+  std::mutex one_copy;  // Held while a snapshot is copied, until the copy has its final file name.
+  // The index of the snapshot in records.next/. Only the thread that calls finish_staging() uses
+  // it.
+  consensus::Index staged = 0;
   std::atomic<consensus::Index> applied{0};
   std::atomic<consensus::Index> durable{0};
-  bool failed = false;                // applying thread only
-  record::Declarations declarations;  // applying thread only
-  RecordVersion version;              // applying thread only
-  std::atomic<record::ClusterVersion> version_in_force{1}, version_newest{1};  // as it says
-  std::optional<Applying> applying;  // applying thread only
+  bool failed = false;  // Only the applying thread uses this member and the next two.
+  record::Declarations declarations;
+  RecordVersion version;
+  // Copies of the values in `version`, which any thread may read.
+  std::atomic<record::ClusterVersion> version_in_force{1}, version_newest{1};
+  std::optional<Applying> applying;  // Only the applying thread uses this member.
 
-  std::mutex mutex;  // guards what follows
+  std::mutex mutex;  // Guards the members below.
   std::condition_variable changed;
-  std::vector<std::shared_ptr<EarlierRows>> copies;  // one for each FrozenRows
+  std::vector<std::shared_ptr<EarlierRows>> copies;  // Each open FrozenRows has one element here.
   std::vector<MDB_txn*>
-      idle;  // read transactions that were reset: reusing one costs no reader slot search
+      // Read transactions that were reset and are kept for reuse, which avoids searching for a
+      // reader slot.
+      idle;
   std::size_t open_views = 0;
-  std::multiset<MonotonicTime> views_began;  // of those that read() gave
-  Micros longest_view{0};                    // of those that ended, since it was asked for
-  std::atomic<bool> switching{false};        // written under the mutex
-  bool gone = false;                         // a switch has failed, and there is nothing to read
+  // The start times of the open views that read() returned.
+  std::multiset<MonotonicTime> views_began;
+  // The longest duration of a view that ended since the last take_longest_view().
+  Micros longest_view{0};
+  // True while a snapshot is being installed. It is written only under the mutex.
+  std::atomic<bool> switching{false};
+  // True if the store has no tables to read, because an installation is replacing them or has
+  // failed.
+  bool gone = false;
   std::atomic<bool> copies_end{false};
-  StoreUsage known_usage;  // for the length of a switch
+  // The last measured usage, which is reported during a snapshot installation.
+  StoreUsage known_usage;
 
-  Flusher flusher{*this};  // last, because its thread uses the other members
+  // This member is declared last because its thread uses the other members.
+  Flusher flusher{*this};
 
   Result<void> open(const char* name, unsigned table_flags);
   Result<void> load();
@@ -109,7 +123,8 @@ struct RecordStore::Impl {
   Result<void> change_version(const TableWriter& writer, const consensus::Entry& entry);
   void fit_memory_tables();
 
-  // LMDB alone. `patience`: how long an installation may hold it up; default: view_wait_ms.
+  // Begins a read transaction on LMDB alone, without the memory tables. `patience` is the longest
+  // time to wait for a snapshot installation, and defaults to `view_wait_ms`.
   Result<MDB_txn*> begin_read(std::optional<Millis> patience = {});
   enum class Look : std::uint8_t { full, glance };
   Result<record::Lookup> look_up(std::string_view collection, std::string_view key,
@@ -122,13 +137,15 @@ struct RecordStore::Impl {
   void cancel_copies();
   bool copies_go_on() const { return !switching && !copies_end; }
   Result<std::filesystem::path> copy();
+  // Verifies the staged snapshot and stores this node's identity in it.
   Result<void> adopt(const consensus::SnapshotMeta& snapshot) const;
   Result<void> install(const consensus::SnapshotMeta& snapshot);
   Result<void> wait_for_views();
   StoreUsage usage();
 };
 
-// A read transaction for as long as it lives.
+// A ReadView that holds an LMDB read transaction until it is destroyed. If `timed` is true, its
+// duration counts for take_longest_view().
 class View final : public ReadView {
  public:
   View(RecordStore::Impl& owner, MDB_txn* txn, const FatalHandler& fatal, bool timed)
@@ -145,7 +162,7 @@ class View final : public ReadView {
   View(const View&) = delete;
   View& operator=(const View&) = delete;
 
-  // Without this call, the view shows LMDB alone.
+  // Makes the rows in the memory tables visible. Without this call, the view shows only LMDB.
   Result<void> add_memory_rows() {
     TRY_ASSIGN(memory_, owner_.flusher.rows_over(txn_));
     reader_.overlay(memory_);

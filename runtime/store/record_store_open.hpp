@@ -1,4 +1,5 @@
-// How a record store comes to be, and where its directories are. Private to runtime/store.
+// Functions that create, open or replace a record store, and the names of its directories. This
+// header is private to runtime/store.
 #pragma once
 
 #include "runtime/base/limits.hpp"
@@ -8,15 +9,16 @@
 
 namespace mainstay::store {
 
-// Below one data directory.
+// The names of the subdirectories of a data directory.
 inline constexpr const char* log_name = "log";
 inline constexpr const char* records_name = "records";
-inline constexpr const char* next_records_name = "records.next";  // a staged snapshot
-inline constexpr const char* old_records_name = "records.old";    // for the length of a switch
-inline constexpr const char* anew_records_name = "records.anew";  // of recompute.hpp
+inline constexpr const char* next_records_name = "records.next";  // Holds a staged snapshot.
+// Holds the previous records while switch_records() runs.
+inline constexpr const char* old_records_name = "records.old";
+inline constexpr const char* anew_records_name = "records.anew";  // Used by recompute.hpp.
 inline constexpr const char* snapshots_name = "snapshots";
 
-// What a refusal of a damaged part ends with.
+// The advice at the end of an error message about corrupted data.
 inline constexpr const char* way_out =
     "If the other nodes have the data, move the data directory away and start the node with an "
     "empty directory, so that it rejoins as a new member";
@@ -24,8 +26,9 @@ inline constexpr const char* way_out =
 struct RecordStoreOptions {
   std::filesystem::path data_directory;
   std::uint64_t map_bytes = 0;
-  std::uint64_t free_bytes_min = 0;  // what staging and making snapshots leave free
-  bool background = true;            // flush in a thread of its own
+  // The disk space that must stay free when a snapshot is created or received.
+  std::uint64_t free_bytes_min = 0;
+  bool background = true;  // If true, a background thread does the flushing.
   Ownership owner;
   FatalHandler fatal;
   FreeBytes free_bytes;
@@ -33,24 +36,28 @@ struct RecordStoreOptions {
   std::size_t scrub_piece_bytes = limits::scrub_piece_bytes;
   record::ApplyOptions apply;
   std::size_t memory_table_bytes = memory_table_bytes_default;
-  std::uint64_t log_map_bytes = UINT64_MAX;  // The log keeps the entries of all rows in memory.
+  // The size of the log's map. It also limits the memory tables, because the log must keep the
+  // entries of all rows that are only in memory.
+  std::uint64_t log_map_bytes = UINT64_MAX;
 };
 
-// A new, empty record store, durable when it returns.
+// Creates an empty record store. The store is durable when the function returns.
 Result<std::unique_ptr<RecordStore>> create_record_store(const RecordStoreOptions& options);
 
-// An existing one. A cluster of zero inside is filled in from the owner: formation was interrupted.
-// What it shows as applied is durable. Errors: corrupt, wrong_version, wrong_cluster, io_error.
+// Opens an existing record store. Its applied index is durable. If the stored cluster id is zero
+// because cluster formation was interrupted, it is set from `options.owner`. Fails with `corrupt`,
+// `wrong_version`, `wrong_cluster` or `io_error`.
 Result<std::unique_ptr<RecordStore>> open_record_store(const RecordStoreOptions& options);
 
-// Makes a record store of a snapshot of its owner that lies in the place of the records' file.
+// Turns one of this node's own snapshots into a record store. The caller must already have put the
+// snapshot at the path of the records' data file.
 Result<void> take_as_records(const RecordStoreOptions& options);
 
-// The applied index of an environment directory that nobody has open.
+// Returns the applied index of the record store in the subdirectory `name`, which must not be open.
 Result<consensus::Index> applied_of(const RecordStoreOptions& options, const char* name);
 
-// Puts the staged directory in the place of the current one; neither may be open. Repeatable after
-// a crash at any of its steps.
+// Replaces the current records directory with the staged one. Neither may be open. The call can be
+// repeated after a crash at any step.
 Result<void> switch_records(const std::filesystem::path& data_directory,
                             const std::filesystem::path& staged = next_records_name);
 

@@ -22,7 +22,7 @@ using record::Revision;
 
 namespace {
 
-// As RecordTables::open() calls them, in the order of Table.
+// The LMDB names of the tables, in the order of the enum Table.
 constexpr std::array<const char*, 8> table_names{"records",     "history",  "commits", "operations",
                                                  "collections", "balances", "index",   "expiry"};
 
@@ -32,7 +32,8 @@ Error damaged_key(Table table) {
                                   "' has a corrupted key"};
 }
 
-// "collection ∙ 0x00 ∙ rest". Nothing when it is not of that form.
+// The parts of a key of the form "collection ∙ 0x00 ∙ rest". split_key() returns nullopt for a key
+// of another form.
 struct Split {
   std::string_view collection;
   std::string_view rest;
@@ -99,12 +100,14 @@ Counters TableRows<I>::counters() const {
   return memory_ != nullptr ? memory_->counters : need(get_counters(txn_, tables_.meta));
 }
 
-// --- what is not there ---
+// --- detecting corrupted keys when a search finds nothing ---
 
-// LMDB finds a key by comparing it with others, so that one which changed on the disk is passed by,
-// and others with it. But it stands beside the place where such a search ends, or the keys there
-// are out of order. `behind`: the row that the cursor found instead of `key`. Returns the one
-// before.
+// Verifies that `key` is really absent, and returns the row before the gap. `behind` is the row
+// after the gap, which the cursor found instead of `key`.
+//
+// LMDB finds a key by comparing it with other keys, so a key that was corrupted on disk can make a
+// search miss that row and others. In that case, either the corrupted key is next to the position
+// where the search ends, or the keys at that position are out of order.
 template <class I>
 std::optional<Cursor::Row> TableRows<I>::before_gap(Table table, Cursor& cursor,
                                                     const std::optional<Cursor::Row>& behind,
@@ -154,8 +157,9 @@ bool TableRows<I>::begins_with(Table table, const Cursor::Row& row, std::string_
 
 // --- LMDB and memory together ---
 
-// A stored row is checked before a row from memory replaces or overtakes it. If its key is damaged,
-// it may really be another row, which the scan would leave out.
+// Merges the rows of LMDB with the rows in memory. A row from LMDB is verified before a row from
+// memory replaces it or is visited ahead of it. If its key were corrupted, it could really be
+// another row, which the scan would then omit.
 template <class I>
 void TableRows<I>::scan(Table table, std::string_view from, std::string_view prefix,
                         const std::function<bool(const Row&)>& visit) const {
@@ -242,8 +246,8 @@ std::optional<Balance> TableRows<I>::find_balance(std::string_view collection,
 
 // --- parts of a table ---
 
-// Rows of one collection in key order that start with `prefix` and come behind `after`; `take` gets
-// the row and the rest of its key.
+// Scans the rows of one collection whose keys start with `prefix` and sort after `after`. `take`
+// receives each row and its key without the collection name.
 template <class I>
 template <class Take>
 void TableRows<I>::scan_part(Table table, std::string_view collection, std::string_view prefix,
@@ -354,7 +358,8 @@ std::optional<Record> TableRows<I>::version_before(Revision revision, std::strin
   return need(wire::decode_record(row->value, row->key));
 }
 
-// From the nearest later version that can be found by its key, each leads to the one before.
+// Starts at the nearest version after `at_most` that can be found by the record's key. From there,
+// the revision of each version is used to find the version before it.
 template <class I>
 void TableRows<I>::scan_history(std::string_view collection, std::string_view key, Revision at_most,
                                 const record::StateReader::HistoryVisitor& visit) const {

@@ -1,6 +1,11 @@
-// The state machine's tables seen through one LMDB transaction, and through the rows in memory that
-// lie over it. Private to runtime/store; the grammar is on top of record_store.cpp. Used by the
-// thread of the transaction. Damage and failed writes go to the fatal handler.
+// Reads and writes the state machine's tables through one LMDB transaction, overlaid with the newer
+// rows in memory. The top of record_store.cpp describes the tables. This header is private to
+// runtime/store. Only the transaction's thread may use these classes. They report corruption and
+// failed writes to the fatal handler.
+//
+// The `history` table stores an old version of a record under one of two kinds of key. A version
+// kept "by key" sorts under the record's key and its own revision. A version kept "in order" sorts
+// under the revision of the version that replaced it.
 #pragma once
 
 #include <map>
@@ -31,7 +36,7 @@ enum class Table : std::uint8_t {
   expiry
 };
 
-// A row that a transaction writes, and what that does to the state hash.
+// A row that a transaction writes, and the resulting change of the state hash.
 struct RowChange {
   Table table = Table::records;
   std::string key;
@@ -55,15 +60,16 @@ struct RecordTables {
   static Result<RecordTables> open(lmdb::Txn& txn, unsigned flags);
 };
 
-// The row "counters" of a transaction.
+// Reads the row "counters" of the `meta` table.
 Result<record::Counters> get_counters(const lmdb::Txn& txn, MDB_dbi meta);
 Result<void> put_counters(lmdb::Txn& txn, MDB_dbi meta, const record::Counters& counters);
 
-// The reading half, for a reader and a writer alike: `Interface` is StateReader or StateWriter.
+// Implements the read methods for both readers and writers. `Interface` is StateReader or
+// StateWriter.
 template <class Interface>
 class TableRows : public Interface {
  public:
-  // All must outlive this.
+  // All arguments must outlive this object.
   TableRows(const lmdb::Txn& txn, const RecordTables& tables, const FatalHandler& fatal)
       : txn_{txn}, tables_{tables}, fatal_{fatal} {}
   void overlay(const MemoryRows& memory) { memory_ = &memory; }
@@ -107,9 +113,11 @@ class TableRows : public Interface {
     return *std::move(result);
   }
 
-  // The value of the row with this key. Where there is none, its neighbours are whole.
+  // Returns the value of the row with this key. If there is no such row, the neighbouring rows are
+  // verified, to rule out that the key was corrupted.
   std::optional<std::string_view> find(Table table, std::string_view key) const;
-  // The rows from the key `from` on that start with `prefix`, until `visit` returns false.
+  // scan() visits the rows that start with `prefix`, beginning at the key `from`, until `visit`
+  // returns false.
   using Row = lmdb::Cursor::Row;
   void scan(Table table, std::string_view from, std::string_view prefix,
             const std::function<bool(const Row&)>& visit) const;
@@ -121,28 +129,33 @@ class TableRows : public Interface {
   const RecordTables& tables_;
   const FatalHandler& fatal_;
   const MemoryRows* memory_ = nullptr;
-  // By row_key(): the record has no version that is kept by key before this revision. Expiry takes
-  // the oldest version again and again, and would otherwise pass all erased ones each time.
+  // Maps a record's row_key() to a revision below which the record has no version kept by key.
+  // Expiry repeatedly removes the oldest version, and would otherwise skip over all erased versions
+  // each time.
   mutable std::map<std::string, record::Revision, std::less<>> history_fronts_;
 
  private:
-  // The last row up to and including `key`, if it starts with `prefix`.
+  // Returns the last row up to and including `key`, if it starts with `prefix`.
   std::optional<Row> last_row(Table table, std::string_view key, std::string_view prefix) const;
   std::optional<Row> before_gap(Table table, lmdb::Cursor& cursor, const std::optional<Row>& behind,
                                 std::string_view key) const;
-  // That the row has the key that it was written with.
+  // Verifies with the row's checksum that its key is not corrupted.
   void check(Table table, const Row& row) const;
-  // The row with this key or the next one, as find() knows it.
+  // Returns the row with this key, or the next row. Verifies the neighbours of a missing key, as
+  // find() does.
   std::optional<Row> first_from(Table table, lmdb::Cursor& cursor, std::string_view key) const;
-  // A row that does not is whole: a scan may end there.
+  // Returns true if the row's key starts with `prefix`. Any other row is verified, so that a
+  // corrupted key cannot end a scan early.
   bool begins_with(Table table, const Row& row, std::string_view prefix) const;
   record::Revision history_front(std::string_view collection, std::string_view key) const;
-  // Of the versions of a record that are kept by key, the first revision from this one on; 0: none.
+  // Returns the lowest revision >= `from` among the record's versions that are kept by key, or 0 if
+  // there is none.
   record::Revision first_by_key(std::string_view collection, std::string_view key,
                                 record::Revision from) const;
-  // Of the record as it is; the greatest there can be where there is none.
+  // Returns the record's current revision, or UINT64_MAX if the record does not exist.
   record::Revision newest_revision(std::string_view collection, std::string_view key) const;
-  // The version that the one of this revision took the place of, if it is kept in order, or at all.
+  // Both functions return the version that was replaced at `revision`. superseded_by() finds only
+  // versions that are kept in order. version_before() also finds versions that are kept by key.
   std::optional<record::Record> superseded_by(record::Revision revision,
                                               std::string_view collection,
                                               std::string_view key) const;
@@ -153,32 +166,32 @@ class TableRows : public Interface {
   void scan_part(Table table, std::string_view collection, std::string_view prefix,
                  std::string_view after, const Take& take) const;
 
-  mutable std::size_t erased_passed_ = 0;  // by scan()
+  mutable std::size_t erased_passed_ = 0;  // The number of erased rows that scan() has skipped.
 };
 
 using TableReader = TableRows<record::StateReader>;
 
 class TableWriter final : public TableRows<record::StateWriter> {
  public:
-  // All references must outlive the writer. This one writes to `target`, the active table of
-  // `rows`.
+  // Creates a writer that writes to `target`, which is the active table of `rows`. All references
+  // must outlive the writer.
   TableWriter(lmdb::Txn& txn, const RecordTables& tables, const FatalHandler& fatal,
               const MemoryRows& rows, MemoryTable& target);
-  // This one writes to the transaction. `counters`: as of its begin.
+  // Creates a writer that writes directly to the transaction. `counters` are the counters at the
+  // start of that transaction.
   TableWriter(lmdb::Txn& txn, const RecordTables& tables, const FatalHandler& fatal,
               const record::Counters& counters)
       : TableRows{txn, tables, fatal}, txn_{txn}, counters_{counters} {}
 
-  // To be called before the rows are published or committed.
+  // Writes the cached collection rows. Call it before the rows are published or committed.
   void finish();
-  // The collections whose records were written.
+  // Returns the collections whose records were written.
   std::set<std::string, std::less<>>& changed() { return changed_; }
-  // For mutants (late_rows.hpp).
+  // Only test mutants use this method (late_rows.hpp).
   void write_late_rows();
-  // Puts a row of `records` or `history` in the place of one that was converted; the state hash
-  // follows.
+  // Replaces a row of `records` or `history` with its converted form, and updates the state hash.
   void replace_version(Table table, std::string_view key, const record::Record& record);
-  // Moves a row of `history`, if it is kept in order, to its record's key.
+  // If this row of `history` is kept in order, moves it so that it is kept by key.
   void keep_by_key(std::string_view key, const record::Record& record);
 
   record::Counters counters() const override { return counters_; }
@@ -213,8 +226,8 @@ class TableWriter final : public TableRows<record::StateWriter> {
   std::optional<record::Expiry> take_expiry(std::uint64_t now_millis) override;
 
  private:
-  // A collection's row changes with every write to it: it is kept here and written once. Nothing:
-  // there is no such collection.
+  // A cached row of the `collections` table. That row changes with every write to the collection,
+  // so it is cached here and written once. An empty `row` means that the collection does not exist.
   struct KeptCollection {
     std::optional<record::Collection> row;
     bool changed = false;

@@ -26,7 +26,8 @@ struct VersionedRow {
   Record record;
 };
 
-// The next rows; `next_key` is behind them, and empty at the table's end.
+// Reads the next batch of rows, starting at `next_key`. Sets `next_key` to the first unread key, or
+// clears it at the end of the table.
 std::vector<VersionedRow> take_piece(const TableWriter& from, Table table, std::string& next_key) {
   std::vector<VersionedRow> rows;
   std::size_t bytes = 0;
@@ -73,7 +74,8 @@ Result<RecordVersion> get_version(const Txn& txn, MDB_dbi meta, ClusterVersion k
   return version;
 }
 
-// Half converted rows have either form, and those that have the wanted one are left alone.
+// After an unfinished conversion, each row may have either format. Rows that already have the
+// target format stay unchanged.
 RecordVersion begin_conversion(const RecordVersion& from, ClusterVersion to,
                                record::RecordForms forms) {
   const ClusterVersion before =

@@ -1,10 +1,10 @@
-// The version of the cluster as the records hold it, in the table `meta`, and how far the rows
-// follow it. Private to runtime/store.
+// Stores the cluster version in the record store's `meta` table, and converts the rows when that
+// version changes. This header is private to runtime/store. It uses two rows of `meta`:
 //
-//   "format"      environment_format for version 1, and one more for each later one: the newest
-//                 that any row has the form of. An older release refuses to start with it.
-//   "converting"  while rows are given another form: the version in force u32 ∙ the one before u32
-//                 ∙ table u8 ∙ the next key
+//   "format"      environment_format + version - 1, for the highest version whose format any row
+//                 has. A release that does not support this format does not start.
+//   "converting"  Present only while rows are being converted. Its value is
+//                 version in force:u32 ∙ previous version:u32 ∙ table:u8 ∙ next key
 #pragma once
 
 #include <string>
@@ -17,8 +17,10 @@ namespace mainstay::store {
 
 struct RecordVersion {
   record::ClusterVersion in_force = 1;
-  record::ClusterVersion before = 1;  // the same, unless rows are being converted
-  Table table = Table::records;       // then the history: a record goes there as it is
+  record::ClusterVersion before = 1;  // Equal to `in_force` unless rows are being converted.
+  // The table that is being converted. `records` comes before `history`, because a replaced record
+  // moves to the history unchanged.
+  Table table = Table::records;
   std::string next_key;
 
   bool converts() const { return before != in_force; }
@@ -30,13 +32,16 @@ inline std::uint32_t format_of(record::ClusterVersion version) {
 }
 
 Result<void> put_version(lmdb::Txn& txn, MDB_dbi meta, const RecordVersion& version);
-// Errors: wrong_version, when a row may have the form of a later one than `known`; corrupt.
+// Fails with `wrong_version` if a row may have the format of a version above `known`. May also fail
+// with `corrupt`.
 Result<RecordVersion> get_version(const lmdb::Txn& txn, MDB_dbi meta, record::ClusterVersion known);
 
-// With `to` in force, and what has to be done for it; also where rows are half converted.
+// Returns the state in which version `to` is in force, including any conversion that this requires.
+// `from` may be in the middle of another conversion.
 RecordVersion begin_conversion(const RecordVersion& from, record::ClusterVersion to,
                                record::RecordForms forms);
-// Converts the next rows: so many that one entry stays short. REQUIRES: version.converts().
+// Converts the next batch of rows. The batch is small, so that applying one entry stays fast.
+// REQUIRES: version.converts().
 void convert_some(TableWriter& writer, RecordVersion& version, record::RecordForms forms);
 
 }  // namespace mainstay::store

@@ -13,9 +13,11 @@ namespace mainstay::store {
 namespace {
 
 constexpr const char* rehearsal_name = "rehearsal";
-// The copy grows while entries are applied to it, and while its rows are converted.
+// The copy needs free space of this multiple of its size, because it grows while entries are
+// applied and rows are converted.
 constexpr std::uint64_t room_for_one = 2;
-// A flush of the node's log waits for one piece at most.
+// The copy is synced in pieces of this size, so that a flush of the node's log waits for at most
+// one piece.
 constexpr std::size_t copy_piece_bytes = limits::mib;
 constexpr std::size_t checks_at_once = 64;
 
@@ -28,7 +30,7 @@ Result<record::Counters> counters_in(const RecordStore& records) {
   return view->state().counters();
 }
 
-// --- the node's part ---
+// --- making the copy, in the running node ---
 
 Result<void> check_room_for_copy(NodeStore& node) {
   const StoreOptions& options = node.options();
@@ -44,7 +46,8 @@ Result<void> check_room_for_copy(NodeStore& node) {
           wanted / limits::mib, options.directory.string(), free / limits::mib));
 }
 
-// Index 0: the log is whole.
+// Returns the snapshot from which the copy starts. Its index is 0 if the log is complete and no
+// snapshot is needed.
 Result<consensus::SnapshotMeta> beginning_of(NodeStore& node) {
   const consensus::Index first = node.log().first_index();
   if (first == 1) return consensus::SnapshotMeta{};
@@ -60,7 +63,7 @@ Result<void> copy_records(const sys::Path& from, const consensus::SnapshotMeta& 
     TRY(create_record_store(to));
     return {};
   }
-  // Open, it stays when the node goes on to the next one.
+  // The open file stays readable even if the node replaces this snapshot with a later one.
   TRY_ASSIGN(const sys::File made, sys::File::open(from / snapshots_name / (snapshot.id + ".snap"),
                                                    sys::File::Mode::read));
   const sys::Path folder = to.data_directory / records_name;
@@ -75,7 +78,7 @@ Result<void> copy_records(const sys::Path& from, const consensus::SnapshotMeta& 
   return take_as_records(to);
 }
 
-// The bytes of the entries.
+// Copies the entries between the snapshot and `end`, and returns their total size in bytes.
 Result<std::uint64_t> copy_log(const LogStore& from, const consensus::SnapshotMeta& snapshot,
                                const record::Counters& end, const LogStoreOptions& to,
                                const GoOn& go_on) {
@@ -120,9 +123,10 @@ Result<Staged> stage(NodeStore& node, const GoOn& go_on) {
   return staged;
 }
 
-// --- the other release's part ---
+// --- applying the copy, in the tested release ---
 
-// Without checkpoints the file would never use a page again.
+// Applies entries and triggers checkpoints. Without checkpoints, LMDB could never reuse a page of
+// the file.
 Result<ApplyResult> apply_to_copy(RecordStore& records, std::span<const consensus::Entry> entries) {
   TRY_ASSIGN(ApplyResult result, records.apply(entries));
   TRY(records.sync_in_background());
@@ -139,8 +143,8 @@ Result<void> apply_whole_log(NodeStore& copy) {
   return {};
 }
 
-// Changes the version as a leader would, and gives the state hash when rows are no longer
-// converted, indexed or forgotten.
+// Changes the cluster version as a leader would. Returns the state hash once all conversion,
+// indexing and expiry work has finished.
 Result<Hash128> go_to_version(RecordStore& records, record::ClusterVersion version) {
   TRY_ASSIGN(const record::Counters counters, counters_in(records));
   consensus::Entry entry;
@@ -178,7 +182,7 @@ Result<void> go_up_and_down(RecordStore& records, record::ClusterVersion newest)
 Result<Staged> stage_rehearsal(NodeStore& node, const GoOn& go_on) {
   clear_rehearsal(node.directory());
   auto staged = or_damage([&] { return stage(node, go_on); });
-  // The node has gone on to another snapshot meanwhile.
+  // `not_found` means that the node has replaced its snapshot meanwhile, so a retry can succeed.
   if (!staged && staged.error().code == Errc::not_found)
     return fail(Errc::busy, staged.error().message);
   return staged;

@@ -1,5 +1,7 @@
-// What a node has applied, for another release to apply once more before any node runs it. The
-// copy is a data directory itself, `rehearsal/` within the node's, which every later release opens.
+// An upgrade rehearsal tests another release on this node's data before any node runs that release.
+// The node copies data that it has already applied, and the other release applies it again. The
+// copy is a complete data directory, `rehearsal/` inside the node's own, which every later release
+// can open.
 #pragma once
 
 #include <string>
@@ -9,24 +11,27 @@
 namespace mainstay::store {
 
 struct Staged {
-  std::uint64_t entries = 0;  // behind the records of the copy
-  std::uint64_t bytes = 0;    // of both
-  record::Counters end;       // as the node had them behind the last entry
+  std::uint64_t entries = 0;  // The number of log entries that follow the copied records.
+  std::uint64_t bytes = 0;    // The total size of the copied records and entries.
+  record::Counters end;       // The node's counters after the last copied entry.
 };
 
-// Of a running node, on any thread: copies its whole log, or its last snapshot and the log behind
-// it, up to what is applied. Errors: busy: the log does not reach back to a snapshot, or `go_on`
-// said no; storage_full; io_error.
+// Copies a running node's data up to the last applied entry. The copy holds either the entire log,
+// or the last snapshot and the log after it. Thread-safe. Fails with `busy` if the log does not
+// reach back to a snapshot or if `go_on` returns false. May also fail with `storage_full` or
+// `io_error`.
 Result<Staged> stage_rehearsal(NodeStore& node, const GoOn& go_on);
-// Best effort: the next start does it, too.
+// Removes the copy. A failure is only logged, because the node's next start also removes the copy.
 void clear_rehearsal(const std::filesystem::path& data_directory);
 
-// Applies the copy in the data directory of `options`, takes it to the newest version of the
-// cluster and back, and gives the counters behind the last entry of the log. Errors: not_found:
-// there is none; corrupt: the rows did not stand the way; those of NodeStore::open().
+// Applies the log of the copy inside `options.directory`, and then converts the records to the
+// newest cluster version and back. Returns the counters after the last log entry. Fails with
+// `not_found` if there is no copy, with `corrupt` if the round trip changed the rows, or with an
+// error of NodeStore::open().
 Result<record::Counters> rehearse(StoreOptions options, Random& random);
 
-// What a release prints of them, and the one before it looks for: it never changes.
+// Returns the line that the tested release prints as its result. The running release searches the
+// output for this line, so its format must never change.
 std::string rehearsed_line(const record::Counters& counters);
 
 }  // namespace mainstay::store

@@ -10,7 +10,8 @@ namespace mainstay::store {
 
 namespace {
 
-// One transaction. Its pages fit into the processor's cache, and LMDB reuses their memory.
+// The size of one transaction. At this size its pages fit into the CPU cache, and LMDB reuses their
+// memory.
 constexpr std::size_t appended_batch_bytes = 2 * limits::mib;
 constexpr std::uint64_t appended_write_back_bytes = 256 * limits::mib;
 

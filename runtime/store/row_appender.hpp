@@ -1,6 +1,7 @@
-// Fills empty LMDB tables with rows that arrive in order. It is a pipeline: while the caller
-// produces a batch of rows, a second thread appends the batch before, and a third one writes the
-// new pages to the disk, so that the final sync has little to do. Private to runtime/store.
+// Fills empty LMDB tables with rows that arrive in key order. The work runs as a pipeline. While
+// the caller produces a batch of rows, a second thread appends the previous batch. A third thread
+// writes the new pages to disk, so that the final sync has little to do. This header is private to
+// runtime/store.
 #pragma once
 
 #include <future>
@@ -12,7 +13,7 @@
 
 namespace mainstay::store {
 
-// Used by one thread. After an error, only the destructor may follow.
+// Only one thread may use this class. After an error, only the destructor may be called.
 class RowAppender {
  public:
   // `env` must outlive this object, and must have no other write transaction until finish() has
@@ -32,7 +33,7 @@ class RowAppender {
       std::size_t value_bytes = 0;
     };
     std::vector<Row> rows;
-    std::string bytes;  // their keys and values
+    std::string bytes;  // The keys and values of all rows, concatenated.
   };
 
   Result<void> hand_over();

@@ -78,14 +78,15 @@ Result<void> RowExport::Impl::open(const std::filesystem::path& directory) {
   options.directory = directory;
   options.background = false;
   options.fatal = throw_damage();
-  // What the disk cannot read is an error here, and a signal where LMDB meets it in its map.
+  // The file is read directly first. An unreadable sector causes an error here, but would raise a
+  // signal in LMDB's memory map.
   TRY(read_file_of(directory / log_name, always));
   ClusterId formed;
   TRY_ASSIGN(const auto log, open_log_store(log_options_of(options, identity), &formed));
   const RecordStoreOptions wanted = record_options_of(options, identity);
   TRY(settle_records(wanted, log->first_index() - 1));
   TRY(read_file_of(directory / records_name, always));
-  TRY(open_record_store(wanted));  // all its checks; closed again
+  TRY(open_record_store(wanted));  // The store is opened only to run its checks.
   records = std::make_unique<RecordStore::Impl>(wanted);
   TRY(records->open(records_name, 0));
   TRY(apply_the_rest(*log));

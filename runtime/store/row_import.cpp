@@ -58,7 +58,8 @@ record::Batch batch_of(const std::vector<Action>& actions, const Counters& count
     end = at + 1;
     while (end < limit && !declares(at) && !declares(end)) ++end;
     record::Command& command = batch.commands.emplace_back();
-    // The same for the same rows, so that two restores of them end with the same state hash.
+    // The id depends only on the restored state, so that two restores of the same data end with the
+    // same state hash.
     command.operation = fmt::format("restore-{}-{}", hex_of(counters.hash), at);
     command.request_hash = xxh3_128(command.operation);
     command.actions.assign(actions.begin() + static_cast<std::ptrdiff_t>(at),
@@ -73,11 +74,12 @@ struct RowImport::Impl {
   StoreOptions options;
   Identity identity;
   std::optional<sys::LockFile> lock;
-  bool writes = false;  // and removes it again at the end
-  // Without a checkpoint before the last moment: what a crash leaves is of no use, and until the
-  // first one LMDB uses pages again that replayed entries free.
+  bool writes = false;  // True if the destructor must remove the written files.
+  // The store gets no checkpoint until finish(), because the data of an interrupted import is
+  // useless anyway. Until the first checkpoint, LMDB can also reuse the pages that replayed entries
+  // free.
   std::unique_ptr<RecordStore::Impl> records;
-  std::optional<RowAppender> appender;  // until end_rows()
+  std::optional<RowAppender> appender;  // The appender exists until end_rows().
   std::uint8_t last_table = 0;
   std::string last_key;
   Hash128 sum{};
@@ -106,7 +108,8 @@ RowImport::Impl::~Impl() {
     log_warn("store", "cannot remove the partly restored data: {}", to_string(removed.error()));
 }
 
-// The mark goes last: without it the rest would pass for a damaged directory.
+// The marker file of the running restore is removed last. Without it, the remaining files would be
+// mistaken for a corrupted data directory.
 Result<void> RowImport::Impl::remove_all() const {
   for (const char* name : identity_names) TRY(sys::remove_durably(options.directory / name));
   for (const char* name : other_names) TRY(sys::remove_durably(options.directory / name));
@@ -159,7 +162,7 @@ Result<void> RowImport::Impl::end_rows(const Counters& counters, std::uint32_t f
   return {};
 }
 
-// The writer of the next entry. It ends with the next apply.
+// Returns the writer for the next entry. It is valid until entries are next applied.
 Result<TableWriter*> RowImport::Impl::writer() const {
   ASSERT_MSG(!appender, "end_rows() comes first");
   if (!records->applying) TRY(records->begin_applying());
@@ -201,13 +204,14 @@ Result<Counters> RowImport::Impl::finish(ClusterId cluster, const LastActions& l
   records.reset();
   TRY(begin_log(counters, first_membership(counters)));
   TRY(sys::remove_durably(options.directory / restoring_name));
-  // From here on it is a node's.
+  // Writing the identity turns the directory into a node's data directory.
   TRY(write_identity(options.directory, {identity, Phase::ready, {}}));
   writes = false;
   return counters;
 }
 
-// A copy either becomes the other region or leaves the pair. It never speaks for the original.
+// A restored copy of a paired region either becomes the second region or leaves the pair. It must
+// never act as the region that it was copied from.
 Result<void> RowImport::Impl::settle_pairing() const {
   TRY_ASSIGN(const TableWriter* view, writer());
   if (!joining && !record::read_pairing(*view).is_paired()) return {};
@@ -220,7 +224,8 @@ Result<void> RowImport::Impl::settle_pairing() const {
 
 Result<void> RowImport::Impl::run(const LastActions& last_actions) const {
   TRY_ASSIGN(const TableWriter* view, writer());
-  // Ordinary restores must stay one entry, so that the tools of all releases write the same state.
+  // The limit is high enough for an ordinary restore to need only one entry, so that the tools of
+  // all releases write the same state.
   constexpr std::size_t entry_actions_max = 16 * limits::transaction_actions_max;
   record::Batch all = batch_of(last_actions(*view), view->counters()), some;
   std::size_t actions = 0;
@@ -234,7 +239,8 @@ Result<void> RowImport::Impl::run(const LastActions& last_actions) const {
   return run(std::move(some));
 }
 
-// As one more entry. The log begins behind the last one.
+// Applies the batch as one additional entry. The restored node's log begins after the last such
+// entry.
 Result<void> RowImport::Impl::run(record::Batch batch) const {
   TRY_ASSIGN(const TableWriter* view, writer());
   const Counters counters = view->counters();
@@ -263,7 +269,7 @@ Result<void> RowImport::Impl::begin_log(const Counters& counters,
   return log->write({&start});
 }
 
-// --- the public face ---
+// --- public methods ---
 
 Result<void> RowImport::check_empty(const path& directory) {
   const char* found = first_in(directory, identity_names);

@@ -1,9 +1,10 @@
-// A new data directory from the rows of a backup, and from what the old cluster's log says behind
-// them: that of the first node of a new cluster, whose own log begins there. Until everything is
-// there the directory has no identity.json, and no node starts with it. One thread.
+// Builds the data directory of the first node of a restored cluster. The input is the rows of a
+// backup, and the old cluster's log entries that follow them. The new cluster's log begins after
+// these entries. The directory gets its identity.json last, so no node can start with an incomplete
+// import. Only one thread may use a RowImport.
 //
-// begin(), add() for each row, end_rows(), apply() as often as there are entries, finish(). After
-// an error only the destructor may follow.
+// Call begin(), then add() for each row, then end_rows(), then apply() for any log entries, and
+// finally finish(). After an error, only the destructor may be called.
 #pragma once
 
 #include <filesystem>
@@ -20,42 +21,46 @@ namespace mainstay::store {
 
 class RowImport {
  public:
-  // That nothing of a node is in the directory, or that it is missing. Errors: conflict.
+  // Checks that the directory is missing or contains no node data. Otherwise fails with `conflict`.
   static Result<void> check_empty(const std::filesystem::path& directory);
 
-  // `options`: directory and node. Errors: conflict: in use, or not empty; io_error.
+  // Starts an import into `options.directory` for the node `options.node`. Fails with `conflict` if
+  // the directory is in use or not empty, or with `io_error`.
   static Result<std::unique_ptr<RowImport>> begin(const StoreOptions& options, Random& random);
-  // Removes what it wrote, unless finish() has succeeded.
+  // Removes all imported files, unless finish() has succeeded.
   ~RowImport();
   RowImport(const RowImport&) = delete;
   RowImport& operator=(const RowImport&) = delete;
 
   Incarnation incarnation() const;
 
-  // In the order in which they were exported. Errors: corrupt, wrong_version, storage_full.
+  // Adds a row. Rows must arrive in the order in which they were exported. Fails with `corrupt`,
+  // `wrong_version` or `storage_full`.
   Result<void> add(const StoredRow& row);
 
-  // `counters`, `format`: those of the rows. Errors: corrupt: these are not all of them.
+  // Marks the end of the rows. `counters` and `format` are the values that the backup stores with
+  // them. Fails with `corrupt` if the rows do not match the state hash in `counters`.
   Result<void> end_rows(const record::Counters& counters, std::uint32_t format = data_format());
-  // Entries of the old log, in order; those that the records have are passed over. Returns the
-  // counters behind the last one. Errors: corrupt: one is missing before them, or between.
+  // Applies entries of the old log, in order, and skips those that the records already include.
+  // Returns the counters after the last entry. Fails with `corrupt` if an entry is missing before
+  // or between them.
   Result<record::Counters> apply(std::span<const consensus::Entry> entries);
-  // The records so far. The view is valid until the next call of another function.
+  // Returns a view of the records imported so far. It is valid until another method is called.
   Result<const record::StateReader*> view();
 
-  // finish() ends a pairing with another region, unless this was called after the last apply().
-  // Then the new cluster becomes the region `name`, which `region add` announced. The last actions
-  // of a region that joins may write only to collections that are not replicated.
-  // Errors: conflict: the records hold no pairing that waits for this region.
+  // Makes the restored cluster join a pair of regions as the region `name`, which `region add`
+  // announced. Call it after the last apply(). Without this call, finish() ends any pairing with
+  // another region. When a region joins, the LastActions may write only to collections that are not
+  // replicated. Fails with `conflict` if the records hold no pairing that waits for this region.
   Result<void> join_as(const std::string& name, ClusterId peer);
 
-  // What the state machine shall do before anybody can ask for the records.
+  // Returns actions that finish() applies to the restored records before any client can read them.
   using LastActions = std::function<std::vector<record::Action>(const record::StateReader&)>;
-  // Revisions go on as runtime/record/restored.hpp says. Returns the counters as they are in the
-  // end.
+  // Completes the import and returns the final counters. The revision jumps ahead as
+  // runtime/record/restored.hpp describes.
   Result<record::Counters> finish(const consensus::Formed& cluster,
                                   const LastActions& last_actions);
-  // The same, for a first membership that depends on the final counters.
+  // The overload below is for an initial membership that depends on the final counters.
   using FirstMembership = std::function<consensus::Membership(const record::Counters&)>;
   Result<record::Counters> finish(ClusterId cluster, const LastActions& last_actions,
                                   const FirstMembership& first_membership);

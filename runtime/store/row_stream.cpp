@@ -1,11 +1,15 @@
+// Sends and receives a snapshot as a stream of items, in this format:
+//
 //   stream := description ∙ row… ∙ end
 //   item   := kind:u8 ∙ key_bytes:u32 ∙ value_bytes:u32 ∙ key ∙ value      (little-endian)
 //
-//   kind         key          value
-//   fe           none         wire::encode(SnapshotMeta); `bytes` is the size of the sender's store
-//   Table        as stored    as stored; by table, then by key
-//   fd           as stored    as stored: the table "meta", after all others
-//   ff           none         XXH3-128 of all earlier items
+//   item         kind     key        value
+//   description  fe       empty      wire::encode(SnapshotMeta), with the store's size in `bytes`
+//   state row    a Table  as stored  as stored
+//   "meta" row   fd       as stored  as stored
+//   end          ff       empty      XXH3-128 of all earlier items
+//
+// State rows are sorted by table and then by key. The rows of the table "meta" follow them.
 #include "runtime/store/row_stream.hpp"
 
 #include <optional>
@@ -29,9 +33,10 @@ namespace {
 constexpr std::uint8_t meta_item = 0xfd, description_item = 0xfe, end_item = 0xff;
 constexpr std::uint8_t state_tables = RecordTables::count - 1;
 constexpr std::size_t item_header_bytes = 9;
-// Far more than any row, but little enough to be kept in memory.
+// This limit is far above the size of any row, but small enough to buffer an item in memory.
 constexpr std::size_t item_bytes_max = 64 * limits::mib;
-// Flushes of a log on the same disk wait behind so many received bytes at most.
+// Received rows are written to disk whenever this many bytes have accumulated, so that they do not
+// delay flushes of a log on the same disk.
 constexpr std::size_t dirty_row_bytes_max = limits::mib;
 
 struct StreamItem {
@@ -53,7 +58,7 @@ Failure bad_stream(std::string_view what) {
   return fail(Errc::corrupt, fmt::format("the received records are corrupted: {}", what));
 }
 
-// Nothing: the item has not arrived completely.
+// Parses the first item in `bytes`. Returns nullopt if the item has not arrived completely.
 Result<std::optional<StreamItem>> first_item(std::string_view bytes) {
   if (bytes.size() < item_header_bytes) return std::optional<StreamItem>{};
   const std::size_t key = get_little<std::uint32_t>(bytes.data() + 1);
@@ -81,7 +86,7 @@ std::string end_value(const Hash128Stream& checksum) {
 // --- sending ---
 
 struct RowSender::Impl {
-  std::unique_ptr<FrozenRows> rows;  // null after the end
+  std::unique_ptr<FrozenRows> rows;  // Null after the last row.
   std::string unread;
   Hash128Stream checksum;
 
@@ -133,8 +138,8 @@ Result<std::string> RowSender::read(std::size_t bytes) {
 
 // --- receiving ---
 
-// The rows go straight into records.next/, which every release discards at its start unless the log
-// has switched to it.
+// The rows are written directly to records.next/. At startup, every release discards that directory
+// unless the log has already switched to the snapshot.
 struct RowReceiver::Impl {
   Impl(RecordStore::Impl& store, consensus::Index oldest) : records{store}, index_min{oldest} {}
 
@@ -145,9 +150,9 @@ struct RowReceiver::Impl {
   bool complete = false;
   lmdb::Env env;
   RecordTables tables;
-  std::optional<lmdb::Txn> txn;  // Open between the description and the end.
+  std::optional<lmdb::Txn> txn;  // Open between the description item and the end item.
   sys::File file;
-  std::string pending;  // The beginning of an item.
+  std::string pending;  // The bytes of an incomplete item.
   std::size_t dirty_bytes = 0;
   Hash128Stream checksum;
   Hash128 state_hash{};
@@ -225,7 +230,8 @@ Result<void> RowReceiver::Impl::write_back() {
 
 Result<void> RowReceiver::Impl::finish(std::string_view end) {
   if (end != end_value(checksum)) return bad_stream("they do not match their checksum");
-  // A release that does not know the version of the rows cannot compute their hash either.
+  // The version is checked first, because a release that does not support the rows' version cannot
+  // compute their hash.
   TRY(get_version(*txn, tables.meta, record::newest_version(records.options.apply.forms)));
   TRY_ASSIGN(const record::Counters counters, get_counters(*txn, tables.meta));
   if (counters.hash != state_hash)

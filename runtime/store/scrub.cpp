@@ -16,7 +16,8 @@ using lmdb::Txn;
 
 namespace {
 
-// Those of the state hash, then those that follow from them.
+// The tables that contribute to the state hash come first, and the tables that are derived from
+// them follow.
 constexpr Table scrubbed[] = {Table::records, Table::history,  Table::operations,
                               Table::commits, Table::balances, Table::collections,
                               Table::index,   Table::expiry};
@@ -111,6 +112,7 @@ void Scrub::abandon() {
 
 // --- the scrubbing thread ---
 
+// Returns true if the scan has already passed the changed row.
 bool Scrub::Place::is_behind(const RowChange& change) const {
   if (table == std::size(scrubbed)) return true;
   for (std::size_t i = 0; i < table; ++i)
@@ -158,7 +160,8 @@ Result<Txn> Scrub::next_moment(Views& views) {
                 "the integrity check (scrub) was abandoned because it cannot keep up with "
                 "concurrent writes");
   if (missed_) {
-    // The transaction under way when the scrub began; what was read before it ended does not count.
+    // A transaction that began before the scrub has committed without recording its changes. The
+    // sum so far is invalid, so the scan restarts.
     missed_ = false;
     place_ = {};
     sum_ = {};
@@ -178,7 +181,7 @@ Result<void> Scrub::read_piece(const Txn& txn, const RecordTables& tables, const
     TRY_ASSIGN(const Hash128 hash, hash_of_row(table, row->key, row->value));
     sum_ = add(sum_, hash);
     bytes += row->key.size() + row->value.size();
-    place_.key.assign(row->key).push_back('\0');  // the very next key there can be
+    place_.key.assign(row->key).push_back('\0');  // This is the smallest possible next key.
     TRY_ASSIGN(row, cursor.next());
   }
   if (!row) place_ = {place_.table + 1, {}};

@@ -1,12 +1,13 @@
-// A scrub of the record store: reads every row of every table again, and compares the sum of the
-// row hashes with the state hash that was kept. It goes on piece by piece, each in a read
-// transaction of its own, while rows are flushed: a long one would pin every page that is freed
-// meanwhile. Private to runtime/store.
+// A scrub is an integrity check of the record store. It reads every row of every table, and
+// compares the sum of the row hashes with the stored state hash. It runs while rows are flushed. It
+// reads in pieces, each in its own transaction, because one long transaction would pin every page
+// that is freed meanwhile. This header is private to runtime/store.
 //
-// How the sum comes out right: rows up to a place are in it, as of the piece's moment. What the
-// flusher commits behind that moment is noted (row, and how its hash changed); before the next
-// piece the changes of rows that are in the sum already are added, the others will be read anew.
-// Between the two no commit can slip in.
+// The sum covers the rows before the scan position, as the current piece's transaction sees them.
+// For each row that the flusher commits later, the change of its hash is recorded. Before the next
+// piece, the scrub adds the changes of the rows that it has already read. The other rows are read
+// later with their changed values. A mutex prevents any commit between adding the changes and
+// beginning the next transaction.
 #pragma once
 
 #include <atomic>
@@ -23,44 +24,47 @@
 
 namespace mainstay::store {
 
-// The part of a row in the state hash; zero for a table that has none in it. Errors: corrupt,
-// wrong_version.
+// Returns the row's contribution to the state hash, or zero if its table is not hashed. Fails with
+// `corrupt` or `wrong_version`.
 Result<Hash128> hash_of_row(Table table, std::string_view key, std::string_view value);
 
-// Reads the data file of an environment past LMDB, which maps it into memory: met there, a sector
-// that the disk cannot read would end the process. Errors: io_error; busy (`go_on` said no).
+// Reads an environment's whole data file with ordinary file I/O, to detect unreadable sectors. In
+// LMDB's memory map, such a sector would crash the process. Fails with `io_error`, or with `busy`
+// if `go_on` returns false.
 Result<void> read_file_of(const std::filesystem::path& environment, const GoOn& go_on);
 
 class Scrub {
  public:
-  // Where the moments come from.
+  // Provides the read transactions of a scrub.
   class Views {
    public:
     virtual ~Views() = default;
-    // What is committed now. Errors: busy.
+    // Begins a read transaction on the committed rows. May fail with `busy`.
     virtual Result<lmdb::Txn> begin() = 0;
     virtual void end(lmdb::Txn txn) = 0;
-    // Runs `action` while the rows and the counters in LMDB belong together.
+    // Runs `action` while no flush is partly committed, so that the rows and the counters in LMDB
+    // are consistent.
     virtual Result<void> between_flushes(const std::function<Result<void>()>& action) = 0;
     virtual const RecordTables& tables() const = 0;
   };
 
   explicit Scrub(std::size_t piece_bytes) : piece_bytes_{piece_bytes} {}
 
-  // --- the flushing thread ---
-  // Whether the transaction that begins must note what it changes.
+  // Returns true if a write transaction that begins at this point must record its changes.
   bool running() const { return running_; }
-  // `noted`: null when the transaction began before somebody asked for it.
+  // Commits `txn` and passes its changes to the running scrub. `noted` is null if no scrub was
+  // running when the transaction began.
   Result<void> commit(lmdb::Txn& txn, RowChanges* noted);
-  // The tables are about to be replaced.
+  // Makes the running scrub fail, because the tables are about to be replaced.
   void abandon();
 
-  // --- any thread, one scrub at a time ---
-  // Errors: corrupt; busy (`go_on` said no, another one runs, abandoned, too much was written).
+  // Runs a scrub. Fails with `corrupt` if the check fails. Fails with `busy` if `go_on` returns
+  // false, another scrub is running, abandon() is called, or too many rows are written
+  // concurrently.
   Result<void> run(Views& views, const GoOn& go_on);
 
  private:
-  // The rows before it are in the sum.
+  // The scan position. All rows before it are included in the sum.
   struct Place {
     std::size_t table = 0;
     std::string key;
@@ -73,14 +77,15 @@ class Scrub {
   Result<void> compare(const lmdb::Txn& txn, const RecordTables& tables) const;
 
   const std::size_t piece_bytes_;
-  std::atomic<bool> running_{false};  // written under the mutex
+  std::atomic<bool> running_{false};  // Written only under the mutex.
 
-  std::mutex mutex_;  // guards what follows; held over each commit
+  std::mutex mutex_;  // Guards the next three members, and is held during each commit.
+  // True if a transaction was committed without recording its changes.
   bool missed_ = false;
   bool abandoned_ = false;
-  RowChanges pending_;  // since the moment of the piece that is read
+  RowChanges pending_;  // The changes since the current piece's transaction began.
 
-  // The scrubbing thread's.
+  // Only the scrubbing thread uses these members.
   Place place_;
   Hash128 sum_{};
 };

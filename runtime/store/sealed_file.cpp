@@ -18,8 +18,8 @@ Result<SealedFile> SealedFile::create(const sys::Path& path, Place place,
   made.place_ = place;
   made.sectors_ = file_bytes / sector_bytes;
   TRY_ASSIGN(made.file_, sys::File::open(path, sys::File::Mode::create));
-  // The page cache keeps a file in folios as large as the writes that made it, and each later flush
-  // looks at every block of a folio.
+  // The file is written in small pieces. The page cache keeps a file in folios as large as the
+  // writes that created it, and each later flush examines every block of a folio.
   constexpr std::size_t piece_bytes = 16 << 10;
   std::string piece;
   std::uint64_t offset = 0;

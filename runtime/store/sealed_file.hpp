@@ -1,18 +1,19 @@
-// A file of fixed size whose every sector carries a checksum, so that a sector that the disk has
-// damaged is never taken for one that was not written yet. Private to runtime/store.
+// A fixed-size file in which every sector has a checksum, which the code calls a seal. The
+// checksums ensure that a corrupted sector is never mistaken for one that has not been written yet.
+// This header is private to runtime/store. Only one thread may use a SealedFile.
 //
 //   file   := sector …
-//   sector := 508 bytes of content ∙ crc32c:u32 (of owner:u64 ∙ file:u64 ∙ bytes of the file:u64 ∙
-//             number of the sector:u64, then of the content)
-//   Little-endian. The contents of the sectors, one behind the other, are the content of the file;
-//   made anew it is zeros.
+//   sector := 508 bytes of content ∙ crc32c:u32
 //
-// Disks write sectors of 512 bytes, or multiples, whole: after a power cut each is the old one or
-// the new one, and both are sealed. So content that is not what its writer meant, in sectors that
-// are sealed, was never written as a whole; a sector without a seal was, and has changed since. A
-// sector of another place, another file or another node does not fit either.
+// The checksum covers owner:u64 ∙ file:u64 ∙ file size:u64 ∙ sector number:u64 ∙ content. Numbers
+// are little-endian. The file's content is the concatenation of the sectors' contents, and is all
+// zeros after creation.
 //
-// Owner: one thread.
+// Disks write sectors of 512 bytes, or a multiple of that, atomically. After a power failure, each
+// sector has either its old or its new content, with a valid checksum in both cases. Inconsistent
+// content in valid sectors therefore means that a write was never completed. An invalid checksum
+// means that the sector was corrupted after it was written, or that it comes from another offset,
+// file or node.
 #pragma once
 
 #include <cstdint>
@@ -27,35 +28,37 @@ namespace mainstay::store {
 class SealedFile {
  public:
   static constexpr std::size_t sector_bytes = 512;
-  static constexpr std::size_t content_bytes = 508;  // of a sector
+  static constexpr std::size_t content_bytes = 508;  // The content of one sector.
 
-  // Whose file it is and which of its owner's.
+  // Identifies the file in its checksums, by its owner and by its number among that owner's files.
   struct Place {
     std::uint64_t owner = 0;
     std::uint64_t file = 0;
   };
 
-  // A new file of this size, or the old one made anew; durable. REQUIRES: a multiple of
-  // sector_bytes.
+  // Durably creates a file of this size, and overwrites any existing file. REQUIRES: `file_bytes`
+  // is a multiple of sector_bytes.
   static Result<SealedFile> create(const sys::Path& path, Place place, std::uint64_t file_bytes);
-  // Errors: corrupt (missing, or no multiple of a sector), io_error.
+  // Fails with `corrupt` if the file is missing or its size is not a multiple of sector_bytes. May
+  // also fail with `io_error`.
   static Result<SealedFile> open(const sys::Path& path, Place place);
 
   SealedFile() = default;
 
-  // What the sectors can hold.
+  // Returns the number of content bytes that the file can hold.
   std::uint64_t capacity() const { return sectors_ * content_bytes; }
-  // The whole content. Errors: corrupt, naming the first sector whose seal is broken.
+  // Returns the entire content. Fails with `corrupt` and names the first sector whose checksum is
+  // wrong.
   Result<std::string> read() const;
 
-  // Writing goes on from the beginning of this sector.
+  // Moves the write position to the beginning of this sector.
   void go_to(std::uint64_t sector);
   void rewind() { go_to(0); }
   std::uint64_t position() const { return position_; }
-  // Writes here, and goes on behind it. Not synced. REQUIRES: position() + data.size() <=
-  // capacity().
+  // Writes at the current position and advances it. Does not sync. REQUIRES: position() +
+  // data.size() <= capacity().
   Result<void> append(std::string_view data);
-  // Writes here, and goes on here: what comes next takes its place.
+  // Writes at the current position without advancing it, so the next write overwrites this data.
   Result<void> put(std::string_view data);
   Result<void> sync() { return file_.sync(); }
 
@@ -67,9 +70,9 @@ class SealedFile {
   sys::File file_;
   Place place_;
   std::uint64_t sectors_ = 0;
-  std::uint64_t position_ = 0;  // in the content
-  std::string begun_;           // what stands before it in its sector
-  std::string written_;         // kept for its memory
+  std::uint64_t position_ = 0;  // The write position, as an offset into the content.
+  std::string begun_;           // The content of the current sector before `position_`.
+  std::string written_;         // A write buffer, kept to reuse its memory.
 };
 
 }  // namespace mainstay::store

@@ -1,13 +1,15 @@
-// The `meta` table that each environment has: what it is, whose it is, and its few single rows.
-// Private to runtime/store.
+// The `meta` table of an LMDB environment. It stores the format version, the owner and a few other
+// single rows. Every value has a checksum, which seal() adds and unseal() verifies. This header is
+// private to runtime/store.
 //
 //   key         body
-//   "format"    u32 format version of the environment; of the records: record_version.hpp
+//   "format"    the environment's format version, u32 (for the records, see record_version.hpp)
 //   "identity"  cluster (2×u64), group u64, node u64, incarnation u64
-//   (others)    log_open.cpp, record_store.cpp
+//   other keys  see log_open.cpp and record_store.cpp
 //
-//   value := crc32c:u32 (of key, then all that follows) ∙ version:u16 = 1 ∙ zero:u16 ∙ body
-//   Little-endian.
+//   value := crc32c:u32 ∙ version:u16 = 1 ∙ zero:u16 ∙ body
+//
+// The checksum covers the key and then the rest of the value. Numbers are little-endian.
 #pragma once
 
 #include "runtime/base/ids.hpp"
@@ -17,7 +19,8 @@ namespace mainstay::store {
 
 inline constexpr std::uint32_t environment_format = 2;
 
-// Whose data an environment holds. Cluster zero: not formed yet.
+// Identifies the owner of an environment's data. The cluster id is zero until the cluster is
+// formed.
 struct Ownership {
   ClusterId cluster;
   GroupId group = first_group;
@@ -28,21 +31,22 @@ struct Ownership {
 };
 
 std::string seal(std::string_view key, std::string_view body);
-// Errors: corrupt, wrong_version.
+// Verifies the value's checksum and returns its body. Fails with `corrupt` or `wrong_version`.
 Result<std::string_view> unseal(std::string_view key, std::string_view value);
 
 Result<void> put_meta(lmdb::Txn& txn, MDB_dbi meta, std::string_view key, std::string_view body);
-// Errors: corrupt when the row is missing or damaged.
+// Returns the row's body. Fails with `corrupt` if the row is missing or corrupted.
 Result<std::string_view> get_meta(const lmdb::Txn& txn, MDB_dbi meta, std::string_view key);
 
 Result<void> put_format(lmdb::Txn& txn, MDB_dbi meta, std::uint32_t format = environment_format);
-// At most `newest`. Errors: wrong_version with what to do; corrupt.
+// Returns the format version. Fails with `wrong_version` if it is below environment_format or above
+// `newest`, and the message then gives the remedy. May also fail with `corrupt`.
 Result<std::uint32_t> get_format(const lmdb::Txn& txn, MDB_dbi meta,
                                  std::uint32_t newest = environment_format);
 
 Result<void> put_ownership(lmdb::Txn& txn, MDB_dbi meta, const Ownership& ownership);
 Result<Ownership> get_ownership(const lmdb::Txn& txn, MDB_dbi meta);
-// Errors: wrong_cluster naming what differs.
+// Fails with `wrong_cluster` if the owners differ. The message names the field that differs.
 Result<void> check_ownership(const Ownership& found, const Ownership& expected,
                              const std::filesystem::path& where);
 

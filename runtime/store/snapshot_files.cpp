@@ -20,10 +20,11 @@ namespace {
 
 constexpr const char* made_ending = ".snap";
 constexpr const char* part_ending = ".part";
-constexpr const char* copying_name = "copying";  // a directory: the copy opens as an environment
+// This is a directory, so that LMDB can open the copy as an environment.
+constexpr const char* copying_name = "copying";
 constexpr const char* data_name = "data.mdb";
-// Flushes of the log wait behind dirty pages on the same disk, so a large copy leaves none, and a
-// received file only a few.
+// Dirty pages on the same disk delay flushes of the log. A large copy therefore bypasses the page
+// cache, and a received file is written to disk in small steps.
 constexpr std::uint64_t cached_copy_bytes_max = 16 * limits::mib;
 constexpr std::uint64_t dirty_part_bytes_max = limits::mib;
 
@@ -106,7 +107,7 @@ void SnapshotFiles::drop_copy() const {
   std::filesystem::remove_all(directory_ / copying_name, ignored);
 }
 
-// LMDB's copy cannot be told to stop: an interruption takes its file away from it.
+// LMDB's copy function cannot be cancelled, so interrupt() makes its writes to the file fail.
 Result<void> SnapshotFiles::write_copy(const lmdb::Env& env, std::uint64_t used_bytes,
                                        const std::function<bool()>& go_on) {
   TRY_ASSIGN(File file, File::open(directory_ / copying_name / data_name, File::Mode::create));
@@ -116,7 +117,8 @@ Result<void> SnapshotFiles::write_copy(const lmdb::Env& env, std::uint64_t used_
     copying_ = &file;
     interrupted_ = false;
   }
-  // Whoever interrupts makes `go_on` say no first: he sees this copy, or it sees him.
+  // The interrupting thread makes `go_on` return false before it calls interrupt(). So either
+  // interrupt() finds `copying_` set, or this check fails.
   const bool wanted = go_on();
   const int code = wanted ? mdb_env_copyfd2(env.get(), file.descriptor(), MDB_CP_COMPACT) : 0;
   {
@@ -201,7 +203,8 @@ std::uint64_t SnapshotFiles::staged_bytes(const std::string& id) const {
 
 Result<void> SnapshotFiles::drop_parts(consensus::Index up_to) const {
   TRY_ASSIGN(const std::vector<path> parts, files_with(directory_, part_ending));
-  const std::string last = fmt::format("{:016x}-~", up_to);  // behind every name of that entry
+  // This sorts after every name with index `up_to`.
+  const std::string last = fmt::format("{:016x}-~", up_to);
   for (const path& part : parts)
     if (part.filename().string() < last) TRY(sys::remove_durably(part));
   return {};
@@ -243,8 +246,8 @@ Result<void> SnapshotFiles::stage_chunk(const SnapshotMeta& meta, std::uint64_t 
 
 Result<path> SnapshotFiles::finish(const SnapshotMeta& meta) {
   TRY_ASSIGN(const path part, path_of(meta.id, part_ending));
-  // A sync that failed, here or in an earlier life, leaves bytes in the page cache that no later
-  // one writes. A part of which this life has added nothing since may be such a one.
+  // A failed sync, in this process or an earlier one, leaves bytes in the page cache that no later
+  // sync writes. The file may be in that state unless this process has added to it since.
   if (receiving_ != meta.id && !MUTANT(unsynced_snapshot_trusted)) {
     TRY(sys::remove_durably(part));
     return fail(Errc::conflict,

@@ -1,7 +1,9 @@
-// The files below snapshots/: what this node made for others (<id>.snap) and what it is receiving
-// (<id>.part), and the copy that is being made (copying/). Private to runtime/store. Format:
-// docs/formats/snapshot.md. Thread: reading chunks, prune() and interrupt() from any; copy(),
-// drop_copy() and publish() from one at a time, the rest from one.
+// Manages the files in snapshots/. These are the snapshots that this node made for its peers
+// (<id>.snap), the snapshot that it is receiving (<id>.part), and the copy in progress (copying/).
+// docs/formats/snapshot.md describes the format. This header is private to runtime/store.
+//
+// Any thread may call read_chunk(), prune() and interrupt(). Only one thread at a time may call
+// copy(), drop_copy() and publish(). The remaining methods belong to a single thread.
 #pragma once
 
 #include <filesystem>
@@ -18,47 +20,52 @@ namespace mainstay::store {
 
 class SnapshotFiles {
  public:
-  // `free_bytes_min`: what making and staging leave free on the disk.
+  // `free_bytes_min` is the disk space that must stay free when a snapshot is created or received.
   SnapshotFiles(std::filesystem::path directory, std::uint64_t free_bytes_min, FreeBytes free_bytes)
       : directory_{std::move(directory)},
         free_bytes_min_{free_bytes_min},
         free_bytes_{std::move(free_bytes)} {}
 
-  // Creates the directory; removes what a crash left half made.
+  // Creates the directory, and removes any incomplete copy that a crash left.
   Result<void> prepare();
 
-  // A durable, compacting copy of the environment as it is when this begins; the directory that
-  // holds it. Errors: storage_full, busy (interrupted, or `go_on` said no at the beginning).
+  // Makes a durable, compacted copy of the environment as of the start of the call. Returns the
+  // directory that holds the copy. Fails with `storage_full`, or with `busy` if interrupt() is
+  // called or `go_on` returns false at the start.
   Result<std::filesystem::path> copy(const lmdb::Env& env, std::uint64_t used_bytes,
                                      const std::function<bool()>& go_on);
-  // Best effort: the next copy begins with it, too. Whoever has it open can go on reading.
+  // Removes the copy. Errors are ignored, because the next copy() also removes it. A reader that
+  // has the file open can continue to read.
   void drop_copy() const;
-  // Gives the copy its checksum, size, id and file name. `meta` says the rest of it. Errors: busy
-  // (`go_on` said no).
+  // Renames the copy to <id>.snap, and returns `meta` with the checksum, size and id filled in. The
+  // caller supplies the other fields. Fails with `busy` if `go_on` returns false.
   Result<consensus::SnapshotMeta> publish(consensus::SnapshotMeta meta,
                                           const std::function<bool()>& go_on);
-  // A copy under way ends soon, with busy.
+  // Makes a running copy() fail soon with `busy`.
   void interrupt();
   Result<std::string> read_chunk(const std::string& id, std::uint64_t offset,
                                  std::size_t bytes_max) const;
   bool holds(const std::string& id) const;
-  // Whether the file has the checksum that its name ends with. Errors: corrupt, busy.
+  // Verifies the file against the checksum at the end of its name. Fails with `corrupt` or `busy`.
   Result<void> check(const std::string& id, const std::function<bool()>& go_on) const;
   Result<void> prune(const std::vector<consensus::Index>& kept);
-  // Bytes to be freed on the disk before a file of so many fits; 0: it does.
+  // Returns how many bytes of disk space must be freed before a file of `bytes` fits, or 0 if it
+  // fits.
   Result<std::uint64_t> lacking_for(std::uint64_t bytes) const;
 
   std::uint64_t staged_bytes(const std::string& id) const;
-  // Removes what was received of snapshots up to this entry.
+  // Removes the partly received snapshots whose index is at most `up_to`.
   Result<void> drop_parts(consensus::Index up_to) const;
   Result<void> stage_chunk(const consensus::SnapshotMeta& meta, std::uint64_t offset,
                            std::string_view data);
-  // Checks size and checksum of what was received, makes it durable and returns its path. Errors:
-  // corrupt, io_error when it cannot be synced (it is removed then).
+  // Verifies the size and checksum of the received file, makes it durable and returns its path.
+  // Fails with `corrupt` if the checksum is wrong, and with `io_error` if the file cannot be
+  // synced. The file is removed in both cases.
   Result<std::filesystem::path> finish(const consensus::SnapshotMeta& meta);
 
  private:
-  // Errors: invalid_argument. An id comes from other nodes and becomes a file name.
+  // Returns the path for a snapshot id. The id comes from another node and becomes a file name, so
+  // it is validated. An invalid id causes `invalid_argument`.
   Result<std::filesystem::path> path_of(const std::string& id, const char* ending) const;
   Result<void> check_space(std::uint64_t wanted) const;
   Result<void> drop_other_parts(const std::filesystem::path& kept) const;
@@ -68,14 +75,14 @@ class SnapshotFiles {
   std::filesystem::path directory_;
   std::uint64_t free_bytes_min_;
   FreeBytes free_bytes_;
-  // The snapshot of which this life has received bytes, and has not failed to sync them.
+  // The id of the snapshot for which this process has received bytes. A failed sync clears it.
   std::string receiving_;
-  std::mutex copy_mutex_;  // guards what follows
+  std::mutex copy_mutex_;  // Guards the members below.
   const sys::File* copying_ = nullptr;
   bool interrupted_ = false;
 };
 
-// XXH3-128 over a whole file. Errors: busy when `go_on` says no.
+// Returns the XXH3-128 hash of a whole file. Fails with `busy` if `go_on` returns false.
 Result<Hash128> checksum_of_file(const std::filesystem::path& path,
                                  const std::function<bool()>& go_on = {});
 

@@ -15,8 +15,9 @@ struct LoggedEntry {
   std::uint64_t write_millis = 0;
 };
 
-// Empty if the log does not hold that entry. REQUIRES: a RowExport of the directory is open, which
-// has locked and checked it. Errors: corrupt; io_error.
+// Describes the log entry with index `entry`, or returns nullopt if the log does not hold it. Fails
+// with `corrupt` or `io_error`. REQUIRES: a RowExport of the directory is open, which has locked
+// and checked it.
 Result<std::optional<LoggedEntry>> find_in_stopped_log(const std::filesystem::path& directory,
                                                        const Identity& identity,
                                                        consensus::Index entry);

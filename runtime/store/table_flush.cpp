@@ -58,7 +58,8 @@ Result<void> TableFlush::enter_table(const lmdb::Txn& txn, std::size_t first) {
   return {};
 }
 
-// LMDB leaves a page full for an append. It also rejects a commit that is out of order.
+// Keys after the last stored key are written with MDB_APPEND, which leaves LMDB's pages full. Rows
+// of the `commits` table always use that flag, so that LMDB rejects a row that is out of order.
 Result<void> TableFlush::write_row(lmdb::Txn& txn, RowChanges* for_scrub) {
   const lmdb::Cursor::Row row{next_->key(), next_->value_at(MemoryTable::latest).value()};
   const MDB_dbi handle = store_.tables.of(table());

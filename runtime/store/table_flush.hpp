@@ -1,8 +1,10 @@
-// Writes one frozen memory table to LMDB in key order, and tells scrubs, copies and change trackers
-// what each row was before. Private to runtime/store. One thread at a time uses it.
+// Writes one frozen memory table to LMDB in key order. It reports the previous value of each row to
+// running scrubs, copies and change trackers. This header is private to runtime/store. Only one
+// thread at a time may use a TableFlush.
 //
-// Each row can make LMDB copy a page in memory, so the table goes in pieces with one commit each.
-// The last piece carries the counters. Until then, LMDB alone shows no valid state.
+// Each row can make LMDB copy a page in memory, so the table is written in pieces, with one commit
+// per piece. The last piece includes the counters. Until it is committed, LMDB alone does not hold
+// a consistent state.
 #pragma once
 
 #include <memory>
@@ -19,11 +21,13 @@ class EarlierRows;
 
 class TableFlush {
  public:
-  // The table leads from the counters `before` to the counters `after`, with `version`.
+  // `before` and `after` are the store's counters without and with the table's rows. `version` is
+  // stored together with `after`.
   TableFlush(RecordStore::Impl& store, std::shared_ptr<const MemoryTable> rows,
              const record::Counters& before, const record::Counters& after, RecordVersion version);
 
-  // Returns LMDB's ID of the commit. After an error, nothing more may be written.
+  // Writes and commits the next piece, and returns LMDB's transaction id. After an error, nothing
+  // more may be written.
   Result<std::size_t> write_piece(std::size_t rows_max, std::size_t bytes_max);
 
   bool is_done() const { return table_ == MemoryTable::tables; }

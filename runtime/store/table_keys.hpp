@@ -1,5 +1,6 @@
-// Keys of the record store's tables, built without allocating. Private to runtime/store; the
-// grammar is on top of record_store.cpp, the static_asserts that every key fits are in limits.hpp.
+// Builds the keys of the record store's tables without allocating. The top of record_store.cpp
+// describes the keys, and static_asserts in limits.hpp ensure that every key fits. This header is
+// private to runtime/store.
 #pragma once
 
 #include <algorithm>
@@ -15,10 +16,11 @@
 
 namespace mainstay::store {
 
-// No collection name, record key or index value contains it.
+// No collection name, record key or index value contains this byte.
 inline constexpr char separator = '\0';
 
-// What is longer than any row's key is cut: it matches no row, and sorts the same, either way.
+// A buffer for building a key. Input that is longer than any row's key is truncated. This is
+// harmless, because such a key matches no row and sorts the same with or without truncation.
 class TableKey {
  public:
   TableKey& text(std::string_view bytes) {
@@ -27,7 +29,9 @@ class TableKey {
     size_ += taken;
     return *this;
   }
+  // Ends a text part by appending the separator.
   TableKey& end() { return text({&separator, 1}); }
+  // Appends a number in big-endian byte order.
   template <class Number>
   TableKey& big(Number value) {
     char bytes[sizeof value];
@@ -43,7 +47,8 @@ class TableKey {
   std::size_t size_ = 0;
 };
 
-// records: also a prefix of a record's key. balances: the same with a position.
+// Returns a key of the `records` table, or a key prefix if `key` is a prefix. In the `balances`
+// table, `key` is the position.
 inline TableKey row_key(std::string_view collection, std::string_view key) {
   TableKey whole;
   whole.text(collection).end().text(key);
@@ -57,10 +62,12 @@ inline TableKey history_key(std::string_view collection, std::string_view key,
   return whole;
 }
 
-// Begins no collection's name, and sorts behind all.
+// The first byte of the history keys that superseded_key() builds. No collection name starts with
+// this byte, and it sorts after all names.
 inline constexpr char in_order_mark = '\xff';
 
-// history: of the version that the one of this revision took the place of.
+// Returns the history key of the version that was replaced at revision `by`. These keys sort in the
+// order in which the versions were replaced.
 inline TableKey superseded_key(record::Revision by, std::string_view collection,
                                std::string_view key) {
   TableKey whole;
@@ -68,13 +75,14 @@ inline TableKey superseded_key(record::Revision by, std::string_view collection,
   return whole;
 }
 
-// What a key of either form says.
+// The parsed form of a key from history_key() or superseded_key().
 struct HistoryKey {
   std::string_view collection, key;
   record::Revision revision = 0;
-  bool in_order = false;  // then `revision` is that of the next version
+  // True for a key from superseded_key(). `revision` is then the revision of the next version.
+  bool in_order = false;
 
-  // Nothing: it is damaged.
+  // Returns nullopt if the key is corrupted.
   static std::optional<HistoryKey> of(std::string_view bytes) {
     constexpr std::size_t number_bytes = sizeof(record::Revision);
     if (bytes.size() <= 1 + number_bytes) return std::nullopt;

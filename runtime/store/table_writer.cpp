@@ -1,4 +1,4 @@
-// The writing half of the record store's tables.
+// Implements TableWriter (record_tables.hpp), which writes the record store's tables.
 #include "runtime/base/mutant.hpp"
 #include "runtime/store/late_rows.hpp"
 #include "runtime/store/memory_table.hpp"
@@ -75,12 +75,14 @@ void TableWriter::put_row(Table table, std::string_view key, std::string_view va
                           unsigned flags) const {
   if (target_ != nullptr) return target_->put(table, key, value);
   const MDB_dbi handle = tables_.of(table);
-  // The key of an erased row may lie in the page that LMDB changes.
+  // The key to erase is copied, because it may point into the page that LMDB changes.
   const auto written =
       value.empty() ? txn_.erase(handle, std::string{key}) : txn_.put(handle, key, value, flags);
   if (!written) stop(written.error());
 }
 
+// Returns the first row of a table that is consumed as a queue. The memory table remembers that
+// row's key, so that the next call need not skip the erased rows again.
 std::optional<Cursor::Row> TableWriter::front_of_queue(Table table) {
   if (target_ == nullptr) return first_row(table, {}, {});
   constexpr std::string_view after_all_keys = "\xff\xff\xff\xff\xff\xff\xff\xff\xff";
@@ -125,7 +127,7 @@ void TableWriter::keep_by_key(std::string_view key, const Record& record) {
   if (!name || !name->in_order) return;
   erase_row(Table::history, key);
   Record moved = record;
-  moved.author = {};  // A replica with an earlier release drops it here.
+  moved.author = {};  // A replica that runs an earlier release drops the author at this point too.
   put_history(name->collection, name->key, moved, 0);
 }
 
@@ -139,7 +141,7 @@ std::optional<Record> TableWriter::take_history(std::string_view collection, std
   return record;
 }
 
-// --- the timeline ---
+// --- the commits table ---
 
 void TableWriter::append_commit(const Commit& commit) {
   if (MUTANT(timeline_outside_transaction)) {

@@ -1,4 +1,4 @@
-// How much an environment holds, and its disk.
+// Types that describe the space used by an LMDB environment and the free space on its disk.
 #pragma once
 
 #include <cstdint>
@@ -9,14 +9,15 @@
 
 namespace mainstay::store {
 
-// Asks for the free bytes of the disk that holds a path.
+// A function that returns the free bytes of the disk that holds a path.
 using FreeBytes = std::function<Result<std::uint64_t>(const std::filesystem::path&)>;
 
 // Space taken by one environment.
 struct StoreUsage {
-  std::uint64_t used_bytes = 0;  // pages that hold something
-  std::uint64_t file_bytes = 0;  // of the data file; the difference is reused before the file grows
-  std::uint64_t map_bytes = 0;   // address space: used_bytes cannot pass it
+  std::uint64_t used_bytes = 0;  // The size of the pages that hold data.
+  // The size of the data file. Its free pages are reused before it grows.
+  std::uint64_t file_bytes = 0;
+  std::uint64_t map_bytes = 0;  // The size of the memory map, which limits `used_bytes`.
 };
 
 }  // namespace mainstay::store

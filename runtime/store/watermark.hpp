@@ -1,4 +1,5 @@
-// When a node counts as short of disk space. Pure. Private to runtime/store.
+// Decides when a node counts as short of disk space. It does no I/O. This header is private to
+// runtime/store.
 #pragma once
 
 #include <algorithm>
@@ -10,14 +11,17 @@ namespace mainstay::store {
 
 class Watermark {
  public:
-  // Low below `min`, high again above `resume`. REQUIRES: min <= resume.
+  // Space becomes low below `min` free bytes, and stays low until `resume` bytes are free.
+  // REQUIRES: min <= resume.
   Watermark(std::uint64_t min, std::uint64_t resume) : min_{min}, resume_{resume} {}
 
-  // The part of a reserve that free pages cannot stand in for.
+  // Returns the part of a reserve that must be free on the disk itself, rather than in free LMDB
+  // pages.
   static constexpr std::uint64_t disk_floor(std::uint64_t reserve) { return reserve / 4; }
 
-  // The files never shrink, so their free pages count as free space. Some free pages of the records
-  // are held by checkpoints while clients write, and the log cannot use any of them.
+  // Returns the effective free space in bytes. LMDB's files never shrink, so their free pages count
+  // as free space. The free pages of the records count only in part, because checkpoints hold some
+  // of them while clients write, and the log cannot use any of them.
   std::uint64_t left(std::uint64_t disk_free, const StoreUsage& log,
                      const StoreUsage& records) const {
     const std::uint64_t pages = reusable(records);
@@ -26,11 +30,11 @@ class Watermark {
     return std::max(for_both, disk_free + pages - std::min(pages / 2, min_));
   }
 
-  // Returns whether the node is short of space from now on. Some space must be the disk's own,
-  // because a large value needs free pages in a row.
+  // Updates the state, and returns true if the node is short of space. Part of the free space must
+  // be on the disk itself, because a large value needs consecutive free pages.
   bool update(std::uint64_t disk_free, const StoreUsage& log, const StoreUsage& records) {
     const std::uint64_t bound = low_ ? resume_ : min_;
-    const std::uint64_t percent = low_ ? 70 : 80;  // of the address space
+    const std::uint64_t percent = low_ ? 70 : 80;  // This limits the used share of the memory map.
     low_ = left(disk_free, log, records) < bound || disk_free < disk_floor(bound) ||
            filled(log, percent) || filled(records, percent);
     return low_;

@@ -23,8 +23,9 @@ void inherit_access(const Path& path) {
         ::fchmodat(AT_FDCWD, path.c_str(), (own.st_mode & ALLPERMS) | shared, AT_SYMLINK_NOFOLLOW);
 }
 
-// A later chmod cannot keep the set-group-ID bit: the systemd unit forbids it, and the kernel
-// clears it for a user outside the group. So a thread with its own umask creates the directory.
+// A later chmod cannot keep the set-group-ID bit, because the systemd unit forbids it and the
+// kernel clears it for a user outside the group. The directory is therefore created with the right
+// mode at once, by a thread that has its own umask.
 bool create_inheriting_directory(const Path& path, std::error_code& error) {
   struct ::stat parent {};
   bool is_new = false;

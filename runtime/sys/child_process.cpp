@@ -28,14 +28,15 @@ namespace {
 
 constexpr int child_descriptor = 3;
 constexpr std::size_t output_line_bytes_max = 2'000;
-// The programs of a sanitized build reserve terabytes for their shadow memory.
+// A memory limit would break sanitized programs, which reserve terabytes for their shadow memory.
 #ifdef MAINSTAY_SANITIZED
 constexpr bool can_limit_memory = false;
 #else
 constexpr bool can_limit_memory = true;
 #endif
 
-// All that the child needs before exec. It shares this process's memory, and must not allocate.
+// The data that the child needs before exec. After vfork(), the child shares this process's memory
+// and must not allocate.
 struct Launch {
   char* const* arguments;
   char* const* environment;
@@ -47,8 +48,9 @@ struct Launch {
   volatile int error = 0;
 };
 
-// If root acts as the node's user, the child must not be able to become root again. The C library's
-// functions would also change the parent's threads.
+// If the process runs as root with the node's user as its effective user, the child must not be
+// able to become root again. Raw system calls are used because the C library's wrappers would also
+// change the parent's threads.
 bool keep_only_effective_user() {
   const ::uid_t user = ::geteuid();
   const ::gid_t group = ::getegid();
@@ -63,7 +65,8 @@ bool keep_only_effective_user() {
   ::setpgid(0, 0);
   const bool has_user = keep_only_effective_user();
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  // The copies cannot collide with the numbers that they are about to get.
+  // The descriptors are first duplicated to higher numbers, so that the dup2() calls below cannot
+  // overwrite them.
   const int socket = ::fcntl(launch.socket, F_DUPFD, child_descriptor + 1);
   const int output = ::fcntl(launch.output, F_DUPFD, child_descriptor + 1);
   if (has_user && ::getppid() == launch.parent &&
@@ -80,8 +83,8 @@ bool keep_only_effective_user() {
   ::_exit(127);
 }
 
-// posix_spawn() can set neither the limit nor the signal for the parent's death, and fork() would
-// stall a node while it copies the page tables.
+// Uses vfork(). posix_spawn() can set neither the memory limit nor the parent-death signal, and
+// fork() would stall the node while it copies the page tables.
 [[gnu::noinline]] ::pid_t launch_child(Launch& launch) {
   ::sigset_t all, before;
   sigfillset(&all);
@@ -103,8 +106,10 @@ Failure closed_by_child() {
   return fail(Errc::unavailable, "the process has closed its connection");
 }
 
-// The release archives include Python for hosts that have none. The archive with glibc prefers it
-// to the system's, which may be too old, but not to one that the administrator has put first.
+// Returns the directories of the child's PATH. The release archives bundle Python for hosts that
+// have none, and its directory normally comes last. In the archive that also bundles glibc, it
+// comes before the system directories, whose Python may be too old. Directories that the
+// administrator put first in PATH still take precedence.
 std::vector<std::string> directories_for_children() {
   const char* path = std::getenv("PATH");
   std::istringstream parts{path != nullptr ? path : "/usr/bin:/bin"};
@@ -124,7 +129,7 @@ std::vector<std::string> directories_for_children() {
   return directories;
 }
 
-// execvpe() would search this process's PATH instead of the child's.
+// Finds python3 in the child's PATH, because execvpe() would search this process's PATH instead.
 std::string python_in(const std::vector<std::string>& directories) {
   for (const std::string& directory : directories)
     if (std::string program = directory + "/python3"; ::access(program.c_str(), X_OK) == 0)
@@ -177,7 +182,8 @@ ChildProcess::~ChildProcess() {
 
 std::string ChildProcess::stop(Millis grace) {
   if (id_ == 0) return "is not running";
-  // The child stays a zombie until its group is killed, so that its number cannot be reused.
+  // WNOWAIT keeps the child a zombie until its group is killed, so that its process id cannot be
+  // reused.
   ::siginfo_t end{};
   const auto is_child = [this, &end] {
     return ::waitid(P_PID, static_cast<::id_t>(id_), &end, WEXITED | WNOHANG | WNOWAIT) == 0;
@@ -191,7 +197,8 @@ std::string ChildProcess::stop(Millis grace) {
     ::kill(id_, SIGKILL);
     while (::waitpid(id_, &status, 0) < 0 && errno == EINTR) {
     }
-    // As process 1 of a container, this process has just inherited the child's own children.
+    // If this process is PID 1 of a container, it has just inherited the child's own children and
+    // must reap them.
     while (::waitpid(-id_, nullptr, 0) > 0 || errno == EINTR) {
     }
   }

@@ -1,6 +1,6 @@
-// A long-running child that exchanges lines with this process on its file descriptor 3. It leads a
-// process group, which is killed with this object. The child is also killed when the thread that
-// started it ends. Use it from that thread.
+// A long-running child process that exchanges lines with this process on its file descriptor 3. The
+// child leads a process group, which the destructor kills. The child is also killed when the thread
+// that started it ends. Use the object only from that thread.
 #pragma once
 
 #include <cstdint>
@@ -19,15 +19,15 @@ class ChildProcess {
  public:
   struct Options {
     // The program and its arguments. A name without '/' is searched in PATH. The child inherits
-    // only that variable and TZ.
+    // only the environment variables PATH and TZ.
     std::vector<std::string> words;
     std::string directory;
     std::uint64_t memory_bytes = 0;
-    // Receives each line of its standard output and error.
+    // Receives each line of the child's standard output and standard error.
     std::function<void(std::string_view)> on_output;
   };
 
-  // Errors: io_error, not_found.
+  // Starts the child. Fails with `io_error` or `not_found`.
   static Result<std::unique_ptr<ChildProcess>> start(Options options);
 
   ChildProcess() = default;
@@ -36,11 +36,14 @@ class ChildProcess {
   ChildProcess& operator=(const ChildProcess&) = delete;
 
   int id() const { return id_; }
-  // Errors of both: deadline_exceeded, or unavailable if the child has closed its end.
+  // Sends a line. Both send() and receive() fail with `deadline_exceeded`, or with `unavailable` if
+  // the child has closed its end.
   Result<void> send(std::string line, MonotonicTime deadline);
-  // A line that has arrived is returned even after the deadline. Errors also: too_large.
+  // Returns the next line. A line that has already arrived is returned even after the deadline.
+  // Fails with `too_large` if more than `bytes_max` bytes arrive without a line end.
   Result<std::string> receive(std::size_t bytes_max, MonotonicTime deadline);
-  // Gives the child this long to end, kills its group and says how it ended: "exited with code 1".
+  // Waits up to `grace` for the child to exit, and then kills its process group. Returns a
+  // description of how the child ended, such as "exited with code 1".
   std::string stop(Millis grace = Millis{0});
   const std::string& last_output() const { return last_output_; }
 

@@ -1,11 +1,11 @@
-// The clocks of the world, as an interface.
+// An interface to the monotonic clock and the wall clock.
 #pragma once
 
 #include "runtime/base/time.hpp"
 
 namespace mainstay::sys {
 
-// Thread-safe.
+// Implementations must be thread-safe.
 class Clock {
  public:
   virtual ~Clock() = default;
@@ -13,7 +13,7 @@ class Clock {
   virtual WallTime wall() const = 0;
 };
 
-// The operating system's clocks. Lives for the whole process.
+// Returns the operating system's clocks. The object lives as long as the process.
 Clock& system_clock();
 inline MonotonicTime monotonic_now() {
   return system_clock().monotonic();
