@@ -22,10 +22,11 @@ int abort_if_stopped(void* stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
 struct SmtpResponses {
   std::string first_rejection;
   std::vector<int> codes;
-  files::CurlHandle* curl = nullptr;  // It is set during the transfer.
+  files::CurlHandle* curl = nullptr;  // It is non-null only during the transfer.
 };
 
-// Each recipient has one response, and 354 follows the last of them.
+// Returns the recipients that got a temporary error (4xx). `codes` holds the SMTP response codes in
+// order. The server sends one response per recipient, directly before its response 354 to DATA.
 std::vector<std::string> deferred_among(const std::vector<std::string>& recipients,
                                         const std::vector<int>& codes) {
   const auto end = static_cast<std::size_t>(std::ranges::find(codes, 354) - codes.begin());
@@ -35,8 +36,10 @@ std::vector<std::string> deferred_among(const std::vector<std::string>& recipien
   return deferred;
 }
 
-// libcurl reports only the number of an SMTP error, and none if some recipient was accepted. An old
-// server answers EHLO with 500 or 502, after which libcurl uses HELO.
+// The libcurl callback that records each SMTP response line. It is needed because libcurl reports
+// only the number of an SMTP error, and no error at all if any recipient was accepted. Codes 500
+// and 502 do not count as rejections. An old server responds to EHLO with them, and libcurl then
+// falls back to HELO.
 std::size_t keep_response(char* data, std::size_t size, std::size_t count, void* kept) {
   const std::string_view line{data, size * count};
   auto& [rejection, codes, curl] = *static_cast<SmtpResponses*>(kept);
@@ -59,6 +62,7 @@ void prepare(files::CurlHandle& curl, const Channel& channel, const std::stop_to
   curl.receive(limits::mib);
 }
 
+// Returns the SMTP URL. libcurl uses the path of the URL as the host name for EHLO.
 std::string mail_url(const Channel& channel) {
   const std::string host = sys::read_file("/proc/sys/kernel/hostname", 256).value_or("");
   return channel.url + "/" + greeting_name(host, channel.from);
@@ -67,7 +71,8 @@ std::string mail_url(const Channel& channel) {
 Delivery submit_mail(const Channel& channel, const Message& message, const std::stop_token& stop,
                      const char* mechanisms, bool& is_login_denied) {
   const std::string mail = mail_of(channel, message);
-  SmtpResponses responses;  // The handle still writes here when it closes its connection.
+  // It must outlive `curl`, which still writes to it while closing the connection.
+  SmtpResponses responses;
   files::CurlHandle curl;
   prepare(curl, channel, stop);
   curl.set(CURLOPT_URL, mail_url(channel).c_str());
@@ -76,7 +81,8 @@ Delivery submit_mail(const Channel& channel, const Message& message, const std::
       CURLOPT_TIMEOUT_MS,
       static_cast<long>((message.notices.empty() ? test_mail_time_max : mail_time_max).count()));
   curl.set(CURLOPT_PROXY, "");
-  // This also limits the wait for the response to QUIT. keep_response() extends it for the mail.
+  // This timeout also limits the wait for the response to QUIT. keep_response() extends it once the
+  // server is ready to receive the mail's content.
   curl.set(CURLOPT_SERVER_RESPONSE_TIMEOUT, static_cast<long>(delivery_time_max.count() / 1'000));
   if (channel.requires_tls) curl.set(CURLOPT_USE_SSL, static_cast<long>(CURLUSESSL_ALL));
   if (!channel.user.empty()) {
@@ -105,8 +111,9 @@ Delivery submit_mail(const Channel& channel, const Message& message, const std::
   return {false, done.why};
 }
 
-// libcurl would try only the strongest mechanism on offer, which often cannot work with a password.
-// A password always travels over TLS, so the plain mechanisms come first.
+// Tries the plain login mechanisms first, and the hashed ones only if the login is denied. By
+// default, libcurl would try only the strongest mechanism on offer, which often cannot work with a
+// password. A plain login is safe, because a password is only ever sent over TLS.
 Delivery send_mail(const Channel& channel, const Message& message, const std::stop_token& stop) {
   bool is_denied = false;
   Delivery plain = submit_mail(channel, message, stop, "AUTH=PLAIN;AUTH=LOGIN", is_denied);
@@ -147,7 +154,8 @@ std::string greeting_name(std::string host, const std::string& sender) {
 Delivery deliver(const Channel& channel, const Message& message, const std::stop_token& stop) {
   Delivery result =
       (channel.kind == ChannelKind::email ? send_mail : send_request)(channel, message, stop);
-  // libcurl quotes a proxy setting that it cannot use, including the password.
+  // libcurl's error text quotes an unusable proxy setting, including its password, so the setting
+  // is removed from the text.
   if (const std::size_t at = result.problem.find(channel.proxy);
       !channel.proxy.empty() && at != std::string::npos)
     result.problem.replace(at, channel.proxy.size(), "proxy");

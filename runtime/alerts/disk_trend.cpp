@@ -8,7 +8,8 @@ namespace mainstay::alerts {
 
 namespace {
 
-// A short trend says little about the distant future, so each window has its own horizon.
+// A trend is measured over the last `minutes`, and is used to forecast at most `horizon_hours`
+// ahead. Short windows have short horizons, because they predict the distant future poorly.
 struct TrendWindow {
   std::size_t minutes;
   double horizon_hours;
@@ -24,8 +25,9 @@ void DiskTrend::observe(MonotonicTime now, std::uint64_t usable_bytes) {
   if (samples_.size() > trend_windows.back().minutes + 1) samples_.pop_back();
 }
 
-// The slowest quarter of the window counts. A single drop, such as a snapshot, is therefore no
-// trend, and a forecast ends soon after the growth does.
+// Returns the rate at which the free space shrank in the slowest quarter of the window. Using the
+// slowest quarter keeps a single drop, such as a snapshot, from counting as a trend. It also ends a
+// forecast soon after the data stops growing.
 double DiskTrend::steady_bytes_per_second(std::size_t minutes) const {
   if (samples_.size() <= minutes) return 0;
   double slowest = std::numeric_limits<double>::max();

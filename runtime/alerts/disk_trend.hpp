@@ -1,4 +1,5 @@
-// Forecasts when a disk will be full. Pure; one thread.
+// Forecasts when a disk will be full, from the recent trend of its free space. The class does no
+// I/O and is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +12,10 @@ namespace mainstay::alerts {
 
 class DiskTrend {
  public:
-  // Keeps one value a minute, however often it is called.
+  // Records the usable space. At most one sample per minute is kept.
   void observe(MonotonicTime now, std::uint64_t usable_bytes);
-  // Empty unless the space shrinks steadily and will be used up within a week.
+  // Returns the seconds until the disk is full. Returns nullopt unless the space shrinks steadily
+  // and will be used up within a week.
   std::optional<std::uint64_t> seconds_left() const;
 
  private:
@@ -23,7 +25,7 @@ class DiskTrend {
   };
   double steady_bytes_per_second(std::size_t minutes) const;
 
-  std::deque<Sample> samples_;  // The newest is first.
+  std::deque<Sample> samples_;  // The newest sample is first.
 };
 
 }  // namespace mainstay::alerts

@@ -9,7 +9,8 @@ namespace mainstay::alerts {
 
 namespace {
 
-// Metrics may be open to anyone, who must not learn the names of tokens and collections.
+// Returns the finding's subject without the name of a token or collection. Those names must stay
+// secret, and the metrics may be readable without authentication.
 std::string public_subject(const doctor::Problem& problem) {
   if (problem.subject.starts_with("token ")) return "token " + text_of(problem.params, "id");
   return problem.subject.starts_with("collection ") ? "collection" : problem.subject;

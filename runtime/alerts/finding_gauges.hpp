@@ -1,4 +1,5 @@
-// Keeps the metric mainstay_finding equal to the doctor's findings. One thread.
+// Publishes the doctor's current findings as the gauge metric mainstay_finding. The class is not
+// thread-safe.
 #pragma once
 
 #include <array>
@@ -12,10 +13,12 @@ namespace mainstay::alerts {
 
 class FindingGauges {
  public:
+  // Sets a gauge to 1 for each finding in `reading`, and removes the gauges of ended findings.
   void show(const Reading& reading, metrics::Registry& registry);
 
  private:
-  std::set<std::array<std::string, 3>> shown_;  // The code, the severity and the subject.
+  // The labels (code, severity, subject) of the gauges that are published.
+  std::set<std::array<std::string, 3>> shown_;
 };
 
 }  // namespace mainstay::alerts

@@ -28,7 +28,9 @@ constexpr std::size_t wecom_text_bytes_max = 2'048;
 // DingTalk and Feishu accept a request of 20,000 bytes, and JSON escapes can double a text.
 constexpr std::size_t chat_text_bytes_max = 9'000;
 
-// RFC 2047 limits a line with an encoded word to 76 characters, and forbids splitting a character.
+// Encodes the title for the Subject header. A title that is not plain ASCII is split into encoded
+// words. RFC 2047 limits a line with an encoded word to 76 characters, and forbids splitting a
+// character between words.
 std::string subject_field(std::string_view title) {
   constexpr std::size_t word_bytes_max = 39;
   if (title.find("=?") == std::string_view::npos &&
@@ -43,6 +45,7 @@ std::string subject_field(std::string_view title) {
   return field;
 }
 
+// Returns the text with CRLF line ends, in base64. 57 bytes give a line of 76 characters.
 std::string mail_body(std::string_view text) {
   constexpr std::size_t line_bytes = 57;
   std::string canonical, body;
@@ -84,13 +87,14 @@ json::Value webhook_body(const Message& message) {
                                 {"alerts", json::Value::array(std::move(items))}});
 }
 
-// DingTalk and WeCom use the same document.
+// Returns the request body for a DingTalk or WeCom chat robot. Both use the same format.
 json::Value robot_body(const Message& message, std::size_t bytes_max) {
   const doctor::Params text{{"content", chat_text(message, bytes_max)}};
   return to_json(doctor::Params{{"msgtype", "text"}, {"text", to_json(text)}});
 }
 
-// DingTalk signs the time in milliseconds, and takes the signature in the URL.
+// Returns the signed URL. DingTalk expects a signature of the Unix time in milliseconds as a query
+// parameter.
 std::string dingtalk_url(const Channel& channel, WallTime time) {
   if (channel.secret.empty()) return channel.url;
   const std::string stamp = std::to_string(sys::millis_of(time));
@@ -99,7 +103,8 @@ std::string dingtalk_url(const Channel& channel, WallTime time) {
                      percent_encode(hmac_base64(channel.secret, stamp + "\n" + channel.secret)));
 }
 
-// Feishu signs an empty text. The time in seconds is part of the key.
+// Returns the request body for Feishu. Its signature is the HMAC of an empty text, with the Unix
+// time in seconds and the secret as the key.
 json::Value feishu_body(const Channel& channel, const Message& message) {
   const doctor::Params text{{"text", chat_text(message, chat_text_bytes_max)}};
   doctor::Params body{{"msg_type", "text"}, {"content", to_json(text)}};
@@ -163,7 +168,8 @@ WebRequest request_of(const Channel& channel, const Message& message) {
   return request;
 }
 
-// Error pages often repeat the URL with its key, so only a service's own explanation is quoted.
+// Error pages often repeat the URL, which contains the secret key. Only the chat service's own
+// error message is therefore quoted, and never the whole body.
 std::string rejection_in(const Channel& channel, long status, const std::string& body) {
   const bool feishu = channel.kind == ChannelKind::feishu;
   const json::Value reply = json::parse(is_chat(channel) ? body : "").value_or(json::Value{});

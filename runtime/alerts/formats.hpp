@@ -1,4 +1,5 @@
-// What each kind of channel receives, and how it confirms a message. Pure.
+// Builds the e-mail or HTTP request for each kind of alert channel, and interprets the HTTP
+// response. These functions do no I/O.
 #pragma once
 
 #include <string>
@@ -9,7 +10,7 @@
 
 namespace mainstay::alerts {
 
-// The headers and the body of an e-mail (RFC 5322), in ASCII.
+// Returns the headers and the body of an e-mail (RFC 5322), in ASCII.
 std::string mail_of(const Channel& channel, const Message& message);
 
 struct WebRequest {
@@ -19,7 +20,8 @@ struct WebRequest {
 };
 WebRequest request_of(const Channel& channel, const Message& message);
 
-// Why the response is no confirmation, or "". The chat services report errors with status 200.
+// Returns the reason why the response does not confirm the delivery, or "" if it does. The body is
+// checked too, because the chat services report errors with HTTP status 200.
 std::string rejection_in(const Channel& channel, long status, const std::string& body);
 
 }  // namespace mainstay::alerts

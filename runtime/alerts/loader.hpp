@@ -1,5 +1,5 @@
-// Loads the alert definition for a running node, where one broken channel must not silence the
-// rest.
+// Loads the alert definition for a running node. There, one invalid channel must not disable the
+// alerts on the other channels.
 #pragma once
 
 #include <functional>
@@ -9,8 +9,9 @@
 
 namespace mainstay::alerts {
 
-// The function is thread-safe and works like load_definition(). While the node has no complete
-// definition to keep, it returns the valid channels once, and the error on the following calls.
+// Returns a thread-safe function that works like load_definition(), except for a definition with
+// invalid channels. If the node has no fully valid earlier definition to keep, the function returns
+// the valid channels on one call, and the error on the following calls.
 std::function<Result<DefinitionPtr>()> definition_loader(std::string services_directory);
 
 }  // namespace mainstay::alerts

@@ -37,13 +37,15 @@ Memory::Memory(std::string_view text, WallTime now) {
   if (const json::Value* sent = saved.find("sent")) sent_ = *sent;
 }
 
-// A stop dates from the last check that saw the work running. Earlier releases could not forget
-// a removed definition, so those that the first check finds raise no alert.
+// The stop time is the time of the last check that found the work running. Earlier releases kept
+// the traces of removed definitions forever. Work that is already removed at the node's first check
+// therefore gets the time 0, which raises no alert.
 void Memory::observe(const std::vector<doctor::StoppedWork>& stopped, WallTime now) {
   Stops next;
   for (const doctor::StoppedWork& work : stopped) {
     const std::string subject = work.subject();
-    // After an outage, all work is starting for a moment, and the last check is old.
+    // Failed work is dated at the current time instead. After an outage, all work briefly appears
+    // as failed while it starts, and the last check is too old to be the stop time.
     const WallTime ran =
         work.cause == doctor::StoppedWork::Cause::failed ? now : checked_.value_or(now);
     std::uint64_t since = 0;

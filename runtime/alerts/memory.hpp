@@ -1,6 +1,8 @@
-// What a node remembers about its health from one process to the next. Pure; one thread.
+// The health history that a node keeps across restarts: its recent crashes, the times at which
+// background work stopped, and the alerts that were sent. The class does no I/O and is not
+// thread-safe. It is saved as this JSON text:
 //
-//   text = {"running": bool, "crashes": [{"time_ms"}], "stopped": {subject: time_ms}, "sent": alerts}
+//   {"running": bool, "crashes": [{"time_ms"}], "stopped": {subject: time_ms}, "sent": alerts}
 #pragma once
 
 #include <cstdint>
@@ -19,24 +21,28 @@ inline constexpr std::chrono::days past_faults_kept{1};
 
 class Memory {
  public:
-  // `text` is the previous process's last result of text(). Anything else gives an empty memory.
+  // `text` is the last result of text() in the previous process. Any other text gives an empty
+  // history. If the text still has "running" set, the previous process counts as crashed.
   Memory(std::string_view text, WallTime now);
 
-  // Takes the result of a complete check.
+  // Records the stopped work that a complete run of the doctor's checks has found.
   void observe(const std::vector<doctor::StoppedWork>& stopped, WallTime now);
+  // Adds the number of recent crashes and the stop times to `status`.
   void add_to(doctor::AlertStatus& status, WallTime now) const;
-  // Returns the previous process's Tracker::shared() once, and null afterwards.
+  // Returns the sent alerts that the previous process saved (its Tracker::shared()). Later calls
+  // return null.
   json::Value take_sent();
 
   std::string text(const json::Value& sent, bool is_running) const;
 
  private:
-  // Unix times by subject. 0 stands for work that was removed before this node's first check.
+  // Maps the subject of stopped work to the Unix time in milliseconds at which it stopped. The time
+  // is 0 if the work's definition was removed before this node's first check.
   using Stops = std::map<std::string, std::uint64_t>;
 
   std::vector<std::uint64_t> crashes_ms_;
-  std::optional<Stops> stops_;       // It is empty until the node's first check.
-  std::optional<WallTime> checked_;  // The last check of this process.
+  std::optional<Stops> stops_;       // It has no value until the node's first check.
+  std::optional<WallTime> checked_;  // The time of the last check in this process.
   json::Value sent_;
 };
 

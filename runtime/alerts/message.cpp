@@ -25,7 +25,7 @@ std::string chinese_duration(double seconds) {
                       : fmt::format("{:.0f} 毫秒", seconds * 1'000);
 }
 
-// The name of a parameter ends with its unit.
+// Formats a finding's parameter in Chinese. The suffix of `name` gives the unit of a number.
 std::string chinese_parameter(std::string_view name, const json::Value* value) {
   if (value == nullptr || value->is(json::Type::null)) return "（未知）";
   if (value->is(json::Type::string)) return value->text();
@@ -43,6 +43,7 @@ std::string chinese_parameter(std::string_view name, const json::Value* value) {
   return text;
 }
 
+// Replaces each {name} in the template `rest` with the value of that parameter.
 std::string fill(std::string_view rest, const json::Value& params) {
   std::string text;
   for (;;) {
@@ -87,6 +88,8 @@ std::string tag_of(const Message& message) {
   return "[Mainstay " + one_line(message.cluster, summary_bytes_max) + "]";
 }
 
+// Returns the message text with headlines for the first `listed` notices, and details for the first
+// `detailed` notices.
 std::string compose(const Message& message, std::size_t listed, std::size_t detailed) {
   const bool chinese = message.chinese;
   std::string text = tag_of(message) + "\n\n";
@@ -108,7 +111,8 @@ std::string compose(const Message& message, std::size_t listed, std::size_t deta
                          : fmt::format("Sent by node {} at {}.", message.node.value, time));
 }
 
-// Full-width characters read the same, but start no <at>, <@user>, <a>, @all or [link](target).
+// Replaces markup characters with their full-width forms. These look the same to a reader, but do
+// not start <at>, <@user>, <a>, @all or [link](target).
 std::string without_markup(std::string_view text) {
   std::string plain;
   char before = ' ';
@@ -126,7 +130,8 @@ std::string without_markup(std::string_view text) {
   return plain;
 }
 
-// The first notice keeps its details for as long as possible, because they say what to do.
+// Shortens the text step by step until it fits `bytes_max`. The details of the first notice are
+// dropped last, because they contain the instructions for the most urgent problem.
 std::string fitted_text(const Message& message, std::size_t bytes_max, bool is_chat) {
   constexpr std::size_t detailed_max = 20;
   std::size_t listed = message.notices.size(), detailed = std::min(listed, detailed_max);

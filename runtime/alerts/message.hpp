@@ -1,4 +1,4 @@
-// The words of an alert message, in English or Chinese. Pure.
+// Composes the text of an alert message, in English or Chinese. These functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,14 @@
 
 namespace mainstay::alerts {
 
-// One item of a message.
+// One item of a message. It reports that a problem has begun, continues or has ended.
 struct Notice {
   enum class Status : std::uint8_t { firing, reminder, resolved };
   Status status = Status::firing;
-  std::string id;           // It is the same on all nodes, from the first notice to the last.
+  // Identifies the alert. It is the same on all nodes and in all notices about the alert.
+  std::string id;
   std::string summary;      // The result of summary_of().
-  doctor::Problem problem;  // If it is resolved, only its code, severity and subject are set.
+  doctor::Problem problem;  // In a `resolved` notice, only the code, severity and subject are set.
 };
 
 struct Message {
@@ -26,22 +27,26 @@ struct Message {
   std::string console_url;  // It is empty if there is no console to link to.
   bool chinese = false;
   WallTime time;
-  std::vector<Notice> notices;  // The most urgent is first. A test message has none.
+  std::vector<Notice> notices;  // The most urgent notice is first. A test message has no notices.
 };
 
-// Makes any bytes one line of valid UTF-8. A longer text ends with an ellipsis.
+// Converts arbitrary bytes to one line of valid UTF-8. A text longer than `bytes_max` is cut and
+// ends with an ellipsis.
 std::string one_line(std::string_view text, std::size_t bytes_max);
 
 std::string summary_of(const doctor::Problem& problem, bool chinese);
 std::string runbook_link(const Message& message, const doctor::Problem& problem);
 std::string title_of(const Message& message);
 
-// To fit the limit, the text omits the details of the last notices, and then only counts them.
+// Returns the body of an e-mail. If the text exceeds `bytes_max`, the details of the last notices
+// are omitted first. If that is not enough, the last notices are replaced by their count.
 std::string mail_text(const Message& message, std::size_t bytes_max);
-// The same, but without the markup for mentions and links that chat services find in plain text.
+// Like mail_text(), but disables the markup for mentions and links, which chat services interpret
+// even in plain text.
 std::string chat_text(const Message& message, std::size_t bytes_max);
 
-// The texts are templates with parameters such as {node}. They come from the web console.
+// The Chinese translation of one kind of finding, taken from the web console. The texts are
+// templates with parameters such as {node}.
 struct ChineseFinding {
   std::string_view code, found, risk, fix;
 };

@@ -17,10 +17,11 @@ constexpr Millis retry_wait_max{30'000};
 constexpr Millis heartbeat_interval_max{60'000};
 constexpr std::chrono::hours deferred_time_max{4};
 constexpr std::size_t deferred_mails_max = 100;
-// Work that is this late is taken to hang.
+// A call of notify() or a run of the doctor that is overdue by this long is assumed to hang.
 constexpr Millis lateness_max{10'000};
 
-// The findings about the nodes need no records.
+// Diagnoses the cluster from the nodes' status reports alone. This is the fallback for when the
+// full diagnosis hangs, because findings about nodes need no records from the disk.
 doctor::Diagnosis diagnosis_from_memory(const doctor::Survey& survey, WallTime now) {
   doctor::Evidence evidence = doctor::evidence_of(survey, now);
   evidence.unseen.push_back({"/v1/doctor", "node " + to_string(survey.observer) +
@@ -32,6 +33,7 @@ bool is_failing(const doctor::ChannelStatus& status) {
   return status.failed_ms != 0 && !status.problem.empty();
 }
 
+// Returns true if every channel fails on all peers that are settled (see is_settled()).
 bool settled_peers_reach_nobody(const Definition& definition,
                                 const std::map<NodeId, doctor::AlertStatus>& peers) {
   bool has_failure = false;
@@ -46,7 +48,8 @@ bool settled_peers_reach_nobody(const Definition& definition,
   return has_failure;
 }
 
-// Whether more nodes agree on another receiver, as they do after this node has missed a change.
+// Returns true if more nodes agree on a different receiver address for the channel than on this
+// node's address. That happens after this node has missed a change of the definition.
 bool is_outvoted(const Channel& channel, const std::map<NodeId, doctor::AlertStatus>& peers) {
   const std::string own = receiver_of(channel);
   std::map<std::string, int> votes{{own, 1}};
@@ -74,7 +77,8 @@ void Notifier::stop() {
   running = std::move(test_);
 }
 
-// An invalid definition leaves the last valid one in use, which then reports the error.
+// If the definition is invalid, the last valid definition stays in use. An alert about the error
+// can then still be sent.
 Result<DefinitionPtr> Notifier::reload() {
   auto loaded = parts_.load();
   std::unique_lock lock{mutex_};
@@ -93,7 +97,7 @@ Result<DefinitionPtr> Notifier::reload() {
   for (auto& [name, outbox] : outboxes_) outbox.status = {};
   for (Deferred& mail : deferred_) mail.message.notices.clear();
   lock.unlock();
-  // If the new definition lacks a broken channel, the next load returns that error.
+  // The loader may have left out an invalid channel. Loading again returns that channel's error.
   return *loaded ? reload() : loaded;
 }
 
@@ -139,7 +143,9 @@ void Notifier::observe(const Reading& reading) {
   if (parts_.registry != nullptr) gauges_.show(reading, *parts_.registry);
 }
 
-// A peer that has kept running knows better, because the saved alerts may have ended long ago.
+// Restores the sent alerts that the previous process saved. They are discarded if any peer is
+// settled (see is_settled()). That peer has more recent information, whereas the saved alerts may
+// have ended long ago.
 void Notifier::recall_alerts(const Peers& peers) {
   if (std::ranges::any_of(peers, [](const auto& peer) { return peer.second.settled; }))
     memory_.take_sent();
@@ -159,7 +165,8 @@ void Notifier::notify() {
     observe({diagnosis_from_memory(survey, parts_.clock->wall()), now, parts_.is_current()});
   if (!definition_) return;
   const Peers peers = hear_peers(survey);
-  // Just after a change, the other nodes may not have reported theirs yet.
+  // Just after the definition changes, the other nodes may not have reported their changed
+  // receivers yet, so the comparison waits for `delay`.
   is_outvoted_ = now - changed_ >= definition_->delay &&
                  std::ranges::any_of(definition_->channels, [&peers](const Channel& one) {
                    return is_outvoted(one, peers);
@@ -169,7 +176,8 @@ void Notifier::notify() {
   retry_deferred();
 }
 
-// The mails take turns, so that one full mailbox does not hold up the others.
+// Retries the deferred mails in round-robin order, so that one full mailbox does not block the
+// other mails.
 void Notifier::retry_deferred() {
   if (deferred_.empty()) return;
   Deferred& mail = deferred_.front();
@@ -188,13 +196,15 @@ void Notifier::retry_deferred() {
   deferred_.pop_front();
 }
 
+// Decodes the alert status of each peer, and merges the alerts that it has sent into `tracker_`.
 Notifier::Peers Notifier::hear_peers(const doctor::Survey& survey) {
   Peers peers;
   for (const doctor::SurveyedNode& node : survey.nodes) {
     if (node.unknown || node.member.id == parts_.node) continue;
     auto theirs = doctor::decode_alert_status(node.report->alerts);
     if (!theirs) continue;
-    // The channel works again. The time of the failure stays, so the other node keeps sending.
+    // A peer has delivered to these channels, so this node's error is cleared. `failed_ms` stays
+    // set, so that the peer remains the sender.
     for (const auto& channel : tracker_.merge(theirs->sent, *definition_, parts_.clock->wall()))
       outboxes_[channel].status.problem.clear();
     peers.emplace(node.member.id, *std::move(theirs));
@@ -202,11 +212,16 @@ Notifier::Peers Notifier::hear_peers(const doctor::Survey& survey) {
   return peers;
 }
 
-// A node that keeps restarting never sees a finding for long enough, so it must not be preferred.
+// A node is settled if it has a complete diagnosis, is not outvoted, and has observed the findings
+// for twice the alert delay. Settled nodes are preferred as senders, because a node that keeps
+// restarting never observes a finding for long enough to send it.
 bool Notifier::is_settled() const {
   return sees_all_ && !is_outvoted_ && observed_ - defined_ >= 2 * definition_->delay;
 }
 
+// Returns true if this node has the lowest rank for the channel. A node with a delivery in progress
+// comes first, then a settled node, then the node with no failure or the oldest failure, and then
+// the lowest node ID.
 bool Notifier::is_sender(const std::string& channel, const Peers& peers) const {
   const auto rank = [](const doctor::ChannelStatus& of, bool settled, NodeId node) {
     return std::tuple{!of.sending, !settled, of.failed_ms, node.value};
@@ -215,13 +230,14 @@ bool Notifier::is_sender(const std::string& channel, const Peers& peers) const {
   return std::ranges::none_of(peers, [&](const auto& peer) {
     const auto at = peer.second.channels.find(channel);
     if (at == peer.second.channels.end()) return false;
-    // An unsettled node takes a turn when the others fail. They do not wait for it, because it may
-    // not see the finding.
+    // If this node is unsettled, it may send when the settled peers fail. An unsettled peer is
+    // never preferred in this way, because it may not have observed the finding.
     const bool is_preferred = peer.second.settled && (is_settled() || !is_failing(at->second));
     return rank(at->second, is_preferred, peer.first) < own;
   });
 }
 
+// Returns true if this node's last delivery failed on every channel other than the heartbeats.
 bool Notifier::reaches_nobody() const {
   bool has_failure = false;
   for (const Channel& channel : definition_->channels) {
@@ -233,6 +249,7 @@ bool Notifier::reaches_nobody() const {
   return has_failure;
 }
 
+// Collects the result of the channel's last delivery, and starts the next delivery if it is due.
 void Notifier::serve(const Channel& channel, const Peers& peers) {
   const MonotonicTime now = parts_.clock->monotonic();
   const bool is_heartbeat = channel.kind == ChannelKind::heartbeat;
@@ -241,7 +258,8 @@ void Notifier::serve(const Channel& channel, const Peers& peers) {
     if (outbox.delivery.wait_for(Millis{0}) != std::future_status::ready) return;
     const Delivery result = outbox.delivery.get();
     note_result(channel.name, result);
-    // An older notice must not arrive after a newer one.
+    // Deferred mails lose their notices about the same alerts, so that an older notice cannot
+    // arrive after a newer one.
     for (Deferred& mail : deferred_)
       if (result.delivered && mail.channel.name == channel.name)
         std::erase_if(mail.message.notices, [&outbox](const Notice& old) {
@@ -258,13 +276,15 @@ void Notifier::serve(const Channel& channel, const Peers& peers) {
     }
     outbox.next_attempt = now + std::max(wait, message_gap_min);
   }
-  // A new sender first waits for the previous sender's last report.
+  // While another node is the sender, the next attempt keeps being postponed. When this node takes
+  // over, the previous sender's last status report thus has time to arrive.
   if (!is_heartbeat && !is_sender(channel.name, peers))
     outbox.next_attempt = std::max(outbox.next_attempt, now + message_gap_min);
   if (now < outbox.next_attempt) return;
   outbox.notices = is_heartbeat ? std::vector<Notice>{}
                                 : tracker_.due(channel, *definition_, parts_.clock->wall());
-  // If no channel works, a missing heartbeat is the only way left to tell somebody.
+  // If no channel works, the heartbeat is withheld. A missing heartbeat is then the only remaining
+  // way to raise an alarm.
   if (is_heartbeat ? reaches_nobody() : outbox.notices.empty()) return;
   if (is_heartbeat && !is_settled() && settled_peers_reach_nobody(*definition_, peers)) return;
   const Message message = message_of(*definition_, outbox.notices);
@@ -325,14 +345,15 @@ void Notifier::test(const std::function<void(Result<json::Value>)>& done) {
     std::unique_lock ending{mutex_};
     is_testing_ = false;
     ending.unlock();
-    // The future outlives the test, and must not keep the caller's connection.
+    // The callback is destroyed after the call. Otherwise, the future would keep it, and the
+    // caller's connection with it, after the test has ended.
     std::exchange(respond, nullptr)(std::move(result));
   };
   previous = std::exchange(test_, std::async(std::launch::async, std::move(work)));
   is_testing_ = true;
 }
 
-// The caller learns of a failure directly, so only a success changes the channel's status.
+// A failure is reported directly to the caller, so only a success changes the channel's status.
 Result<json::Value> Notifier::send_samples() {
   const auto loaded = reload();
   if (!loaded) return fail(Errc::invalid_argument, loaded.error().message);

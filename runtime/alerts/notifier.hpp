@@ -1,8 +1,8 @@
-// Runs the doctor regularly, and sends a node's alerts. It needs neither the log nor the disk, so
-// it works when they do not.
+// Runs the doctor's checks regularly, and sends a node's alerts. The notifier depends on neither
+// the replicated log nor the disk, so it keeps working when they fail.
 //
-// All nodes watch the findings, and one node sends to each channel. If its delivery fails, the next
-// node tries. During a partition, each side has a sender.
+// All nodes track the findings, but only one node sends to each channel. If its delivery fails, the
+// next node tries. During a network partition, each side has its own sender.
 #pragma once
 
 #include <deque>
@@ -24,55 +24,62 @@
 
 namespace mainstay::alerts {
 
+// The settings and dependencies of a Notifier.
 struct NotifierParts {
   NodeId node;
-  std::string cluster, console_url;  // The definition may replace them.
+  std::string cluster, console_url;  // Defaults, which the alert definition can override.
   std::uint64_t disk_reserve_bytes = 0;
   const sys::Clock* clock = nullptr;
   metrics::Registry* registry = nullptr;  // It may be null.
-  std::string saved;                      // What the previous process passed to `save`.
-  // These four may wait for a disk. If `save` returns false, it is called again later.
+  std::string saved;  // The last text that the previous process passed to `save`.
+  // The next four functions may block on the disk. If `save` returns false, it is called again
+  // later.
   std::function<bool(const std::string&)> save = [](const std::string&) { return true; };
   std::function<doctor::LocalFaults()> faults = [] { return doctor::LocalFaults{}; };
   std::function<Result<DefinitionPtr>()> load;
   std::function<doctor::Diagnosis()> diagnose;
-  // The others must not wait.
+  // The remaining functions must not block.
   std::function<doctor::Survey()> survey;
   std::function<bool()> is_current;
   std::function<std::future<Delivery>(const Channel&, const Message&, const std::stop_token&)> send;
 };
 
-// Thread-safe. Its owner calls read() and notify() about twice a second, each on its own thread.
+// This class is thread-safe. Its owner calls read() and notify() about twice a second, each on its
+// own thread.
 class Notifier {
  public:
   explicit Notifier(NotifierParts parts);
-  // Aborts the deliveries, starts no more, and saves that the node has shut down. The destructor
-  // waits for them.
+  // Aborts the running deliveries, prevents further ones, and saves the fact that the node shut
+  // down cleanly. The destructor waits for the aborted deliveries to end.
   void stop();
 
-  // Loads the definition and runs the doctor when they are due. It may wait for a disk.
+  // Reloads the alert definition and runs the doctor, each if it is due. It may block on the disk.
   void read();
-  // Starts the deliveries that are due, and takes their results. It does not wait.
+  // Starts the deliveries that are due, and collects the results of finished ones. It does not
+  // block.
   void notify();
-  // The encoded doctor::AlertStatus for the node's report, or "" if notify() has stopped.
+  // Returns the encoded doctor::AlertStatus for the node's status report. Returns "" if notify()
+  // has not run recently.
   std::string status() const;
 
-  // Sends a sample to every channel, and calls `done` on another thread with the response of
-  // POST /v1/alerts/test. Errors: not_found, invalid_argument, busy.
+  // Sends a test message to every channel, and calls `done` on another thread with the response
+  // body of POST /v1/alerts/test. Errors: not_found, invalid_argument, busy.
   void test(const std::function<void(Result<json::Value>)>& done);
 
  private:
-  // A mail that only some recipients have accepted. `channel.to` has the others.
+  // A mail to retry, because some recipients rejected it temporarily. `channel.to` lists only these
+  // recipients.
   struct Deferred {
     Channel channel;
     Message message;
     MonotonicTime attempted;
     std::future<Delivery> delivery;
   };
+  // The sending state of one channel.
   struct Outbox {
     std::future<Delivery> delivery;  // It is valid while `notices` are being sent.
     std::vector<Notice> notices;
-    Channel channel;  // The definition may change during the delivery.
+    Channel channel;  // A copy, because the definition may change during the delivery.
     MonotonicTime next_attempt;
     doctor::ChannelStatus status;
   };
@@ -82,7 +89,7 @@ class Notifier {
   void save();
   Result<json::Value> send_samples();
   Message message_of(const Definition& definition, std::vector<Notice> notices) const;
-  // The functions below require the mutex.
+  // The caller of the functions below must hold `mutex_`.
   Millis check_interval() const;
   void recall_alerts(const Peers& peers);
   void observe(const Reading& reading);
@@ -98,13 +105,16 @@ class Notifier {
   std::stop_source stop_;
   std::mutex saving_;  // It guards `saved_`, and is locked before `mutex_`.
   std::string saved_;
-  mutable std::mutex mutex_;  // It guards all that follows, and is never held during I/O.
+  mutable std::mutex mutex_;  // It guards all members below, and is never held during I/O.
   DefinitionPtr definition_;
   std::string definition_error_;
   MonotonicTime next_load_, defined_, changed_, diagnosed_, observed_, notified_;
-  bool sees_all_ = false;  // The last reading was current, and included the records.
+  // True if the last Reading came from an up-to-date node that could also read its records.
+  bool sees_all_ = false;
   bool was_ever_current_ = false;
-  bool is_outvoted_ = false;  // More nodes have another receiver, so they should send.
+  // True if more nodes have a different address for some channel than have this node's address.
+  // Those nodes should then send.
+  bool is_outvoted_ = false;
   Memory memory_;
   doctor::LocalFaults faults_;
   FindingGauges gauges_;

@@ -13,7 +13,8 @@ namespace mainstay::alerts {
 
 namespace {
 
-// This bounds the status reports. Further warnings wait until others have ended.
+// This limit bounds the size of the status reports. Further warnings are not tracked until other
+// alerts have ended. Critical findings are always tracked.
 constexpr std::size_t alerts_max = 500;
 constexpr std::chrono::hours resolved_kept{1};
 constexpr std::chrono::hours growth_wait_max{1};
@@ -27,21 +28,25 @@ bool is_ignored(const std::string& code, const Definition& definition) {
 }
 
 std::string id_of(const doctor::Problem& problem) {
-  // A node that cannot read one list can usually read none.
+  // All "not-seen" findings share one ID, because a node that cannot read one list of records can
+  // usually read none.
   std::string identity = problem.code + "\n" + (problem.code == "not-seen" ? "" : problem.subject);
   const auto add = [&](const char* name) {
     if (const json::Value* value = problem.params.find(name)) identity += json::to_text(*value);
   };
   for (const char* name : {"actor", "certificate", "path", "reconciliation"}) add(name);
-  // During a rolling restart, some node is always down. Each node gets the whole delay.
+  // The set of down nodes is part of a warning's ID, so that the delay starts again for each node.
+  // Otherwise, a rolling restart would raise an alert, because some node is always down.
   if (!is_critical(problem)) add("down");
   return tls::sha256_hex(identity).substr(0, 16);
 }
 
+// Returns how long the problem must last before its first notice is sent.
 Millis delay_of(const doctor::Problem& problem, const Definition& definition) {
   const bool is_maintenance = problem.code == "version-mix" || problem.code == "forgotten-drain";
   if (is_maintenance) return definition.delay * 60;
-  // A new URL is copied to one node at a time, and the majority's URL gets the alerts meanwhile.
+  // A changed channel URL is copied to one node at a time, so a longer delay applies. Meanwhile,
+  // the alerts go to the URL that most nodes have.
   if (problem.code == "alerts-differ" && problem.params.find("channel") != nullptr)
     return definition.delay * 10;
   return is_critical(problem) ? definition.delay / 2 : definition.delay;
@@ -52,14 +57,16 @@ Millis reminder_interval(const doctor::Problem& problem, const Definition& defin
                               : std::max<Millis>(definition.repeat, std::chrono::days{1});
 }
 
-// A problem that keeps growing is sent at longer and longer intervals.
+// Returns the wait before the next notice about a growing problem. It quadruples with each update,
+// up to `growth_wait_max`.
 Millis growth_wait(std::uint64_t updates, const Definition& definition) {
   return std::min<Millis>(definition.delay * (1 << (2 * std::min<std::uint64_t>(updates, 6))),
                           growth_wait_max);
 }
 
-// A finding about one node says more than its consequence for the cluster. Otherwise, the order is
-// the doctor's, which begins with the nodes.
+// Sorts by status and severity. A warning about one node precedes a warning about the whole
+// cluster, which is usually its consequence. The remaining order is that of the doctor's catalogue,
+// which begins with the findings about nodes.
 void sort_by_urgency(std::vector<Notice>& notices) {
   const auto order = doctor::catalogue();
   std::ranges::stable_sort(notices, {}, [&order](const Notice& notice) {
@@ -70,7 +77,8 @@ void sort_by_urgency(std::vector<Notice>& notices) {
   });
 }
 
-// Of new findings that explain each other, the first stays.
+// Removes each `firing` notice whose problem is a consequence of another `firing` notice. If two
+// problems explain each other, the first notice is kept.
 std::vector<Notice> without_effects(const std::vector<Notice>& notices) {
   std::vector<Notice> kept;
   for (const Notice& notice : notices) {
@@ -84,7 +92,8 @@ std::vector<Notice> without_effects(const std::vector<Notice>& notices) {
   return kept;
 }
 
-// A finding also disappears if its evidence is missing, or if another one takes its place.
+// Returns true if the absence of `problem` from the reading proves that it has ended. A finding
+// also disappears if its evidence could not be read, or if another finding conceals it.
 bool proves_end(const Reading& reading, const doctor::Problem& problem, NodeId node) {
   const bool needs_records =
       std::ranges::count(doctor::cluster_conditions(), problem.code, &doctor::Condition::name) +
@@ -98,7 +107,7 @@ bool proves_end(const Reading& reading, const doctor::Problem& problem, NodeId n
          !conceals(reading.diagnosis, problem);
 }
 
-// The clock may have been set back since.
+// Returns the absolute time difference, because the clock may have been set back since `time_ms`.
 Millis age_of(std::uint64_t time_ms, WallTime now) {
   const std::uint64_t now_ms = sys::millis_of(now);
   return Millis{static_cast<Millis::rep>(std::max(time_ms, now_ms) - std::min(time_ms, now_ms))};
@@ -112,8 +121,10 @@ doctor::Problem bare_problem(std::string code, bool critical, std::string subjec
   return problem;
 }
 
-// Alert::sent also notes that a notice became due, under the channel's name with this prefix, which
-// no name has. The note is dated just after the last delivery, so the next one supersedes it.
+// A notice is "owed" to a channel if it became due but has not been delivered. Alert::sent marks
+// this with an extra entry, whose key is this prefix plus the channel's name. No real channel name
+// has the prefix. The entry is dated just after the last delivery, so the next delivery supersedes
+// it.
 constexpr char owed_prefix = '\n';
 
 bool is_owed(const auto& sent, const std::string& channel) {
@@ -129,9 +140,10 @@ void note_owed(auto& sent, const Definition& definition) {
   }
 }
 
-// Entries are ordered by their time, so they stay dated in the future after the clock was set back.
-// Alert::sent then also has this node's own time of the notice, under the channel's name with this
-// prefix. That note is never shared.
+// Nodes order the entries of Alert::sent by time, so an entry keeps its future date after the clock
+// is set back. To measure the notice's age in that case, Alert::sent gets an extra entry with this
+// node's own time. Its key is this prefix plus the channel's name. That entry is never shared with
+// other nodes.
 constexpr char own_time_prefix = '\r';
 
 void note_own_time(auto& sent, const std::string& channel, WallTime now) {
@@ -158,14 +170,15 @@ bool Tracker::is_kept(const std::string& channel, const Sent& sent, const Defini
                       WallTime now) {
   const bool is_note = channel.starts_with(owed_prefix) || channel.starts_with(own_time_prefix);
   const std::string name = channel.substr(is_note ? 1 : 0);
-  // An end that is dated in the future must still reach the other nodes.
+  // A `resolved` entry with a future date is kept, because it must still reach the other nodes.
   return std::ranges::count(definition.channels, name, &Channel::name) != 0 &&
          (!sent.resolved || sent.time_ms > sys::millis_of(now) ||
           age_of(sent.time_ms, now) < resolved_kept);
 }
 
-// Only the time between two readings that agree counts. An outage that is shorter than the delay
-// therefore sends nothing, but a node that keeps crashing does.
+// The time between two readings counts only if a finding is present in both or absent in both. An
+// outage that is shorter than the delay therefore sends no alert, but a node that keeps crashing
+// does.
 void Tracker::observe(const Reading& reading, const Definition& definition) {
   const Millis step = std::clamp(std::chrono::ceil<Millis>(reading.time - observed_), Millis{0},
                                  2 * definition.check_interval());
@@ -203,9 +216,11 @@ void Tracker::advance(Alert& alert, bool present, Millis step, const Reading& re
   else
     alert.gone_for = alert.gone_for ? *alert.gone_for + step : Millis{0};
   if (present) alert.resize(extent_of(alert.problem));
-  // Counted items that return are new ones, but an outage that comes and goes has not grown.
+  // An ended problem that counts items is reset to size 0, so that any later items count as growth.
+  // Other problems keep their size, because an outage that returns has not grown.
   if (alert.gone_for && alert.problem.params.find("count") != nullptr) alert.resize(0);
-  // The backlog of a dead channel must leave room for new warnings.
+  // Owed notices may fill only half of the alert limit, so that the backlog of a failing channel
+  // leaves room for further warnings.
   if (present && alert.lasted >= delay && alerts_.size() < alerts_max / 2)
     note_owed(alert.sent, definition);
   for (const Channel& channel : definition.channels)
@@ -218,14 +233,18 @@ void Tracker::advance(Alert& alert, bool present, Millis step, const Reading& re
     if (!alert.sent.contains(channel.name)) alert.sent.erase(own_time_prefix + channel.name);
 }
 
-// After some dead letters were settled, a new one is news even below the number that was sent.
+// Sets the problem's size, and lowers the baseline of each sent notice if the problem has shrunk.
+// For example, after some dead letters were resolved, an additional one counts as growth even if
+// the total is below the number in the last notice.
 void Tracker::Alert::resize(std::uint64_t to) {
   for (auto& [channel, last] : sent)
     if (!last.extent || (to < extent && to < *last.extent)) last.extent = to;
   extent = to;
 }
 
-// A cause that has changed its symptom gets no reminder, so the new symptom is sent instead.
+// Returns true if the channel has received an open alert that is the cause of `alert`. A cause that
+// is no longer present gets no reminders, so it counts only until its reminder interval has passed.
+// After that, `alert` is sent instead.
 bool Tracker::is_explained(const Alert& alert, const Channel& channel, const Definition& definition,
                            WallTime now) const {
   return std::ranges::any_of(alerts_, [&](const auto& entry) {
@@ -286,7 +305,7 @@ void Tracker::record_sent(const Channel& channel, const std::vector<Notice>& not
   for (const Notice& notice : notices) {
     const auto [at, is_new] = alerts_.try_emplace(notice.id);
     Alert& alert = at->second;
-    if (is_new) {  // It ended during the delivery.
+    if (is_new) {  // The alert ended and was removed during the delivery.
       alert.problem = notice.problem;
       alert.summary = notice.summary;
     }
@@ -306,7 +325,8 @@ json::Value Tracker::shared() const {
     json::Array channels;
     for (const auto& [channel, sent] : alert.sent) {
       if (channel.starts_with(own_time_prefix)) continue;
-      // A node that does not see the finding would report its end too early.
+      // An owed notice is shared only after the problem has ended. Otherwise, a node that does not
+      // observe the finding would report its end too early.
       if (channel.starts_with(owed_prefix) &&
           !(alert.gone_for && is_owed(alert.sent, channel.substr(1))))
         continue;
@@ -349,7 +369,8 @@ std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition
         alert.node = NodeId{number_at(item, "node")};
       }
       if (sent.time_ms <= alert.sent[channel].time_ms) continue;
-      // Release 0.7.0 repeated no warning. The upgrade itself must not make a reminder due.
+      // Release 0.7.0, whose entries have no extent, sent no reminders for warnings. Its old
+      // entries get the current time, so that the upgrade itself does not make a reminder due.
       if (!sent.extent && !is_critical(alert.problem) && !channel.starts_with(owed_prefix) &&
           age_of(sent.time_ms, now) > resolved_kept)
         sent.time_ms = sys::millis_of(now);

@@ -1,9 +1,10 @@
-// Decides what each channel must be told. Pure; one thread.
+// Decides which notices each alert channel must receive, and when. The class does no I/O and is not
+// thread-safe.
 //
-// Every node measures for itself how long a finding has been present or gone. What the channels
-// were told is shared between the nodes, so that any node can continue without repeating or
-// forgetting a message. Alerts must work without a quorum and without a disk, so the nodes exchange
-// this knowledge in their status reports, and the later entry wins.
+// Every node measures for itself how long a finding has been present or absent. The record of sent
+// notices is shared between the nodes, so that any node can take over without repeating or losing a
+// message. Alerts must work without a quorum and without a disk. The nodes therefore exchange this
+// record in their status reports, and the entry with the later time wins.
 #pragma once
 
 #include <cstdint>
@@ -18,24 +19,29 @@
 
 namespace mainstay::alerts {
 
+// The result of one run of the doctor.
 struct Reading {
   doctor::Diagnosis diagnosis;
   MonotonicTime time;
-  bool is_current = false;  // The node has a leader and all recent changes.
+  bool is_current = false;  // True if the node has a leader and has all recent changes.
 };
 
-// Identifies where a channel sends. It is a hash, because a URL often contains a key.
+// Returns a value that identifies the channel's destination addresses. It is a hash, because a URL
+// often contains a secret key.
 std::string receiver_of(const Channel& channel);
 
 class Tracker {
  public:
   void observe(const Reading& reading, const Definition& definition);
-  // Empty if no message is due. Otherwise, it includes the notices that would follow shortly.
+  // Returns the notices to send to the channel, or none if no notice is due. If any is due, the
+  // result also includes the notices that would become due shortly.
   std::vector<Notice> due(const Channel& channel, const Definition& definition, WallTime now) const;
   void record_sent(const Channel& channel, const std::vector<Notice>& notices, WallTime now);
 
+  // Returns the record of sent notices, for the node's status report.
   json::Value shared() const;
-  // Takes another node's shared(). Returns the channels that have received something new.
+  // Merges the result of another node's shared(). Returns the channels to which other nodes have
+  // sent notices that this tracker had not recorded.
   std::set<std::string> merge(const json::Value& theirs, const Definition& definition,
                               WallTime now);
 
@@ -44,23 +50,29 @@ class Tracker {
   struct Sent {
     std::uint64_t time_ms = 0;
     bool resolved = false;
-    std::string receiver;                 // A hash of the addresses that the channel had then.
-    std::optional<std::uint64_t> extent;  // The lowest since then. Release 0.7.0 reports none.
-    std::uint64_t updates = 0;            // How many notices came shortly before this one.
+    std::string receiver;  // The result of receiver_of() for the channel at the time of sending.
+    // The lowest size of the problem (see extent_of()) since the notice. Release 0.7.0 reports
+    // none.
+    std::optional<std::uint64_t> extent;
+    // The number of notices about this alert that were sent shortly before this notice.
+    std::uint64_t updates = 0;
   };
   struct Alert {
     doctor::Problem problem;
     std::string summary;
-    NodeId node;  // The node whose report shows whether the problem has ended, if there is one.
+    NodeId node;  // The node whose status report shows whether the problem has ended, if any.
     bool present = false;
-    Millis lasted{};                 // The time present, minus the time absent.
-    std::optional<Millis> gone_for;  // It is empty unless the evidence shows that it has ended.
+    // The time for which the problem was present, minus the time for which it was absent.
+    Millis lasted{};
+    // The time since the problem ended. It has a value only if the evidence proves the end.
+    std::optional<Millis> gone_for;
     std::map<std::string, Sent> sent;
-    std::uint64_t extent = UINT64_MAX;  // The last result of extent_of(), once there is one.
+    // The size of the problem as last returned by extent_of(). It is UINT64_MAX before that.
+    std::uint64_t extent = UINT64_MAX;
 
     void resize(std::uint64_t to);
   };
-  // A notice that is due when it has waited long enough.
+  // An upcoming notice. It is due when `waited` reaches `wait`.
   struct Pending {
     Notice::Status status;
     Millis waited, wait;
@@ -75,7 +87,7 @@ class Tracker {
   static bool is_kept(const std::string& channel, const Sent& sent, const Definition& definition,
                       WallTime now);
 
-  std::map<std::string, Alert> alerts_;  // By Notice::id.
+  std::map<std::string, Alert> alerts_;  // The key is Notice::id.
   MonotonicTime observed_;
 };
 

@@ -11,8 +11,10 @@ namespace mainstay::answers {
 
 namespace {
 
-// A key is a code, with or without a system's name in front. The walk skips all keys of a known
-// system. After many steps, it also skips the keys that cannot start with an adapter's name.
+// Returns the distinct key prefixes of the collection. A key is a code, optionally preceded by the
+// name of an external system and a slash. Once the scan has found a prefix, it skips all other keys
+// with that prefix. After `single_steps_max` steps, it also skips ranges of keys that cannot start
+// with an adapter's name.
 std::vector<std::string> key_prefixes_of(const record::StateReader& view, const char* collection) {
   constexpr int single_steps_max = 32, steps_max = 1000;
   std::vector<std::string> prefixes;
@@ -64,7 +66,8 @@ const std::string& CodeNames::name_of(const record::StateReader& view, Collectio
     if (!record || record->tombstone) continue;
     const std::string given = Raw{record->value.view()}[collection.field].text();
     if (name.empty()) name = given;
-    // Two systems can use one number for different customers.
+    // Two external systems can use the same code for different parties. The name is then ambiguous,
+    // so none is returned.
     if (!given.empty() && given != name && &collection == collection_of("customer"))
       return name.erase();
   }

@@ -1,4 +1,5 @@
-// The names of the items, parties and locations whose codes appear in an answer. Passive.
+// Looks up the display names of the items, parties and locations whose codes appear in a query
+// result. The class starts no threads.
 #pragma once
 
 #include <array>
@@ -17,14 +18,16 @@ namespace mainstay::answers {
 
 class CodeNames {
  public:
+  // `may_see` returns whether the caller may read the collection with the given name.
   explicit CodeNames(std::function<bool(std::string_view)> may_see)
       : may_see_{std::move(may_see)} {}
 
-  // Looks up the codes in a row, in its `lines` and in its `value`.
+  // Looks up and remembers the names for the codes in `row`, including those nested in its fields
+  // `lines` and `value`.
   void note(const record::StateReader& view, const json::Value& row);
-  // Adds a field such as `item_name` for each code in the row.
+  // Returns a copy of `row` with a field such as `item_name` added for each code.
   json::Value beside_codes(const record::StateReader& view, const json::Value& row);
-  // The names that were found, by collection and code. Null if there are none.
+  // Returns the names that were found, by collection and code, or null if there are none.
   json::Value found() const;
 
  private:

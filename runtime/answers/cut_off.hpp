@@ -10,8 +10,8 @@
 namespace mainstay::answers {
 
 struct CutOff {
-  Millis until{};             // The first moment that does not count, since 1970.
-  integration::ZonePtr zone;  // For times without an offset.
+  Millis until{};             // The exclusive end of the period, as Unix time.
+  integration::ZonePtr zone;  // The time zone for times that have no UTC offset.
 
   Millis moment_of(const TimeParts& time) const {
     if (!time.zone.empty()) return time.unix_time();
@@ -21,7 +21,8 @@ struct CutOff {
   }
 };
 
-// `at` is a month, a day or a time. Errors: invalid_argument, and those of find_zone().
+// Returns the cut-off at the end of `at`, which is a month, a day or a time. Errors:
+// invalid_argument, and the errors of find_zone().
 Result<CutOff> cut_off_of(const std::string& at, const std::string& zone);
 
 }  // namespace mainstay::answers

@@ -46,6 +46,7 @@ Filter::Match holds(const Filter::Condition& condition, Raw at, std::string_view
   return found;
 }
 
+// Returns true if the JSON schema `root` proves that no scalar value can exist at `pointer`.
 bool rules_out(const json::Value& root, std::string_view pointer) {
   for (const json::Value* schema = &root; schema != nullptr;) {
     if (const std::string target = text_of(*schema, "$ref"); target.starts_with('#'))

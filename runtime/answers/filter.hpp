@@ -1,4 +1,4 @@
-// The `where[POINTER]=VALUE` conditions of a list of records. Pure.
+// Evaluates the `where[POINTER]=VALUE` conditions that filter a list of records. It does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,16 +13,19 @@ namespace mainstay::answers {
 
 class Filter {
  public:
-  // The step '*' stands for any item of an array. The value 10 matches the number and the string,
-  // and "10" in quotes matches only the string. Errors: invalid_argument.
+  // Adds a condition. `pointer` is a JSON pointer, in which the step '*' matches any item of an
+  // array. The value 10 matches both the number and the string, and "10" in quotes matches only the
+  // string. Errors: invalid_argument.
   Result<void> add(std::string pointer, std::string value);
   bool empty() const { return conditions_.empty(); }
 
-  // Rejects a field that the declaration's schema rules out, because the empty list for a
-  // misspelled name would look like an answer. Errors: invalid_argument.
+  // Rejects a condition on a field that the schema in the collection's `declaration` does not
+  // allow. Otherwise, a misspelled field name would give an empty list that looks like a valid
+  // result. Errors: invalid_argument.
   Result<void> check(const json::Value& declaration) const;
   bool matches(std::string_view stored) const;
-  // Doubtful: the text "1.10" is the amount 1.1, but it may be another code.
+  // `doubtful` means that a stored string equals the wanted number only numerically. For example,
+  // the string "1.10" is the amount 1.1, but as a code it differs from "1.1".
   enum class Match : std::uint8_t { no, doubtful, yes };
   Match match(std::string_view stored) const;
 

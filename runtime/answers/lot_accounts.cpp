@@ -33,7 +33,8 @@ bool begins_lot(const LotMove& move) {
 void LotAccounts::book(Side side, const std::string& location, const Flow& flow,
                        const Decimal& change) {
   Decimal& balance = balances_[{side, location, flow.item, flow.unit}];
-  balance = balance.plus(change).value_or(balance);  // The recall's totals report an overflow.
+  // An overflow is ignored here, because the recall reports it when it adds up its totals.
+  balance = balance.plus(change).value_or(balance);
 }
 
 void LotAccounts::add(const LotMove& move, bool is_source, const Flow& flow, const Moment& moment) {
@@ -56,7 +57,8 @@ void LotAccounts::add(const LotMove& move, bool is_source, const Flow& flow, con
     exchanges_.push_back({moment, end.location, flow.item, flow.unit, change});
 }
 
-// Only a later receipt brings goods back, perhaps under another item.
+// Returns the quantities that went to suppliers and did not come back. Only a later receipt counts
+// as their return, and it may have a different item code.
 Flows LotAccounts::left_at_suppliers() {
   std::ranges::stable_sort(exchanges_, {}, [](const Exchange& one) {
     return std::pair{one.moment, one.change.is_negative()};

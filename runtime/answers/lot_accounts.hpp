@@ -1,6 +1,7 @@
-// The conservation check of one lot. The ledger must show how the lot began, and each quantity must
-// end at a place that the recall can account for. No place can give more than it got. The documents
-// explain what went to production and to customers (lot_balance.hpp). Pure.
+// Checks that the stock moves of one lot add up, as part of a product recall. The ledger must show
+// the lot's origin, and each quantity must end somewhere that the recall can account for. No
+// account may give out more than it received. The quantities that went to production and to
+// customers are compared with documents in lot_balance.hpp. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -14,33 +15,37 @@
 
 namespace mainstay::answers {
 
-// Goods that a count finds, or that come back, have existed before.
+// Returns true if the move creates goods of its target lot, by purchase, production or relabeling.
+// Returned goods and goods found in a stock count do not qualify, because they existed before.
 bool begins_lot(const LotMove& move);
 
 class LotAccounts {
  public:
   using Moment = std::pair<WallTime, record::Revision>;
-  // In each flow, `document` is the location, if the finding has only one.
+  // The quantities that the check could not account for. In each Flow, `document` holds the
+  // location, if the finding concerns a single location.
   struct Findings {
     Flows overdrawn, untyped, at_suppliers;
   };
 
-  // Enters one end of a move.
+  // Books the source end (`is_source`) or the target end of a move.
   void add(const LotMove& move, bool is_source, const Flow& flow, const Moment& moment);
-  // Enters material that went to production, or that came back unused.
+  // Books material that went to production, or came back unused if `change` is negative.
   void add_issue(const Flow& flow, const Decimal& change) {
     book(Side::production, "", flow, change);
   }
 
   bool has_moves() const { return has_moves_; }
-  // Some systems book their opening stock as a count.
+  // Returns true if the lot began as opening stock. That includes a lot that a stock count found
+  // before any arrival, because some systems book their opening stock as a count.
   bool is_opening_stock() const { return is_opening_stock_ || first_find_ < first_arrival_.first; }
   bool has_origin() const { return first_arrival_.first != WallTime::max() && !is_opening_stock(); }
-  // Call it once, after all moves.
+  // Returns the findings. Call it once, after all moves have been added.
   Findings close();
 
  private:
-  // Goods that a supplier gave, or that it got other than as a return.
+  // A movement of goods from a supplier (negative `change`), or to a supplier other than as a
+  // return (positive `change`).
   struct Exchange {
     Moment moment;
     std::string location, item, unit;
@@ -50,7 +55,7 @@ class LotAccounts {
   void book(Side side, const std::string& location, const Flow& flow, const Decimal& change);
   Flows left_at_suppliers();
 
-  // By side, location, item and unit.
+  // The balance of each account, by side, location, item and unit.
   std::map<std::tuple<Side, std::string, std::string, std::string>, Decimal> balances_;
   std::vector<Exchange> exchanges_;
   Moment first_arrival_{WallTime::max(), 0};

@@ -10,26 +10,30 @@ namespace mainstay::answers {
 
 namespace {
 
-// Flows offset each other if they have the same unit and label. An empty label matches nothing.
+// A Label computes the key by which offset() matches flows. Two flows match if they have the same
+// unit and the same key. An empty key matches nothing.
 using Label = std::function<std::string(const Flow&)>;
 
+// Returns a Label that matches flows by `field` and item.
 Label by(std::string Flow::*field) {
   return [field](const Flow& flow) {
     return (flow.*field).empty() ? "" : flow.*field + '\0' + flow.item;
   };
 }
 
+// Returns a Label that applies `label` only to the flows whose `field` is empty.
 Label without(std::string Flow::*field, Label label = by(&Flow::item)) {
   return [field, label = std::move(label)](const Flow& flow) {
     return (flow.*field).empty() ? label(flow) : "";
   };
 }
 
-// A sum that overflows stays as it is. The recall then fails when it adds up its totals.
+// If the sum overflows, `rest` stays unchanged. The recall later fails when it adds up its totals.
 void add_rest(Flow& flow, const Decimal& more) {
   flow.rest = flow.rest.plus(more).value_or(flow.rest);
 }
 
+// Cancels matching debits and credits against each other, by reducing the `rest` of both.
 void offset(Flows& debits, const Label& debit_label, Flows& credits, const Label& credit_label) {
   if (std::ranges::none_of(debits, has_rest)) return;
   std::multimap<std::string, Flow*> open;
@@ -53,7 +57,9 @@ void offset(Flows& debits, Flows& credits, const Label& label) {
   offset(debits, label, credits, label);
 }
 
-// A correction that names nothing never cancels a named move, which could hide a customer.
+// Subtracts the corrections from the moves, using the most specific reference first. A correction
+// without any reference never cancels a move that names a shipment or an order, because that could
+// hide an affected customer.
 void net_moves(Flows& moves, Flows& corrections) {
   offset(moves, by(&Flow::key), corrections, by(&Flow::reverses));
   offset(moves, corrections, by(&Flow::document));
@@ -64,6 +70,7 @@ void net_moves(Flows& moves, Flows& corrections) {
 
 enum class Merge : char { sum, largest, smallest };
 
+// Combines the flows that have the same label, document, item and unit into one flow.
 Flows merged(Flows flows, Merge how, const Label& label) {
   std::map<std::string, std::size_t> places;
   Flows result;
@@ -121,7 +128,8 @@ Flows ProductionBook::uses() {
   Flows back = made;
   offset(spare, back, by(&Flow::document));
   offset(spare, unused, by(&Flow::item));
-  // An issue without a job is left to the caller, as a use that no job accounts for.
+  // Issues that name no job are not counted here. They are returned to the caller as uses that
+  // belong to no job.
   std::erase_if(spare, [](const Flow& flow) { return flow.document.empty(); });
   at_line = std::move(spare);
   append(listed, merged(std::move(finished), Merge::sum, &Flow::key));
@@ -133,11 +141,13 @@ Flows ProductionBook::uses() {
   for (const Flow& credit : credits)
     if (!reporting.contains(credit.document)) direct.push_back(credit);
   append(issues, listed);
-  offset(issues, made, by(&Flow::document));  // Rework returns the lot under its own number.
+  // A rework job returns the lot under the same lot number, which reduces its net use.
+  offset(issues, made, by(&Flow::document));
   return merged(std::move(issues), Merge::sum, &Flow::document);
 }
 
-// Each step of a job reports the same goods, less its scrap. Each system lists the same receipts.
+// Each step of a job reports the same goods again, minus its scrap, so the smallest step total
+// counts. Each external system lists the same receipts again, so the largest system total counts.
 Flows ArrivalBook::unbooked(Flows used) {
   std::erase_if(reported, std::not_fn(has_rest));
   Flows output = merged(std::move(reported), Merge::largest, &Flow::counter);
@@ -159,7 +169,8 @@ Flows ArrivalBook::unbooked(Flows used) {
 Flows DeliveryBook::balance() {
   offset(departures, by(&Flow::reverses), returns, by(&Flow::key));
   net_moves(departures, corrections);
-  // Goods can leave in several steps, such as by a dock or a truck. Only the last step counts.
+  // Goods can leave in several moves, for example via a dock and then a truck. Only the last move
+  // counts.
   if (std::ranges::any_of(departures, [](const Flow& flow) { return !flow.to.empty(); })) {
     Flows onward = departures;
     const auto at = [](std::string Flow::*place) {

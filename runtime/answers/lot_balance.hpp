@@ -1,5 +1,8 @@
-// Compares the moves of one lot with its documents. A ledger always balances with itself, so only
-// this comparison shows that a recall has found every use of the lot. Pure.
+// Compares the stock moves of one lot with the documents that mention it, such as production
+// reports and shipments. A ledger always balances with itself, so only this comparison proves that
+// a product recall has found every use of the lot. This code does no I/O.
+//
+// A "job" is a production order. An "issue" is a stock move of material into production.
 #pragma once
 
 #include <map>
@@ -12,68 +15,85 @@
 
 namespace mainstay::answers {
 
-// A quantity of a lot in a move or in a line of a document.
+// A quantity of a lot, taken from one stock move or from one line of a document.
 struct Flow {
   std::string key, item;
   std::string document;  // The number of the shipment or the production order, or "".
   std::string order, customer, status, time;
-  std::string from, to, reverses;  // Of a move. `to` is empty at a customer's location.
-  std::string counter;             // Flows of one document and counter repeat a running total.
-  std::string step;                // Each step of a job may report the same material again.
+  // Set only for a stock move. `to` is empty if the target is a customer's location.
+  std::string from, to, reverses;
+  // Flows with the same document and counter are readings of one running total.
+  std::string counter;
+  std::string step;  // The step of the job. Each step may report the same material again.
   bool ends_in_stock = false;
   std::optional<Decimal> stated;
   std::string stated_unit;
-  std::string unit;      // All flows of an item have the same one, unless a factor is missing.
-  Decimal amount, rest;  // In `unit`. Balancing reduces `rest`.
+  // All flows of an item have the same unit, unless a conversion factor is missing.
+  std::string unit;
+  // Quantities in `unit`. `rest` is the part that no other flow has offset yet.
+  Decimal amount, rest;
 };
 using Flows = std::vector<Flow>;
 
-// Conversions keep twelve decimal places, so that a sum is rounded only once, by this function.
+// Rounds a sum of converted quantities to six decimal places. Unit conversions keep twelve places,
+// so that a sum is rounded only once, by this function.
 Decimal rounded_sum(const Decimal& sum);
 inline bool has_rest(const Flow& flow) {
   return !rounded_sum(flow.rest).is_zero();
 }
 
+// The moves and documents that show how production used one lot.
 struct ProductionBook {
   Flows issues;
-  Flows unused, made;  // The moves out of production.
-  // The material that documents list. A report replaces the plan of an unfinished order.
+  Flows unused, made;  // The moves out of production: material that came back unused, and products.
+  // The material that production reports, unfinished orders and finished orders list. A report
+  // replaces the planned material of an unfinished order.
   Flows reported, planned, finished;
 
-  // uses() fills these in.
-  Flows unbooked;  // Reported material that no issue covers. `amount` is all that the job reported.
-  Flows direct;    // The same, and what the orders of jobs without such reports list beyond issues.
-  Flows at_line;   // What a job got, and has neither reported as used nor given back.
-  bool has_leftovers = false;  // The reports show that issued material is still in production.
-  bool is_unreported = false;  // A job got material, and no report says how much it has used.
+  // The fields below are results, which uses() sets.
+  // Reported material that has no matching issue. `amount` is the job's reported total.
+  Flows unbooked;
+  // Material used without an issue: `unbooked`, plus the order's excess for jobs without reports.
+  Flows direct;
+  Flows at_line;  // Material that was issued to a job, and neither reported as used nor returned.
+  // True if the reports show that issued material is still in production.
+  bool has_leftovers = false;
+  // True if a job received material, but no report states how much of it the job used.
+  bool is_unreported = false;
 
-  // Assigns issues that name no job to the documented uses. Returns the net use of each job, and
-  // what no job accounts for.
+  // Matches the issues that name no job with the uses in the documents. Returns the net quantity
+  // that each job used. A quantity that belongs to no job is returned with an empty `document`.
   Flows uses();
 };
 
-// How much of the lot came into being, according to the ledger and to the documents.
+// The quantity of the lot that was produced or purchased, according to the ledger and to the
+// documents.
 struct ArrivalBook {
   Flows moves;
-  Flows reported;  // The good output of jobs.
-  Flows received;  // The lines of receipts. `step` is their system.
+  Flows reported;  // The good output (excluding scrap) that jobs reported.
+  // The lines of goods receipts. Here, `step` identifies the system that sent the receipt.
+  Flows received;
   bool has_scrap = false;
 
-  // Returns by how much the documents exceed the moves. Output needs no move if another job has
-  // `used` it directly. `amount` is all that the documents state.
+  // Returns the quantities by which the documents exceed the moves. In each result, `amount` is the
+  // total that the documents state. `used` lists output that another job consumed directly, which
+  // needs no move.
   Flows unbooked(Flows used);
 };
 
+// The moves and documents that show how one lot went to customers.
 struct DeliveryBook {
-  Flows departures, corrections, returns;  // Moves.
+  Flows departures, corrections, returns;  // The stock moves to and from customers.
   Flows delivered;                         // The lines of the shipments that have left.
-  Flows waiting;                           // Those of the other shipments.
-  Flows passed_on;       // What a customer gave up in a departure from its own location.
-  Flows still_in_stock;  // Departures that ended in the plant's stock. balance() fills this in.
+  Flows waiting;                           // The lines of the shipments that have not left yet.
+  Flows passed_on;  // Goods that moved on from one customer location to another.
+  // Departures whose target is a stock location of the plant. balance() sets this field.
+  Flows still_in_stock;
   std::map<std::string, std::set<std::string>> sites;  // The locations that each shipment went to.
 
-  // Leaves only the departures that no document lists. Returns by how much the moves of each
-  // documented shipment exceed its lines.
+  // Offsets the departures against the shipments. Afterwards, `departures` holds only the moves
+  // that no shipment lists. Returns the quantities by which the moves of a documented shipment
+  // exceed its lines.
   Flows balance();
 };
 

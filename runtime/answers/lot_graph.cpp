@@ -23,7 +23,8 @@ bool lists_nothing(Raw input) {
   return quantity && quantity->is_zero();
 }
 
-// The types of the locations give the direction. The reason decides only where they are silent.
+// Sets the `side` of both ends. The types of the two locations take precedence. The move's reason
+// assigns a side only if neither location already has that type.
 void infer_sides(LotMove& move) {
   LotMove::End& source = move.reverses.empty() ? move.from : move.to;
   LotMove::End& target = move.reverses.empty() ? move.to : move.from;
@@ -38,7 +39,8 @@ void infer_sides(LotMove& move) {
   if (move.reason == "consumption" && (target.type != Side::loss || !move.job.empty()))
     assume(target, Side::production);
   if (move.reason == "production") assume(source, Side::production);
-  // A supplier that gets material for a job is a subcontractor.
+  // A supplier that receives material for a production order is a subcontractor, and counts as
+  // production.
   if (target.type == Side::supplier && !move.job.empty() &&
       (move.reason.empty() || move.reason == "transfer"))
     target.side = Side::production;
@@ -144,8 +146,8 @@ void LotGraph::add_job(std::string_view key, const record::Record& stored) {
   for (const std::string& input : inputs) add_record(input, jobs, key);
 }
 
-// Material may be reported before the lot that it goes into, so it counts for the whole order. A
-// report without an order is a job of its own.
+// Material may be reported before the lot that it goes into, so it is attributed to the whole
+// production order. A report that names no order is treated as a separate order.
 void LotGraph::add_report(std::string_view key, const record::Record& stored) {
   const Raw report{stored.value.view()};
   std::string number = report["order"].text();
@@ -169,7 +171,7 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
       lot(name).is_used = true;
       return add_user(uses_[input["item"].text()].reported, known);
     }
-    // A quantity of 0 overrules the order's list too.
+    // A reported quantity of 0 also creates an entry, because it overrides the inputs in the order.
     BareUse& bare = bare_use(input["item"].text(), number);
     bare.is_reported = bare.is_reported || is_used;
     if (is_used) bare.period.add(period);
@@ -256,7 +258,9 @@ void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& en
   Job& known = job(move.job);
   if (is_issue) add_user(uses_[item].moved, known);
   if (is_issue) lot(name).is_used = true;
-  // Purchased material could pass for a product only if it is transferred or subcontracted.
+  // `taken` serves to distinguish material from products. A purchased lot can be mistaken for a
+  // product only if it is transferred or sent to a subcontractor, so other issues of it are
+  // skipped.
   if (move.job.empty() ||
       (lot(name).is_purchased && move.to.type != Side::supplier && move.reason != "transfer"))
     return;
@@ -322,6 +326,7 @@ void LotGraph::add_move(const record::StateReader& view, std::string_view key, c
     if (to.side == Side::customer) known.is_used = true;
     if (entry.quantity() != Decimal{1, 0}) known.has_several = true;
   }
+  // A plain transfer between two stock locations does not affect a recall.
   if (from.lot == to.lot && from.side == Side::stock && to.side == Side::stock &&
       entry.dimension("from", "item") == item &&
       entry.dimension("from", "unit") == entry.dimension("to", "unit"))
@@ -407,7 +412,8 @@ integration::DatedAmounts LotGraph::shipped_with_lot(const std::string& shipment
   return at == shipped_with_lot_.end() ? integration::DatedAmounts{} : at->second;
 }
 
-// Whether the lot is material, of which the job gave back no more than it got.
+// Returns true if the lot is leftover material of the production order, which means that the order
+// moved out no more of the lot than it received.
 bool LotGraph::is_leftover(const std::string& number, const std::string& name) {
   const Job& known = job(number);
   const auto& makers = lot(name).makers;
@@ -439,7 +445,8 @@ std::set<std::string> LotGraph::outputs_of(const std::string& number) {
   for (const auto& receipt : known.received)
     if (const auto& [name, supplier] = receipt.first; known.contractors.contains(supplier))
       (is_leftover(number, name) ? leftovers : outputs).insert(name);
-  return outputs.empty() ? leftovers : outputs;  // A job without another product is rework.
+  // An order with no other output is rework, so the material that it moved out is its product.
+  return outputs.empty() ? leftovers : outputs;
 }
 
 std::set<std::string> LotGraph::passed_through(const std::string& number) {

@@ -1,6 +1,10 @@
-// Lots and production orders, with the records that name them. One pass over the production records
-// and the ledger builds it, so a recall's cost does not depend on the number of production stages.
-// Quantities are read later, and only for the lots that the recall reaches. Passive.
+// An in-memory index of lots and production orders for a product recall, with the keys of the
+// records that mention them. It is built by scanning the production records and the stock ledger,
+// so a recall's cost does not depend on the number of production stages. Quantities are read later,
+// and only for the lots that the recall reaches. The class starts no threads.
+//
+// A "job" is a production order. An "issue" is a stock move of material into production. "Bare"
+// means without a lot number.
 #pragma once
 
 #include <algorithm>
@@ -22,10 +26,10 @@
 
 namespace mainstay::answers {
 
-// Returns "" for the lot "-", which a ledger uses for goods without a lot.
+// Returns `lot`, or "" if it is "-", the ledger's placeholder for goods without a lot.
 std::string named_lot(std::string lot);
 
-// It is empty at first.
+// A time interval that includes both ends. A default-constructed Period is empty.
 struct Period {
   WallTime from = WallTime::max(), to = WallTime::min();
 
@@ -33,71 +37,86 @@ struct Period {
   bool is_empty() const { return from > to; }
   bool meets(const Period& other) const { return from <= other.to && other.from <= to; }
 };
-// When a record's event happened. Without a stated time, that is any time up to its commit.
+// Returns the period in which a record's event happened. That is the `stated` time if there is one,
+// and otherwise any time up to the record's commit.
 Period period_of(const std::string& stated, const record::Record& stored);
 
+// The kind of location at one end of a stock move. `untyped` and `stock` count as on hand.
 enum class Side : std::uint8_t { untyped, stock, customer, production, transit, supplier, loss };
 
-// What a stock move means for its lots.
+// The parts of a stock move that matter for tracing its lots.
 struct LotMove {
   struct End {
     std::string lot, location;
     Side type = Side::untyped;
-    Side side = Side::untyped;  // The type, unless only the move's reason shows where goods went.
+    // The role of this end. It equals `type`, unless the move's reason implies another role.
+    Side side = Side::untyped;
   };
   End from, to;
   std::string reason, job, shipment;
   std::string reverses;  // The key of the move that this one corrects, wholly or in part.
 };
 
-// A move may consume or make goods at a location that holds stock by its type. The goods are then
-// wrongly on hand, or wrongly missing, so this marks the location's type as unclear.
+// Resets the type of a stock location to `untyped` if the move consumes or produces goods there.
+// Such goods would wrongly count as on hand or as missing, so the location's type is treated as
+// unclear.
 void doubt_types(LotMove& move, const Move& entry);
 
 class LotGraph {
  public:
   struct Lot {
     std::set<std::string> items, relabeled_as;
-    std::set<std::string> former_numbers;  // Relabeled as this lot, under the same item.
-    std::set<std::string> bought;          // The items that came from a supplier, for no job.
-    std::set<std::pair<std::string, std::string>> makers;  // Items and their jobs, which may be "".
-    // Each key follows the index of its collection in `collections`, and ends with a zero byte.
+    // The lots of the same item that were relabeled as this lot.
+    std::set<std::string> former_numbers;
+    // The items that came from a supplier in a move that names no job.
+    std::set<std::string> bought;
+    // Pairs of an item and the job that made it. The job may be "".
+    std::set<std::pair<std::string, std::string>> makers;
+    // The keys of the records that mention the lot, packed into one string. Each entry is one byte
+    // with the index into `collections`, then the key, then a zero byte.
     std::string records;
     WallTime first_departure = WallTime::max();
     bool is_purchased = false;
-    bool is_used = false;      // Some of it went to production or to a customer.
-    bool has_several = false;  // A move has another quantity than 1, so it is no serial number.
+    bool is_used = false;  // True if some of the lot went to production or to a customer.
+    // True if a move has a quantity other than 1, so the lot number is not a serial number.
+    bool has_several = false;
     bool is_made_in_ledger = false;
-    bool went_to_supplier = false;  // For no job, and not as a return.
+    // True if some of the lot went to a supplier, neither for a job nor as a return.
+    bool went_to_supplier = false;
   };
   struct Job {
     std::set<std::string> items, lots;
     std::string number, planned_lot;
-    Period events;  // Of its reports and moves.
-    Period stated;  // Its order's start and end, or else any time up to the order's commit.
+    Period events;  // The period that covers the job's reports and moves.
+    // The order's start and end. Without them, it is any time up to the order's commit.
+    Period stated;
     bool is_dated = false;
-    bool is_shared = false;  // Orders for different items have this number.
-    // The net quantity of each lot that came from production, for that reason or for another one.
+    bool is_shared = false;  // True if production orders for different items have this number.
+    // The net quantity of each lot that came out of production. `made` counts the moves with the
+    // reason "production", and `moved_out` counts the moves with other reasons.
     std::map<std::string, Decimal> made, moved_out;
-    std::map<std::string, Decimal> taken;  // Net issues, by lot, item and unit.
-    std::set<std::string> contractors;     // The suppliers that got material.
-    std::map<std::pair<std::string, std::string>, Decimal> received;  // By lot and supplier.
+    // The net quantity issued to the job, by lot, item and unit.
+    std::map<std::string, Decimal> taken;
+    std::set<std::string> contractors;  // The suppliers that received material for this job.
+    // The quantity received from suppliers, by lot and supplier.
+    std::map<std::pair<std::string, std::string>, Decimal> received;
     bool has_started = false, has_steps = false, has_output_without_lot = false;
   };
   enum Collection : char { jobs, reports, moves, reported_outputs, receipts };
   static constexpr const char* collections[] = {"production_orders", "production_reports",
                                                 "stock_moves", "production_reports", "receipts"};
 
-  // `keep` is told about the memory that the graph takes.
+  // The graph calls `keep` with the number of bytes whenever it uses more memory.
   explicit LotGraph(std::function<void(std::size_t)> keep) : keep_{std::move(keep)} {}
 
-  // Add the collections in this order.
+  // Add the records in the order of these functions: locations, jobs, reports, then receipts.
   void add_location(Raw location) { locations_.add(location); }
   void add_job(std::string_view key, const record::Record& stored);
   void add_report(std::string_view key, const record::Record& stored);
   void add_receipt(std::string_view key, Raw receipt);
-  // The ledger takes two passes. The first finds the moves that are void: those that were taken
-  // back in full, and their reversals. The second leaves them out.
+  // The ledger is added in two passes. The first pass calls add_reversal() to find the void moves,
+  // which are the fully reversed moves and their reversals. The second pass calls add_move() for
+  // all other moves.
   void add_reversal(const record::StateReader& view, std::string_view key, const Move& entry,
                     const record::Record& reversal);
   bool is_void(std::string_view key) const;
@@ -112,43 +131,52 @@ class LotGraph {
   Lot& lot(const std::string& name);
   Job& job(const std::string& number);
   std::set<std::string> outputs_of(const std::string& number);
-  // The lots that the job gave back in full, but not as a return. It may have treated them.
+  // Returns the lots that the job received and moved out again in full, other than as a return. The
+  // job may have processed them.
   std::set<std::string> passed_through(const std::string& number);
-  // Whether the ledger shows a lot that the job has made, and not only treated.
+  // Returns true if the ledger shows a lot that the job created, rather than only processed.
   bool has_new_product(const std::string& number);
-  // Whether a receipt from a customer brings that customer's own material, rather than a return.
+  // Returns true if a receipt from a customer brings material that the customer provides, rather
+  // than returned goods.
   bool is_supplied_by_customer(const LotMove& move, const std::string& item, WallTime at);
-  // The lots under which goods that the move writes off may have been booked in again. With
-  // `looks_back`, also the used lots under which goods that it finds may have been written off.
+  // For a move that writes goods off, returns the lots under which the same goods may have been
+  // booked in again. If `looks_back` is set, the reverse also applies. For a move that books found
+  // goods in, the result is then the used lots under which they may have been written off.
   std::set<std::string> counterparts_of(const LotMove& move, const Move& entry, WallTime at,
                                         bool looks_back) const;
-  // The used lots that were relabeled as this one, or whose only receipt was reversed in `life`.
+  // Returns the used lots that may be earlier numbers of this lot. Such a lot was either relabeled
+  // as this lot, or its only receipt was reversed during the period `life`.
   std::set<std::string> former_lots(const std::string& name, const std::string& item,
                                     const Period& life);
-  // Whether two similar numbers, each with its own origin, may be two deliveries of one lot.
+  // Returns true if two similar lot numbers, each with its own origin, may be two deliveries of one
+  // lot.
   bool may_be_one_lot(const std::string& name, const std::string& other);
-  // Whether the lot is material that the job may have got from stock.
+  // Returns true if the lot is material that the job may have taken from stock.
   bool may_be_material(const std::string& number, const std::string& name);
-  // Whether the item was received or made without a lot in that period.
+  // Returns true if the item was received or made without a lot number during `period`.
   bool has_bare_arrival(const std::string& item, const Period& period) const;
-  // Whether the lot is the product of jobs that have not started.
+  // Returns true if the lot is the product only of jobs that have not started.
   bool is_only_planned(const std::string& name);
   const std::unordered_map<std::string, Lot>& lots() const { return lots_; }
-  // Whether the ledger or a production record shows where the lot came from.
+  // Returns true if the ledger or a production record shows where the lot came from.
   bool has_origin(const std::string& name) const;
-  // Whether a report or a move names a lot of the item that the job used.
+  // Returns true if a report or a move shows that the job used some named lot of the item.
   bool has_used_lot(const std::string& number, const std::string& item);
-  // The jobs that used the item without naming its lot. A move's key stands for a missing job.
-  // A job that got no issue has used material at the line, so `at_line` applies to it. Where
-  // reports and moves are silent about the item, a started job has used what its order lists.
+  // Returns the jobs that used the item without naming its lot. If an issue names no job, its key
+  // is returned instead. An issue counts if it happened during `in_stock`. A job without an issue
+  // used material that was already at the production line, so it counts during `at_line`. If no
+  // report or move mentions the item, a started job is assumed to have used the inputs in its
+  // order.
   std::set<std::string> users_without_lot(const std::string& item, const Period& in_stock,
                                           const Period& at_line) const;
 
-  // The net quantity of this item of the shipment for which moves name a lot. Empty without moves.
+  // Returns the net quantity of the item that left with the shipment in moves that name a lot. The
+  // result is empty if there are no such moves.
   integration::DatedAmounts shipped_with_lot(const std::string& shipment,
                                              const std::string& item) const;
   bool books_departures() const { return books_departures_; }
-  // Whether goods that may be from these shipments came back without a lot in that period.
+  // Returns true if goods that may come from these shipments were returned without a lot number
+  // during `period`.
   bool has_bare_return(const std::string& item, const std::set<std::string>& shipments,
                        const Period& period) const;
 
@@ -159,12 +187,13 @@ class LotGraph {
     bool is_reported = false;
     Decimal issued;  // The net quantity of the moves.
   };
-  // The jobs that used one item. Nearly all name its lot, so those take only a pointer.
+  // The jobs that used one item. Nearly all jobs name the item's lot, and to save memory these are
+  // stored only as pointers.
   struct Uses {
     std::vector<const Job*> planned, reported, moved;
-    std::vector<const Job*> listed;  // Their order has the item without a lot.
+    std::vector<const Job*> listed;  // The jobs whose order lists the item without a lot.
     std::map<std::string, BareUse> bare;
-    std::string bare_move;  // The key of an issue without a lot and a job.
+    std::string bare_move;  // The key of an issue that names neither a lot nor a job.
   };
 
   // A move to or from a location of the type `loss`.
@@ -194,12 +223,15 @@ class LotGraph {
   std::unordered_map<std::string, Side> types_;
   std::unordered_map<std::string, Lot> lots_;
   std::unordered_map<std::string, Job> jobs_;
-  std::map<std::string, std::string, std::less<>> originals_;  // By the key of the reversal.
-  std::map<std::string, Decimal, std::less<>> unreversed_;     // What is left of each original.
+  // Maps the key of a reversal to the key of the move that it reverses.
+  std::map<std::string, std::string, std::less<>> originals_;
+  // The quantity of each reversed move that remains after its reversals.
+  std::map<std::string, Decimal, std::less<>> unreversed_;
   std::set<std::string>
-      inexact_;  // Originals with a reversal that differs, or was itself reversed.
-  std::map<std::string, Period> reversed_lots_;  // With the period of their reversed receipts.
-  std::unordered_map<std::string, Uses> uses_;   // By item.
+      inexact_;  // Moves whose reversal does not mirror them exactly, or was itself reversed.
+  // Lots with a reversed move, and the period from a receipt to its reversal.
+  std::map<std::string, Period> reversed_lots_;
+  std::unordered_map<std::string, Uses> uses_;  // By item.
   std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;
   std::map<std::string, std::map<std::string, Period>> bare_returns_;  // By item and shipment.
   std::map<std::string, Period> bare_arrivals_;                        // By item.

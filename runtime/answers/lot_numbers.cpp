@@ -1,5 +1,5 @@
-// The other numbers that the goods of one lot may have. A recall names them, but cannot follow
-// them.
+// The LotGraph functions that find other lot numbers under which the goods of one lot may be
+// booked. A recall reports these numbers as possibly affected, but cannot trace them further.
 #include <algorithm>
 #include <chrono>
 
@@ -19,8 +19,9 @@ std::optional<LotGraph::Adjustment> LotGraph::adjustment_of(const LotMove& move,
                     move.reason == "count"};
 }
 
-// Any stocktaking loses some lots and finds others, so a pair may lack only one of five signs. The
-// fifth is that the found lot has no origin.
+// Any stock count writes off some lots and finds others, so a write-off and a find are paired only
+// if at least four of five signs hold. The signs are the same item, the same quantity, a find that
+// is not a count, at most a day between the two, and a found lot without an origin.
 std::set<std::string> LotGraph::counterparts_of(const LotMove& move, const Move& entry, WallTime at,
                                                 bool looks_back) const {
   constexpr std::chrono::days day{1}, month{31};
@@ -59,7 +60,8 @@ std::set<std::string> LotGraph::former_lots(const std::string& name, const std::
   return names;
 }
 
-// Serial numbers may differ only in case.
+// Two serial numbers that differ only in letter case are distinct. `has_several` rules out a serial
+// number.
 bool LotGraph::may_be_one_lot(const std::string& name, const std::string& other) {
   const Lot &one = lot(name), &two = lot(other);
   return (one.has_several || lower(name) != lower(other)) &&

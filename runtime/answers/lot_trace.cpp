@@ -16,7 +16,7 @@ constexpr Gap untraced_gap{"untraced_lots",
                            "These lots went into a product whose lot is not recorded"};
 constexpr Gap unissued_gap{"unbooked_uses",
                            "These lots were used without a stock move, so less may be on hand"};
-// Weighed and booked quantities often differ. Without a text, the remainder makes no gap.
+// Weighed and booked quantities often differ, so this Gap has no text and is not reported as a gap.
 constexpr Gap variance_gap{unissued_gap.code, nullptr};
 constexpr Gap at_line_gap{"left_in_production", nullptr};
 constexpr Gap arrival_gap{"unbooked_arrivals",
@@ -77,7 +77,8 @@ LotTrace::LotTrace(Asker who, const std::string& lot) : Question{std::move(who)}
   });
 }
 
-// The receipt may be the product itself under another code, if a supplier has made or packed it.
+// A lot that went to a supplier is never a coincidence. The supplier may have made or packed the
+// product and delivered it under another item code.
 bool LotTrace::is_namesake(const std::string& lot, const std::string& item) {
   const LotGraph::Lot& known = graph_.lot(lot);
   return lot != trace_.lots.front() && known.bought.contains(item) && known.is_made_in_ledger &&
@@ -95,7 +96,8 @@ void LotTrace::check_spelling(const std::string& lot) {
         lot);
 }
 
-// Two systems may have different codes for one item, so the other product stays in the recall.
+// Adds a gap if the lot number also covers an item that no affected production order made. That
+// item stays in the recall, because two systems may have different codes for the same item.
 void LotTrace::check_makers(const std::string& lot) {
   if (lot == trace_.lots.front()) return;
   std::set<std::string> affected, others;
@@ -126,7 +128,8 @@ void LotTrace::check_trail() {
                 job, item);
 }
 
-// A lot has a beginning if its first event is its arrival, and an end if nothing of it is left.
+// Adds the period in which the lot may have been in the plant to `lives_`. The period has a start
+// only if the lot's first event is its arrival, and an end only if nothing of the lot is left.
 void LotTrace::end_life(const std::string& lot, bool has_leftovers) {
   const Period events = std::exchange(events_, {});
   const WallTime arrival = std::exchange(arrival_, WallTime::max());
@@ -163,7 +166,9 @@ Period LotTrace::life_at_line(const std::string& item) const {
   return {life.from, unreported_.contains(item) ? WallTime::max() : life.to};
 }
 
-// Marks from before cluster version 5 name no lots.
+// `mark` is the summary that a purged record leaves behind. Returns true if that record may have
+// belonged to this recall. Marks from before cluster version 5 name no lots, so only their time can
+// be compared.
 bool LotTrace::is_missed(const record::Record& mark, bool is_of_job) {
   if (!trace_.is_known) return true;
   const Raw row{mark.value.view()}, lots = row["lots"];
@@ -243,7 +248,7 @@ void LotTrace::reach(const std::string& lot) {
   spellings_.try_emplace(plain_spelling(lot), lot);
 }
 
-// Reads one record, or finishes one lot. Returns whether all lots are finished.
+// Reads one record of the current lot, or finishes it. Returns true when all lots are finished.
 bool LotTrace::follow() {
   const std::string& lot = trace_.lots[followed_];
   const LotGraph::Lot& known = graph_.lot(lot);
@@ -295,7 +300,8 @@ void LotTrace::read_output(const std::string& lot, const std::string& key,
   const LotGraph::Job& job = graph_.job(flow.document);
   const bool has_other_lots = job.lots.size() > 1 || job.made.size() > job.made.count(lot);
   if (report["lot"].text() != lot && has_other_lots) return;
-  if (flow.counter != key) flow.step += '\0';  // A report may repeat what a counter has counted.
+  // A plain report may repeat a counter's output, so counters form a separate step.
+  if (flow.counter != key) flow.step += '\0';
   if (job.items.size() == 1) flow.item = *job.items.begin();
   flow.rest = Decimal::parse(report["good"].text()).value_or(Decimal{});
   flow.unit = report["unit"].text();
@@ -392,7 +398,7 @@ void LotTrace::close_accounts(const std::string& lot) {
   if (accounts.is_opening_stock()) origin = Origin::opening;
   if (accounts.has_origin()) origin = Origin::proven;
   const LotAccounts::Findings found = accounts.close();
-  if (origin != Origin::missing)  // That gap explains the negative stock.
+  if (origin != Origin::missing)  // The gap for a missing origin explains negative stock.
     for (const Flow& flow : found.overdrawn) add_remainder(overdrawn_gap, lot, flow);
   for (const Flow& flow : found.at_suppliers) add_remainder(supplier_gap, lot, flow);
   for (const Flow& flow : found.untyped) {
@@ -410,7 +416,7 @@ void LotTrace::count_stock(const std::string& lot, Side type, const Flow& flow,
   if (type == Side::transit) add_to(totals.in_transit, change);
 }
 
-// Enters what the move took from the lot.
+// Books the quantity that the move took out of the lot.
 void LotTrace::enter_source(const std::string& lot, const LotMove& move, const Flow& flow) {
   const bool is_output =
       move.reason == "production" && (move.from.side == Side::production || !move.reverses.empty());
@@ -424,7 +430,7 @@ void LotTrace::enter_source(const std::string& lot, const LotMove& move, const F
   production_.issues.emplace_back(flow).document = move.job;
 }
 
-// Enters what the move delivered, or brought back.
+// Books the quantity that the move brought back from production or delivered to a customer.
 void LotTrace::enter_target(const std::string& lot, const LotMove& move, const Flow& flow) {
   const bool is_from_contractor =
       !move.job.empty() && graph_.job(move.job).contractors.contains(move.from.location);
@@ -447,7 +453,8 @@ void LotTrace::enter_target(const std::string& lot, const LotMove& move, const F
     keep(move.shipment.size());
 }
 
-// Enters what a customer gave up. Goods that were used or lost there stay with that customer.
+// Books the quantity that the move took away from a customer. Goods that were consumed or lost at
+// the customer's location still count as delivered to that customer.
 void LotTrace::enter_return(const std::string& lot, const LotMove& move, const Flow& flow) {
   if (move.from.side != Side::customer) return;
   const bool is_gone =
@@ -470,7 +477,8 @@ Flow& LotTrace::enter_delivery(Flows& flows, const LotMove& move, const Flow& fl
   return entered;
 }
 
-// The job stays in the recall, because the planned lot may have been added without a scan.
+// Adds a gap for each production order that planned this lot but recorded only other lots. The
+// order stays in the recall, because a worker may have used the planned lot without scanning it.
 void LotTrace::check_plans(const std::string& lot) {
   std::set<std::string> actual;
   for (const Flows* flows : {&production_.issues, &production_.reported})
@@ -491,8 +499,8 @@ void LotTrace::check_issues(const std::string& lot, const Flows& unbooked) {
   }
 }
 
-// Gives each stated quantity the item and unit of a known flow, or drops it. A report names no
-// item.
+// Converts each flow in `stated` to the item and unit of a matching flow in `known`, and drops the
+// flows that have no match. This is needed because a production report names no item.
 void LotTrace::make_comparable(Flows& stated, const Flows& known) {
   for (Flow& flow : std::exchange(stated, {})) {
     auto like = std::ranges::find(known, flow.item, &Flow::item);
@@ -509,8 +517,8 @@ void LotTrace::make_comparable(Flows& stated, const Flows& known) {
   }
 }
 
-// `used` is what jobs have used without an issue. Returns whether goods of the lot may be in
-// the plant without their number.
+// Compares the lot's documented output and receipts with its moves. `used` is material consumed
+// without a stock move. Returns true if some of the lot may be in the plant without a lot number.
 bool LotTrace::balance_arrivals(const std::string& lot, const Flows& used) {
   ArrivalBook book = std::exchange(arrivals_, {});
   Origin& origin = trace_.origins[lot];
@@ -536,7 +544,8 @@ bool LotTrace::balance_arrivals(const std::string& lot, const Flows& used) {
   });
 }
 
-// The plan of a job that has not started leads to its lots, but accounts for no issue.
+// Balances the lot's use in production, and follows it to the resulting lots. An order that has not
+// started is followed through its planned material, but that plan does not offset any stock move.
 void LotTrace::balance_production(const std::string& lot) {
   check_plans(lot);
   ProductionBook book = std::exchange(production_, {});
@@ -546,7 +555,8 @@ void LotTrace::balance_production(const std::string& lot) {
   end_life(lot, balance_arrivals(lot, book.direct) || book.has_leftovers);
   if (book.is_unreported)
     for (const Flow& use : uses) unreported_.insert(use.item);
-  std::set<std::string> working, converting;  // The latter made another item under the same number.
+  // `converting` made another item with this lot number.
+  std::set<std::string> working, converting;
   auto makers = graph_.lot(lot).makers;
   for (const Flow& use : uses) {
     working.insert(use.document);
@@ -558,7 +568,8 @@ void LotTrace::balance_production(const std::string& lot) {
   for (const Flow& use : uses) follow_use(lot, use, converting.contains(use.document));
 }
 
-// A lot that leaves a job as it entered proves no link to the job's other lots.
+// Adds the output lots of the production order in `use` to the recall. If the lot left the order
+// unchanged, its link to the order's other lots is unproven, so those are also reported as a gap.
 void LotTrace::follow_use(const std::string& lot, const Flow& use, bool is_converted) {
   if (use.document.empty()) return add_remainder(untraced_gap, lot, use);
   const LotGraph::Job& job = graph_.job(use.document);

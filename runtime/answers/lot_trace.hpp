@@ -1,5 +1,7 @@
-// The first half of a recall. It follows a lot through production, and reads the moves of each lot
-// that it reaches.
+// The first stage of a product recall. It follows a lot through production to all lots made from
+// it, and reads the stock moves of each lot that it reaches.
+//
+// A "job" is a production order. A Gap is a reason why the result may be incomplete.
 #pragma once
 
 #include <deque>
@@ -26,15 +28,17 @@ class LotTrace : public Question {
   struct Totals {
     Decimal shipped, returned, in_transit, on_hand;
   };
+  // The key of a quantity that could not be accounted for: gap, lot, document, item and unit.
   using Remainder = std::tuple<const Gap*, std::string, std::string, std::string, std::string>;
-  // What the ledger shows of a lot's beginning. A lot needs none if it is only planned, or if it
-  // went from job to job without being stored.
+  // The evidence in the ledger for a lot's origin. A lot needs no evidence (`never_stored`) if it
+  // is only planned, or if it went directly from one job to the next.
   enum class Origin : std::uint8_t { no_moves, never_stored, missing, opening, proven };
   struct Trace {
-    std::deque<std::string> lots;  // In the order in which they were reached.
-    std::unordered_map<std::string, DeliveryBook> books;    // By lot.
-    std::unordered_map<std::string, Origin> origins;        // By lot.
-    std::unordered_map<std::string, WallTime> first_moves;  // By lot. At the latest.
+    std::deque<std::string> lots;  // The affected lots, in the order in which they were reached.
+    std::unordered_map<std::string, DeliveryBook> books;  // By lot.
+    std::unordered_map<std::string, Origin> origins;      // By lot.
+    // The latest possible time of each lot's first move.
+    std::unordered_map<std::string, WallTime> first_moves;
     std::set<std::string> items, jobs;
     std::map<std::tuple<std::string, std::string, std::string>, Totals>
         totals;                               // By item, lot and unit.
@@ -42,23 +46,27 @@ class LotTrace : public Question {
     bool is_known = false, has_moves = false, has_untyped_stock = false;
   };
 
-  // Plans the steps that fill trace().
+  // Schedules the steps that compute trace().
   LotTrace(Asker who, const std::string& lot);
 
   Trace& trace() { return trace_; }
   LotGraph& graph() { return graph_; }
   integration::ItemUnits& units();
-  // Sets the flow's amount from its stated quantity.
+  // Converts the flow's stated quantity to the item's common unit, and sets `unit`, `amount` and
+  // `rest`.
   void convert(const std::string& lot, Flow& flow, const record::Record& stored);
   void add_to(Decimal& sum, const Decimal& more);
   void add_remainder(const Gap& gap, const std::string& lot, const Flow& flow);
-  // Whether these are purchased goods that only share their lot number with an affected product.
+  // Returns true if `item` is a purchased item that has the same lot number as an affected product
+  // only by coincidence.
   bool is_namesake(const std::string& lot, const std::string& item);
-  // Reports a lot that was not reached, but may be another spelling of one that was.
+  // Adds a gap if `lot` was not reached, but may be another spelling of a reached lot.
   void check_spelling(const std::string& lot);
-  // When the reached lots of the item may have been in the plant. REQUIRES: all lots are followed.
+  // Returns the period in which the reached lots of the item may have been in the plant. REQUIRES:
+  // all lots have been followed.
   Period life_of(const std::string& item) const;
-  // Makes the answer partial if a purged record of the collection would belong to it.
+  // Schedules a step that marks the result as partial if a purged record of the collection would
+  // have been part of it.
   void then_check_purged(const std::string& collection);
 
  private:
@@ -95,22 +103,25 @@ class LotTrace : public Question {
   std::optional<integration::ItemUnits> units_;
   std::unordered_map<std::string, std::string> common_units_;  // By item.
   std::unordered_map<std::string, std::string>
-      spellings_;  // The reached lots, by their plain form.
+      spellings_;  // The reached lots, keyed by their plain_spelling().
   std::map<std::tuple<std::string, std::string, std::string>, Decimal>
-      factors_;                          // By lot, item, unit.
-  std::map<std::string, Period> lives_;  // By item. "" has the lots whose item is unknown.
-  std::set<std::string> unreported_;     // Items of which a rest may have stayed at the line.
-  std::map<std::string, std::string> renumbered_;  // Reached lots, by another possible number.
+      factors_;  // The conversion factors used so far, by lot, item and unit.
+  // The results of life_of(), by item. The key "" covers the lots whose item is unknown.
+  std::map<std::string, Period> lives_;
+  // Items of which an unreported remainder may have stayed at the production line.
+  std::set<std::string> unreported_;
+  // Maps another possible number of a reached lot to that lot.
+  std::map<std::string, std::string> renumbered_;
   WallTime first_arrival_ = WallTime::max();
   std::size_t followed_ = 0;
-  // These belong to the lot that is being followed.
+  // The members below hold the state of the lot that is being followed.
   std::size_t next_record_ = 0;
   Period events_;
   WallTime arrival_ = WallTime::max();
   ArrivalBook arrivals_;
   LotAccounts accounts_;
   ProductionBook production_;
-  Flows unstarted_;  // The planned material of jobs that show no work yet.
+  Flows unstarted_;  // The planned material of jobs that have not started.
 };
 
 }  // namespace mainstay::answers

@@ -15,7 +15,8 @@ namespace mainstay::answers {
 
 namespace {
 
-// Trouble with outbound calls keeps no message from arriving.
+// Only the inbound path is checked, because failing outbound calls do not keep messages from
+// arriving.
 bool receives_nothing(const integration::AdapterHealth& health, bool is_recovering) {
   using State = integration::AdapterState;
   const bool is_retired = health.kind.empty() && health.hosting.placed.paused;
@@ -29,7 +30,8 @@ bool receives_nothing(const integration::AdapterHealth& health, bool is_recoveri
          });
 }
 
-// The rows of a CSV message. The header comes first, because it may be a row itself.
+// Returns the rows of a CSV message as a JSON array. The first element is the raw first line,
+// because that line may be data rather than a header.
 Result<json::Value> rows_of_message(const std::string& body) {
   std::istringstream stream{body};
   text::TableForm form;
@@ -59,7 +61,8 @@ void drop_lines_with_lot(json::Value& value) {
   for (auto& field : value.members()) drop_lines_with_lot(field.second);
 }
 
-// Quantities, line numbers and times would match short document numbers such as 12.
+// Appends the strings and numbers in `value` to `text`, one per line. Quantities, line numbers and
+// times are skipped, because they would falsely match short document numbers such as 12.
 void append_words(std::string& text, const std::string& name, const json::Value& value) {
   constexpr std::string_view figures[] = {"line",   "order_line", "quantity", "qty",
                                           "picked", "shipped",    "price",    "amount",
@@ -84,7 +87,8 @@ std::vector<std::string> stopped_sources(const record::StateReader& view, WallTi
     const bool is_removed = health.kind.empty() && health.hosting.mistakes.empty();
     const auto source = record::find_value(view, integration::hub::paths,
                                            integration::path_key(name, integration::source_path));
-    // It never had a source, or was removed before release 0.8.0, which began to store the target.
+    // Skips a removed adapter that never had a source. Before release 0.8.0, the source's target
+    // was not stored, so adapters that were removed before then are skipped too.
     if (is_removed && (!source || source->find("target") == nullptr)) continue;
     const bool lacks_lost_messages =
         integration::is_recovering(view, name) ||
@@ -96,7 +100,8 @@ std::vector<std::string> stopped_sources(const record::StateReader& view, WallTi
 
 bool may_write(const integration::Definitions* definitions, std::string_view adapter,
                const std::string& type, const std::string& collection) {
-  // These letters report a partner's rejection or a doubtful count, and hold back no document.
+  // Dead letters of these types only report a partner's rejection or a suspicious counter value.
+  // They contain no document that is missing from the records.
   for (const char* report : {"TA1", "AK9", "UCI", "counter_doubt"})
     if (type == report) return false;
   const auto* definition =
@@ -132,7 +137,8 @@ bool Subjects::are_named_by(Raw letter) const {
                                                                         : json::parse(text);
   if (document && only_without_lot_) drop_lines_with_lot(*document);
   if (document) append_words(text.erase(), "", *document);
-  // The subject defaults to the message's ID, which may be a file's name and a row number.
+  // A dead letter's `subject` (its ordering key) defaults to the message ID. That ID is not
+  // searched, because it may be just a file name and a row number.
   if (const std::string subject = letter["subject"].text(); subject != letter["id"].text())
     text += '\n' + subject;
   text = lower(text + '\n' + letter["trace"].text());

@@ -25,7 +25,7 @@ std::string Move::dimension(std::string_view end, std::string_view name) const {
   return (shared.is_string() ? shared : field(end)[name]).text();
 }
 
-// A stored quantity is positive and has no exponent.
+// The parsing is simple, because a stored quantity is always positive and has no exponent.
 Decimal Move::quantity() const {
   Decimal::Units units = 0;
   unsigned scale = 0;
@@ -112,7 +112,8 @@ std::optional<record::Record> Reversals::original_of(const record::StateReader& 
   return at == originals_.end() ? std::nullopt : view.find_record(ledger, at->second);
 }
 
-// Each entry reverses at most one, so no cycle can be reached from an entry that reverses none.
+// The walk over reversals of reversals always ends. It starts at an entry that reverses nothing,
+// and each entry reverses at most one other entry, so it cannot reach a cycle.
 bool Reversals::is_out_of_force(std::string_view key, const Decimal& quantity) const {
   if (originals_.contains(key)) return true;
   Decimal rest = quantity;

@@ -1,4 +1,5 @@
-// Stock moves and their locations, as the questions read them. Pure.
+// Read-only access to stock moves, their reversals and their locations, for the business queries.
+// This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -18,13 +19,15 @@
 
 namespace mainstay::answers {
 
-// A view of a stored ledger entry. One object reads many entries without allocating.
+// A view of one stored ledger entry, which is a stock move. An object can be reused for many
+// entries without allocating.
 class Move {
  public:
   void read(std::string_view stored);
 
   Raw field(std::string_view name) const;
-  // `end` is "from" or "to".
+  // Returns a dimension, such as the item or location, at one end of the move. `end` is "from" or
+  // "to".
   std::string dimension(std::string_view end, std::string_view name) const;
   Decimal quantity() const;
 
@@ -32,26 +35,30 @@ class Move {
   std::vector<std::pair<std::string, Raw>> fields_;
 };
 
-// Whether a ledger's dimension has one of the usual names for the unit.
+// Returns true if the name of a ledger dimension is one of the usual names for the unit of measure.
 bool names_unit(std::string_view dimension);
 
-// The key of the entry that this one corrects, wholly or in part, or "". The ledger's own
-// `reverses` accepts no partial correction, so mappings put the number into the extension or the
-// note.
+// Returns the key of the entry that this entry corrects, wholly or in part, or "" if there is none.
+// The ledger's own field `reverses` does not allow a partial correction. For that case, mappings
+// put the original's number into `data.extension.reverses` or `data.note`.
 std::string reversed_key(std::string_view key, const Move& entry);
+// A cheap test that avoids parsing the entry. It may return true for an entry that is no reversal.
 inline bool may_be_reversal(const record::Record& entry) {
   return entry.value.view().find("verses") != std::string_view::npos;
 }
 
-// Entries are permanent, so only a reversal can end a doubt about one.
+// Records which ledger entries reverse which others. Entries are immutable, so a reversal is the
+// only way to resolve a problem that a query reports about an entry.
 class Reversals {
  public:
-  // Returns whether the entry reverses one of the ledger, and therefore takes memory.
+  // Remembers the entry if it reverses an existing entry of the ledger. Returns true in that case,
+  // so that the caller can account for the memory.
   bool add(const record::StateReader& view, const std::string& ledger, std::string_view key,
            const record::Record& stored);
   std::optional<record::Record> original_of(const record::StateReader& view,
                                             const std::string& ledger, std::string_view key) const;
-  // Whether the entry is a reversal, or was taken back in full by reversals that still count.
+  // Returns true if the entry is a reversal, or if its whole `quantity` is cancelled by reversals
+  // that were not themselves reversed.
   bool is_out_of_force(std::string_view key, const Decimal& quantity) const;
 
  private:
@@ -61,21 +68,25 @@ class Reversals {
 
 using integration::is_outside;
 
+// The hierarchy and the types of the stock locations.
 class Locations {
  public:
-  // Takes a record of the collection `locations`.
+  // Adds a record of the collection `locations`.
   void add(Raw location);
-  // A location without a type has that of its parent. The names SUPPLIER, CUSTOMER, PRODUCTION,
-  // LOSS and TRANSIT need no record. Returns "" if the type is unknown, or if two systems disagree
-  // on whether the location is outside.
+  // Returns the location's type. A location without a type inherits its parent's type. The names
+  // SUPPLIER, CUSTOMER, PRODUCTION, LOSS and TRANSIT are their own type and need no record. Returns
+  // "" if the type is unknown, or if two systems disagree on whether the location is outside the
+  // plant's stock.
   std::string type_of(const std::string& code) const;
-  // Whether the location is `area` or lies below it.
+  // Returns true if the location is `area` or a descendant of it.
   bool is_within(const std::string& code, const std::string& area) const;
-  // Whether the location has no record, and `area` is of a kind that contains others.
+  // Returns true if the location is unknown, and `area` is a warehouse or a parent of other
+  // locations.
   bool may_be_within(const std::string& code, const std::string& area) const;
 
  private:
-  static constexpr int depth_max = 16;  // Parents may form a cycle.
+  // It limits the walk up the hierarchy, because the parents may form a cycle.
+  static constexpr int depth_max = 16;
 
   struct Location {
     std::string type, parent;

@@ -1,5 +1,9 @@
-// Sales orders with their progress. It is computed from shipments and responses, because an order's
-// derived fields are current only while an adapter exports the orders.
+// The query that lists sales orders with their delivery progress. The progress is computed from the
+// shipments and order responses, because an order's stored derived fields are current only while an
+// adapter exports the orders.
+//
+// An order from another system, such as a web shop, can be stored twice. One record is the
+// "original", and the other is its "copy" in the ERP. Only the copy is counted.
 #include <algorithm>
 #include <cmath>
 #include <unordered_map>
@@ -21,29 +25,34 @@ namespace {
 using integration::amount_in;
 using json::Value;
 
-constexpr double erp_rounding = 0.999;  // The ERP rounds converted quantities.
+// A tolerance for comparisons, because the ERP rounds converted quantities.
+constexpr double erp_rounding = 0.999;
 
 double approximately(const Decimal& number) {
   return static_cast<double>(number.units()) / std::pow(10.0, number.scale());
 }
 
-// Sums up the lines of one order.
+// Accumulates the delivery progress of one order from its lines.
 struct Progress {
   json::Array lines;
   bool is_known = true, has_shipped = false, has_open = false, is_closed_short = false;
-  // Lines have different units, so the percentage is the mean of their shipped shares.
+  // Lines have different units, so the order's percentage is the mean of each line's shipped share.
+  // `shares` is the sum of these shares, and `due_lines` is their number.
   double shares = 0, due_lines = 0;
-  std::string requested;  // The order's date, for lines without their own.
+  // The order's requested date, which applies to lines without their own date.
+  std::string requested;
   std::string today;
-  std::string item;       // Unless it is empty, only its lines decide when the order is due.
-  std::string first_due;  // Among the open lines.
+  // If it is not empty, only the lines of this item determine when the order is due.
+  std::string item;
+  std::string first_due;  // The earliest due date of the open lines.
   bool lacks_due = false;
-  bool erp_counts = false, erp_counts_less = false;  // Whether it states delivered quantities.
-  std::string doubt;                                 // Why the progress is not known.
+  // Whether the ERP states delivered quantities, and whether they are less than was shipped.
+  bool erp_counts = false, erp_counts_less = false;
+  std::string doubt;  // The reason why the progress is unknown.
   integration::Facts shipments;
   std::vector<std::string> differing;  // The keys of documents that differ from their copies.
 
-  // If `status` is "closed" or "cancelled", nothing of the line is open.
+  // Adds one order line. If `status` is "closed" or "cancelled", the line has no open quantity.
   void add(const Value& line, std::string_view status) {
     Value row = Value::object();
     for (const char* name : {"line", "item", "unit", "quantity", "shipped", "cancelled", "open"})
@@ -175,8 +184,9 @@ class Orders final : public Question {
     });
   }
 
-  // After a return of everything, the ERP's order is as it was before the delivery. Only the ledger
-  // tells this from an ERP that has not booked the delivery yet.
+  // Schedules a search for returns of the orders in `unconfirmed_`. After a full return, the ERP's
+  // order looks as it did before the delivery. Only the stock ledger distinguishes this case from a
+  // delivery that the ERP has not booked yet.
   void plan_returns() {
     if (unconfirmed_.empty() || !asker().may_see("stock_moves")) return;
     then_scan("stock_moves", [this](std::string_view, const record::Record& move) {
@@ -193,7 +203,8 @@ class Orders final : public Question {
     });
   }
 
-  // Remembers a copy that the index of `customer_reference` does not lead to.
+  // If the order is a copy that cannot be found through the index on `customer_reference`,
+  // remembers it in `copies_`. The substring searches avoid parsing most orders.
   void note_copy(std::string_view key, const record::Record& record) {
     const std::string_view stored = record.value.view();
     if (stored.find("y_of\"") == stored.npos &&
@@ -210,7 +221,8 @@ class Orders final : public Question {
     }
   }
 
-  // The key of the ERP's copy, which counts instead of this order, or "".
+  // Returns the key of the ERP's copy, which is counted instead of this order, or "" if there is
+  // none.
   std::string counted_as(const std::string& key, const Value& order) {
     if (const auto known = copies_.find(key); known != copies_.end()) return known->second;
     const auto index = index_of("orders", "customer_reference");
@@ -220,7 +232,8 @@ class Orders final : public Question {
     return integration::copy_of_order(view(), key, order).value_or(integration::Fact{}).key;
   }
 
-  // Without an operation, nothing proves that a clerk has entered this order in the ERP.
+  // Marks the progress as unknown if an order of another system looks like a copy of this order. A
+  // clerk may have entered it in the ERP by hand, and then no outbound operation proves the link.
   void suspect_copy(const std::string& key, const Value& order, Progress& progress) {
     const auto index = index_of("orders", "customer_reference");
     const std::string customer = text_of(order, "customer");
@@ -244,8 +257,8 @@ class Orders final : public Question {
     }
   }
 
-  // Collects the references to orders that no index holds. A shipment's line can name its own
-  // order.
+  // Schedules a scan that collects the references to orders that no index covers. Shipments are
+  // always scanned, because each of their lines can name a different order.
   void plan_links(const std::string& collection) {
     if (!may_read(collection)) return;
     Links& links = links_[collection];
@@ -274,7 +287,8 @@ class Orders final : public Question {
     return {key, std::move(value), time, stored.created_revision};
   }
 
-  // The records that name the order, apart from the one with the key `except`.
+  // Returns the records of the collection that refer to the order `number`, except the record with
+  // the key `except`.
   integration::Facts linked(const std::string& collection, const std::string& number,
                             const std::string& except = {}) {
     const auto links = links_.find(collection);
@@ -306,7 +320,8 @@ class Orders final : public Question {
            (query_.item.empty() || std::ranges::any_of(items_at(order, "lines"), has_item));
   }
 
-  // Leaves out the ERP's copies.
+  // Adds the order's shipments to `progress`, except those that are the ERP's copies of other
+  // shipments.
   void add_shipments(const std::string& number, Progress& progress) {
     for (integration::Fact& one : linked("shipments", number)) {
       if (const auto original = integration::original_of(view(), "shipments", one.key, one.value)) {
@@ -318,7 +333,8 @@ class Orders final : public Question {
     }
   }
 
-  // A warehouse may name the shop's number instead of the ERP's.
+  // Adds the shipments that refer to the original order, and relabels them with the copy's number.
+  // A warehouse may use the web shop's order number instead of the ERP's.
   void add_original(const integration::Fact& original, const integration::Fact& copy,
                     Progress& progress) {
     if (!copy_agrees("orders", original, copy, *units_)) progress.differing.push_back(original.key);
@@ -385,7 +401,8 @@ class Orders final : public Question {
     return progress;
   }
 
-  // Whether a line says that more was shipped than the shipments up to then explain.
+  // Returns true if a line of the stored order states a larger shipped quantity than the shipments
+  // before that version of the order explain.
   bool states_more(const std::string& key, const Value& stored,
                    const integration::Facts& shipments) {
     const auto shipped = [](const Value& line) {
@@ -412,8 +429,10 @@ class Orders final : public Question {
     return false;
   }
 
-  // Only the ERP knows of returns, frozen lines and deliveries from before the hub. It also lags
-  // behind the warehouse, so its word counts only if it is newer than the warehouse's.
+  // For an order with the status "partial", returns the reason why its progress is uncertain, or
+  // "". Only the ERP has data on returns, blocked lines and deliveries from before the hub was in
+  // use. But the ERP also lags behind the warehouse, so its status counts only if it is newer than
+  // the shipments and responses.
   std::string doubt_about_partial(const std::string& key, const Progress& progress,
                                   const integration::Facts& responses) const {
     record::Record version = view().find_record("orders", key).value_or(record::Record{});
@@ -486,7 +505,8 @@ class Orders final : public Question {
     return is_open(name) && !progress.due().empty() && progress.due() < query_.today;
   }
 
-  // Counts the order if it belongs to the answer.
+  // Applies the query's remaining filters. Returns true, and counts the order, if it belongs to the
+  // result.
   bool select(const std::string& key, const Value& order, const std::string& name,
               const Progress& progress) {
     if (name == "unknown")
@@ -524,7 +544,8 @@ class Orders final : public Question {
     row.set("progress", string_value(name));
     row.set("is_open", Value::boolean(is_open(name)));
     row.set("percent", Value::number(progress.percent()));
-    // A CSV file keeps its released columns unless names are asked for.
+    // For compatibility, a CSV file gets these two columns only if the caller also requested the
+    // name columns.
     if (!asker().wants_csv || asker().wants_name_columns) {
       row.set("due", string_value(progress.due()));
       row.set("overdue", Value::boolean(is_overdue(name, progress)));
@@ -543,16 +564,20 @@ class Orders final : public Question {
 
   struct Links {
     bool is_indexed = false;
-    std::unordered_multimap<std::string, std::string> keys;  // By order number.
+    // Maps an order number to the keys of the records that refer to it.
+    std::unordered_multimap<std::string, std::string> keys;
   };
 
   const OrderQuery query_;
   std::optional<integration::ItemUnits> units_;
-  bool finds_copies_ = false;  // Whether `customer_reference` has an index.
-  std::unordered_map<std::string, std::string> copies_;  // By the original's key. See note_copy().
-  std::set<std::string> subjects_;      // What a relevant dead letter would name. Empty: anything.
-  std::map<std::string, Links> links_;  // By readable collection.
-  // The orders of which the ERP counts less than was shipped, by a move's field and its value.
+  bool finds_copies_ = false;  // True if `customer_reference` has an index.
+  // Maps an original's key to its copy's key. See note_copy().
+  std::unordered_map<std::string, std::string> copies_;
+  // The codes that make a dead letter relevant. If the set is empty, all dead letters are relevant.
+  std::set<std::string> subjects_;
+  std::map<std::string, Links> links_;  // One entry for each collection that the caller may read.
+  // The keys of the orders for which the ERP counts less than was shipped. The map's key is a field
+  // of a stock move ("order" or "shipment") and its value.
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> unconfirmed_;
   std::vector<std::string> keys_;
   Value counts_ = Value::object();

@@ -73,14 +73,15 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
     }
   const bool is_repacked =
       std::ranges::any_of(left, [](const auto& one) { return one.second.is_negative(); });
-  // Goods without a lot leave in the order of their arrival, so the newest are left.
+  // Goods without a lot are assumed to leave first in, first out, so the newest arrivals remain in
+  // stock.
   std::map<Decimal, WallTime> arrived, stocked;
   std::set<Decimal> issued_later;
   bool is_doubtful = false;
   Decimal rest = left[unit];
   Periods own = found->second.at(unit);
-  // Relabelled boxes arrived when their earlier lots did. If that was in several periods, each may
-  // have supplied them.
+  // Relabelled boxes count as having arrived when their earlier lots did. If those lots arrived in
+  // several periods, the boxes may come from any of them.
   for (const auto& [at, flows] : found->second.at(unit)) {
     const std::set<WallTime> origins = arrivals_of(item, flows.earlier_lots, unit, at);
     if (!origins.empty())

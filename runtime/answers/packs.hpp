@@ -1,5 +1,6 @@
-// A box keeps the size that it had when it arrived, even if its item's factor changes. This class
-// finds that size for each lot, from all moves of the items whose factors have changed. Passive.
+// Determines the pack size (the unit conversion factor) that applies to each lot. A box keeps the
+// size that it had when it arrived, even if the item's factor changes later. The size is derived
+// from all stock moves of the items whose factors have changed. The class starts no threads.
 #pragma once
 
 #include <map>
@@ -16,12 +17,14 @@ namespace mainstay::answers {
 class Packs {
  public:
   struct Size {
-    std::optional<WallTime> at;     // Its factor applies. Without it, each move has its own factor.
-    bool is_only_of_stock = false;  // Boxes that have left had other sizes.
+    // The time whose factor applies. If it is unset, each move uses the factor of its own time.
+    std::optional<WallTime> at;
+    // True if the size applies only to the remaining stock, because earlier boxes had other sizes.
+    bool is_only_of_stock = false;
     bool is_doubtful = false;
   };
 
-  // `at` is the move's time. Returns whether the move took more memory.
+  // Adds a stock move that happened at `at`. Returns true if that used more memory.
   bool add(const Move& move, WallTime at, const Locations& locations,
            integration::ItemUnits& units);
   Size size_of(const std::string& item, const std::string& lot, const std::string& unit,
@@ -36,8 +39,8 @@ class Packs {
   };
   using Periods = std::map<WallTime, Flows>;
 
-  // The periods up to `until` in which boxes came from outside into these lots or their earlier
-  // lots.
+  // Returns the factor periods up to `until` in which boxes arrived from outside, either into
+  // `lots` or into lots that were relabelled as them.
   std::set<WallTime> arrivals_of(const std::string& item, std::set<std::string> lots,
                                  const std::string& unit, WallTime until) const;
 

@@ -23,7 +23,7 @@ using json::Value;
 
 namespace {
 
-// Whether the other region's writes are delayed by more than a lease.
+// Returns true if the other region's writes may be delayed by more than one lease period.
 bool may_lack_peers_writes(const record::Pairing& pairing, WallTime now) {
   if (!pairing.is_paired()) return false;
   if (!pairing.has_heard_peer()) return pairing.has_joined();
@@ -39,7 +39,8 @@ constexpr Gap purged_gap{"purged",
                          "Old records of these collections are only in the purge archives"};
 constexpr Gap letters_gap{"dead_letters", "These rejected messages may change the answer"};
 
-// Undoes integration::key_part(), unless that has shortened the key.
+// Reverses the escaping of integration::key_part(). The result is wrong if that function shortened
+// the key.
 std::string unescaped_key(std::string_view part) {
   std::string key;
   for (std::size_t at = 0; at < part.size(); ++at) {
@@ -53,7 +54,7 @@ std::string unescaped_key(std::string_view part) {
   return key;
 }
 
-// A mark stays when its record is imported again.
+// A purge mark remains when its record is imported again, so the record itself must be checked.
 bool is_still_purged(const record::StateReader& view, const std::string& collection,
                      std::string_view mark_key) {
   const auto row =
@@ -61,10 +62,11 @@ bool is_still_purged(const record::StateReader& view, const std::string& collect
   return !row || row->tombstone;
 }
 
-// Returns the type in the file's dead letter, or "". In quarantine, its name has a hash added.
+// Returns the message type from the dead letter of a quarantined file, or "". Quarantine adds a
+// hash to the file's name, which is removed here to find the dead letter.
 std::string type_of_quarantined(const record::StateReader& view, const std::string& adapter,
                                 const std::string& path) {
-  constexpr std::size_t hash_bytes = 1 + 16;  // With its dot.
+  constexpr std::size_t hash_bytes = 1 + 16;  // A dot and 16 hash characters.
   std::string name = path.substr(path.rfind('/') + 1), type;
   const std::size_t dot = name.rfind('.');
   if (dot == name.npos) return type;
@@ -137,7 +139,8 @@ void Question::then_scan_letters(std::function<void(const std::string& key, Raw 
   });
 }
 
-// A token that may not read the hub's rows learns only which of its own collections are affected.
+// If the client's token may not read the hub's internal collections, the gaps name only the
+// affected collections, and no adapters or dead letters.
 void Question::then_check_sources(std::vector<std::string> collections,
                                   const std::set<std::string>& subjects, bool only_without_lot) {
   std::erase_if(collections, [this](const std::string& name) { return !asker_.may_see(name); });
@@ -178,7 +181,8 @@ void Question::then_check_sources(std::vector<std::string> collections,
   });
 }
 
-// A later file with the same name resolves the dead letter, although it may have other documents.
+// Adds a gap for files that are still in quarantine. Checking dead letters is not enough, because a
+// later file with the same name resolves the dead letter even if it holds other documents.
 void Question::check_quarantines(const std::vector<std::string>& collections) {
   if (!view().find_collection(integration::hub::adapters)) return;
   for (const auto& known : integration::adapter_health(view(), asker_.now, {})) {
@@ -240,7 +244,7 @@ void Question::then_check_marks(std::string collection,
   });
 }
 
-// The scan has no slices, so it has a limit.
+// This scan is not split into slices, so it stops after `marks_max` marks and then reports a gap.
 void Question::check_purged(const std::string& collection, std::string_view prefix) {
   constexpr std::size_t marks_max = 20'000;
   std::size_t marks = 0;

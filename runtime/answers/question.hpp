@@ -1,6 +1,7 @@
-// A question whose answer may need all records of several collections. It is computed in short
-// slices. Each slice gets a new view, because a view that stays open keeps the store from reusing
-// pages and from installing a snapshot. Passive, and used by one thread at a time.
+// The base class of the business queries. A Question is one running query, and its answer may need
+// all records of several collections. It is computed in short slices. Each slice uses a fresh read
+// view of the store, because a view that stays open keeps the store from reusing pages and from
+// installing a snapshot. A Question starts no threads, and only one thread may use it at a time.
 #pragma once
 
 #include <cstddef>
@@ -31,21 +32,24 @@ struct Definitions;
 
 namespace mainstay::answers {
 
-// Work is counted in bytes read. Finding a row counts as `row_cost`, and parsing multiplies.
+// Work is measured in bytes read, and `slice_cost` is the default budget of one slice. Finding a
+// row costs `row_cost`. Parsing a value costs `parse_cost_factor` times its size.
 inline constexpr std::size_t slice_cost = 4U << 20U, row_cost = 256, parse_cost_factor = 12;
 inline constexpr std::size_t answer_bytes_max = 32U << 20U;
-// The memory for the sums and links that a question collects, as estimated by keep().
+// The memory limit for the intermediate results of one query, as estimated by keep().
 inline constexpr std::size_t kept_bytes_max = 256U << 20U;
 
+// The permissions and output options of the client that runs a query.
 struct Asker {
   std::function<bool(std::string_view collection)> may_see;
   bool wants_csv = false;
   bool wants_name_columns = false;
   WallTime now = {};
-  std::shared_ptr<const integration::Definitions> adapters = {};  // Those of this node, or null.
+  // This node's adapter definitions, or null.
+  std::shared_ptr<const integration::Definitions> adapters = {};
 };
 
-// A reason why an answer is partial.
+// A reason why a query's answer may be incomplete.
 struct Gap {
   const char* code;
   const char* text;
@@ -68,23 +72,24 @@ class Question {
   Question& operator=(const Question&) = delete;
   virtual ~Question() = default;
 
-  // Works for about `budget`, and returns whether the answer is ready. Errors: invalid_argument,
-  // too_large.
+  // Runs one slice, until about `budget` units of work are spent. Returns true when the answer is
+  // ready. Errors: invalid_argument, too_large.
   Result<bool> advance(const record::StateReader& view, std::size_t budget = slice_cost);
 
   const Asker& asker() const { return asker_; }
   bool is_complete() const { return gaps_.empty(); }
-  // The answer as JSON or CSV. REQUIRES: it is ready.
+  // Returns the answer as JSON or CSV. REQUIRES: advance() has returned true.
   virtual std::string body() const;
 
  protected:
   using Visit = std::function<void(std::string_view key, const record::Record& record)>;
 
-  // Each of these adds a step to the plan. `step` is repeated until it returns true.
+  // The functions named then*() each append a step to the query's plan. Steps run in order, and
+  // `step` is called repeatedly until it returns true.
   void then(std::function<bool()> step) { steps_.push_back(std::move(step)); }
-  // Visits the live records, if the asker may read them.
+  // Visits the collection's records except tombstones, if the client may read the collection.
   void then_scan(std::string collection, Visit visit);
-  // `items` may grow until the step ends.
+  // Calls `take` for each element of `items`, which may still grow until the step ends.
   template <class Items, class Take>
   void then_each(const Items& items, Take take) {
     then([&items, take, next = std::size_t{0}]() mutable {
@@ -92,32 +97,37 @@ class Question {
       return next == items.size();
     });
   }
-  // Visits the open dead letters of inbound messages, whatever the asker's rights.
+  // Visits the unresolved dead letters of inbound messages, regardless of the client's permissions.
   void then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit);
-  // Makes the answer partial if a source of these collections has stopped, or has a dead letter
-  // that may concern one of the subjects. Without subjects, each of their letters counts.
+  // Marks the answer as incomplete if an adapter that writes these collections has stopped, or has
+  // a dead letter that may mention one of the codes in `subjects`. If `subjects` is empty, every
+  // dead letter of such an adapter counts.
   void then_check_sources(std::vector<std::string> collections,
                           const std::set<std::string>& subjects, bool only_without_lot = false);
-  // Makes the answer partial if a record of the collection is purged, and its mark matters.
+  // A purged record leaves a summary, called a mark. This step marks the answer as incomplete if
+  // `matters` returns true for the mark of any purged record of the collection.
   void then_check_marks(std::string collection,
                         std::function<bool(const record::Record& mark)> matters);
 
-  // The remaining functions are for the steps.
+  // The remaining functions may be called from inside a step.
   const record::StateReader& view() const { return *view_; }
-  // Returns whether the slice may continue.
+  // Charges `cost` to the slice's budget. Returns true if the slice may continue.
   bool spend(std::size_t cost);
+  // Accounts for `bytes` of memory, and fails the query if it exceeds `kept_bytes_max`.
   void keep(std::size_t bytes);
   void give_up(Error error) { error_ = std::move(error); }
-  // False if the collection is missing or hidden. A hidden one makes the answer partial.
+  // Returns false if the collection does not exist or the client may not read it. The latter also
+  // marks the answer as incomplete.
   bool may_read(const std::string& collection);
-  // Makes the answer partial if records of the collection with this key prefix have been purged.
+  // Marks the answer as incomplete if records of the collection with this key prefix were purged.
   void check_purged(const std::string& collection, std::string_view prefix = {});
   void check_purged_key(const std::string& collection, std::string_view key);
-  // Null if the record does not exist.
+  // Returns the record's parsed value, or null if the record does not exist.
   json::Value read(std::string_view collection, std::string_view key);
-  // Returns nothing if the collection has no usable index that is named after the field.
+  // Returns the ID of the usable index that is named after the field, or nullopt if there is none.
   std::optional<std::uint16_t> index_of(const std::string& collection, const std::string& field);
-  // The keys that the index lists for a value. They may include records with a similar long value.
+  // Returns the keys that the index lists for `value`. The index truncates long values, so the
+  // result may include records whose value only begins the same way.
   std::vector<std::string> keys_in(const std::string& collection, std::uint16_t index,
                                    const json::Value& value, std::size_t most = SIZE_MAX);
 
@@ -125,15 +135,16 @@ class Question {
   void add_row(const json::Value& row);
   // Sets a field of the JSON answer. `count` defaults to the number of rows.
   void set(std::string name, json::Value value) { fields_.set(std::move(name), std::move(value)); }
-  // `detail` appears only in the gap's text.
+  // Marks the answer as incomplete. `name` is the affected object. `detail` appears only in the
+  // gap's text, and not in its list of names.
   void add_gap(const Gap& gap, std::string_view name, std::string_view detail = {});
-  // Adds the names of the codes in rows that do not pass through add_row().
+  // Looks up the display names of the codes in rows that are not passed to add_row().
   void note_names(const json::Value& rows) { names_.note(view(), rows); }
 
  private:
   struct Found {
     std::string text;
-    std::map<std::string, std::set<std::string>> names;  // Each has its details.
+    std::map<std::string, std::set<std::string>> names;  // The details of each affected object.
     bool has_more = false;
   };
 
@@ -145,7 +156,7 @@ class Question {
   const record::StateReader* view_ = nullptr;
   std::size_t budget_ = 0, kept_ = 0, count_ = 0;
   std::optional<Error> error_;
-  std::map<std::string, std::optional<std::uint16_t>> indexes_;  // They are valid for one slice.
+  std::map<std::string, std::optional<std::uint16_t>> indexes_;  // A cache, valid for one slice.
   std::string rows_;
   Sheet sheet_;
   json::Value fields_ = json::Value::object();

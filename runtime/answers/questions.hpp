@@ -1,5 +1,6 @@
-// A plant's daily questions about the canonical records (docs/answers.md). An empty filter matches
-// everything. The caller checks access to the main collection. Errors: invalid_argument.
+// Creates the business queries over the canonical records: stock, orders, recall and search
+// (docs/answers.md). An empty filter matches everything. The caller must check the client's access
+// to the query's main collection. Errors: invalid_argument.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +19,8 @@ struct StockQuery {
   record::LedgerDeclaration declaration;
   record::Dimensions filters;
   std::vector<std::string> by;
-  std::string at, zone;  // An empty `at` asks for the current stock.
+  // The cut-off time and its time zone. An empty `at` selects the current stock.
+  std::string at, zone;
   bool by_commit_time = false;
   bool all_locations = false;
   bool in_base_units = false;
@@ -30,14 +32,14 @@ struct OrderQuery {
   std::optional<bool> open;
   std::size_t limit = SIZE_MAX;
   bool only_count = false;
-  std::string key, today;  // The default of `today` is the date in UTC.
+  std::string key, today;  // `today` defaults to the current date in UTC.
   std::optional<bool> overdue;
 };
 Result<QuestionPtr> ask_orders(Asker asker, OrderQuery query);
 
 QuestionPtr ask_recall(Asker asker, const std::string& lot);
 
-// `limit` applies to each collection.
+// Searches all collections for `number`. `limit` is the maximum number of hits per collection.
 QuestionPtr ask_search(Asker asker, const std::string& number, std::size_t limit);
 
 }  // namespace mainstay::answers

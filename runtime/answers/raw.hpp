@@ -1,5 +1,5 @@
-// Reads single fields of stored JSON in place. A scan of a million records cannot afford to build a
-// json::Value for each. Pure.
+// Reads single fields of stored JSON text without parsing the whole value. Building a json::Value
+// for each record would be too slow in a scan of a million records. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +11,8 @@
 
 namespace mainstay::answers {
 
-// A view of valid JSON, or of a missing value. A value of another type counts as missing.
+// A non-owning view of valid JSON text, or of a missing value. Each accessor treats a value of the
+// wrong type as missing.
 class Raw {
  public:
   Raw() = default;
@@ -22,7 +23,7 @@ class Raw {
   bool is_array() const { return source_.starts_with('['); }
   bool is_object() const { return source_.starts_with('{'); }
 
-  // The content of a string, or "".
+  // Returns the unescaped content of a string, or "" for any other value.
   std::string text() const {
     if (!is_string()) return {};
     if (source_.find('\\') == std::string_view::npos)

@@ -1,6 +1,9 @@
-// The shipments and customers that received a lot, or anything that was made of it. LotTrace finds
-// the lots, and this file compares their moves with the shipments.
-// The answer is complete only if each lot is conserved, from its origin to each customer.
+// The recall query, which lists the shipments and customers that received a lot or any product made
+// from it. LotTrace finds the affected lots, and this file compares their stock moves with the
+// shipments. The answer is complete only if the whole quantity of each lot is accounted for, from
+// its origin to the customers.
+//
+// A warehouse's shipment (the "original") can also be stored as a "copy" from the ERP.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -33,7 +36,7 @@ Value sum_value(const Decimal& sum) {
   return quantity_value(rounded_sum(sum));
 }
 
-// A value on which all records agree, or "".
+// Returns the only value in the set, or "" if it has none or several.
 std::string only_one_of(const std::set<std::string>& values) {
   return values.size() == 1 ? *values.begin() : "";
 }
@@ -63,24 +66,27 @@ class Recall final : public LotTrace {
 
  private:
   enum class Kind : std::uint8_t { line, move, returned, passed_on };
+  // One row of the result. It is a shipment line, or a stock move to or from a customer.
   struct Entry {
     Kind kind;
     const std::string* lot;
     Flow* flow;
-    std::size_t position = 0;  // Of a line.
+    std::size_t position = 0;  // For a shipment line, the order in which it was read.
   };
   struct Customer {
-    std::set<std::string> systems, names;  // Of its orders, and what those systems call it.
+    // The systems that hold its orders, and its names in them.
+    std::set<std::string> systems, names;
     std::set<std::string> shipments;
     std::map<std::pair<std::string, std::string>, Totals> totals;  // By item and unit.
   };
-  // What the records with one number say.
+  // The customers, orders and record keys found in the shipments that have one shipment number.
   struct Parties {
     std::set<std::string> customers, orders, keys;
     bool has_head_order = false;
   };
 
-  // `counted` has the items that the shipment's original accounts for.
+  // Books the shipment's lines for the affected lots. If the shipment is a copy, `counted` lists
+  // the items that were already counted from its original.
   void take_shipment(std::string_view key, const record::Record& stored,
                      const std::set<std::string>& counted) {
     const Raw shipment{stored.value.view()};
@@ -124,7 +130,8 @@ class Recall final : public LotTrace {
     return head;
   }
 
-  // One truck can carry the orders of several customers, so a line's own order decides.
+  // One truck can carry the orders of several customers, so a line's own order overrides the
+  // header's order and customer.
   static Flow line_of(Flow flow, Raw line) {
     if (const std::string order = line["order"].text(); !order.empty() && order != flow.order) {
       flow.order = order;
@@ -140,11 +147,13 @@ class Recall final : public LotTrace {
     return flow;
   }
 
-  // If neither a line nor the ledger names the lot, it may be any lot of the item. A later shipment
-  // can still show that the item is affected.
+  // Remembers the shipment if neither its line nor the ledger names an item's lot, because the
+  // goods may then be from any lot. The gap is added after the scan, because a later shipment can
+  // still show that the item is affected.
   void note_lines_without_lot(const Flow& head, const record::Record& stored,
                               const std::set<std::string>& counted) {
-    constexpr std::size_t numbers_max = 21;  // One more than a gap names.
+    // One more than a gap can list, so that it shows "and others".
+    constexpr std::size_t numbers_max = 21;
     std::map<std::string, integration::DatedAmounts> listed;
     std::set<std::string> items;
     const WallTime at = integration::fact_time(head.time, stored);
@@ -174,8 +183,8 @@ class Recall final : public LotTrace {
                 number);
   }
 
-  // The lines of the ERP's copy count only if they show a delivery of the lot that neither the
-  // original nor the ledger knows.
+  // Books a shipment that may be the ERP's copy of another. A copy's lines count only if they show
+  // a delivery of the lot that appears in neither the original nor the ledger.
   void take_possible_copy(const std::string& key) {
     const auto stored = view().find_record("shipments", key);
     if (!stored || stored->tombstone) return;
@@ -212,8 +221,9 @@ class Recall final : public LotTrace {
     take_shipment(key, *stored, counted);
   }
 
-  // A clerk may enter the warehouse's shipment in the ERP too, and nothing then links the two. Only
-  // moves for both, or a linked copy, show that they are separate deliveries.
+  // Adds a gap if two systems may list the same delivery. A clerk may enter the warehouse's
+  // shipment in the ERP as well, with no link between the two records. Only stock moves for both,
+  // or a linked copy, prove that they are separate deliveries.
   void check_repetitions(const Flows& lines) {
     const auto system_of = [](const Flow& line) {
       return line.key.substr(0, line.key.find('/') + 1);
@@ -236,8 +246,10 @@ class Recall final : public LotTrace {
     }
   }
 
-  // If a plant books no departures at all, its shipments stand for them, as far as the stock lasts.
-  // Opening stock already lacks the earlier shipments, and has its own gap for the undated ones.
+  // Adds a gap for shipment lines that have no stock move. If the plant books no departures at all,
+  // its shipments replace the moves, up to the quantity on hand. For opening stock, earlier and
+  // undated shipments are skipped. The opening quantity already excludes the former, and the gap
+  // "opening_lots" covers the latter.
   void check_unbooked(const std::string& lot, const Flows& lines) {
     const bool is_opening = trace().origins[lot] == Origin::opening;
     std::map<const Totals*, Decimal> taken;
@@ -253,7 +265,8 @@ class Recall final : public LotTrace {
     }
   }
 
-  // Without the quantity that a lot began with, nothing shows that all of it was found.
+  // Adds a gap if the lot's initial quantity is unknown, because nothing then proves that all of
+  // the lot was found.
   void check_conservation(const std::string& lot, const DeliveryBook& book) {
     const Origin origin = trace().origins[lot];
     for (const Flow& flow : book.still_in_stock) add_remainder(in_stock_gap, lot, flow);
@@ -271,7 +284,8 @@ class Recall final : public LotTrace {
           lot);
   }
 
-  // The ledger also knows of shipments whose document is late, is purged or names no lots.
+  // Compares the lot's moves with its shipment lines, and creates its result entries. Moves without
+  // a line are listed too, because a shipment document may be late, purged or without lot numbers.
   void balance(const std::string& lot) {
     DeliveryBook& book = trace().books[lot];
     for (Flows* flows :
@@ -283,7 +297,7 @@ class Recall final : public LotTrace {
         if (original != originals_.end()) flow.document = original->second;
       }
     for (const Flow& excess : book.balance()) add_remainder(unlisted_gap, lot, excess);
-    // Next to a line without moves, a move without a line may be the same delivery.
+    // If some line has no moves, a move without a line may be that same delivery.
     const bool has_unmoved = std::ranges::any_of(book.delivered, has_rest);
     if (has_unmoved) check_repetitions(book.delivered);
     check_conservation(lot, book);
@@ -299,13 +313,13 @@ class Recall final : public LotTrace {
     }
     for (Flow& flow : book.returns) entries_.push_back({Kind::returned, &lot, &flow});
     for (Flow& flow : book.passed_on) {
-      flow.document = flow.order = "";  // They name the next customer.
+      flow.document = flow.order = "";  // These fields refer to the next customer.
       entries_.push_back({Kind::passed_on, &lot, &flow});
     }
   }
 
-  // A missing customer comes from the shipment's header if that names the same order, or else from
-  // the order.
+  // Schedules the steps that find missing customers. The customer comes from the shipment's header
+  // if the header names the same order, and otherwise from the order.
   void plan_customers() {
     for (const Entry& entry : entries_) {
       if (!entry.flow->customer.empty()) continue;
@@ -342,8 +356,9 @@ class Recall final : public LotTrace {
             view().find_record(collection, key).value_or(record::Record{}).created_revision};
   }
 
-  // If several systems use the number, the shipments choose their order as they do for its
-  // progress.
+  // Returns the customer of the order with this number, or "" if it is ambiguous. If several
+  // systems use the number, the shipments are matched to an order by the same rule as in the query
+  // for order progress.
   std::string customer_of_order(const std::string& number, const std::set<std::string>& shipments) {
     std::set<std::string> customers;
     for (const auto& order : of_orders_[number]) customers.insert(order.second);
@@ -405,11 +420,12 @@ class Recall final : public LotTrace {
     jobs.merge(trace().jobs);
     then_check_sources({"production_orders", "production_reports", "stock_moves"}, jobs);
     then_check_sources({"shipments"}, shipments);
-    // A rejected line without a lot may have any lot of its item.
+    // A dead letter's line without a lot number may concern any lot of its item.
     if (!trace().items.empty()) then_check_sources({"shipments"}, trace().items, true);
   }
 
-  // Two systems can use one code for different companies.
+  // Adds a gap if the customer's code has different names in two systems, which may then use one
+  // code for different companies.
   void check_identity(const Flow& flow, Customer& customer) {
     if (!asker().may_see("parties") || !asker().may_see("orders")) return;
     const auto index = index_of("orders", "order");
@@ -432,13 +448,14 @@ class Recall final : public LotTrace {
   }
 
   void note_holder(const std::string& lot, const Flow& flow) {
-    // A move without a shipment may belong to any line.
+    // A move that names no shipment may belong to any shipment line.
     for (const std::string& shipment : {flow.document, std::string{}})
       for (const std::string& site : trace().books[lot].sites[shipment])
         if (holders_[{lot, site}].insert(flow.customer).second) keep(site.size());
   }
 
-  // Deliveries come first. Goods can come back only from a customer that got them at that location.
+  // Adds the entry to the totals of its lot and customer. Deliveries must be counted before
+  // returns, because goods can come back only from a customer that received them at that location.
   void count(const Entry& entry, const Decimal& amount) {
     Flow& flow = *entry.flow;
     const bool is_delivery = entry.kind <= Kind::move;
@@ -517,7 +534,7 @@ class Recall final : public LotTrace {
       const auto& [item, lot, unit] = goods;
       Value& row = totals.emplace_back(totals_row(item, unit, sums));
       row.set("lot", string_value(lot));
-      if (!trace().has_moves) continue;  // A zero would claim that nothing is left.
+      if (!trace().has_moves) continue;  // Without moves, a stock of zero would be misleading.
       row.set("in_transit", sum_value(sums.in_transit));
       row.set("on_hand", sum_value(sums.on_hand));
     }
@@ -548,21 +565,24 @@ class Recall final : public LotTrace {
 
   std::vector<std::string> possible_copies_;
   std::map<std::string, std::string>
-      originals_;  // Shipment numbers, by the copy's system and number.
+      originals_;  // Maps a copy's system and shipment number to the original's shipment number.
   std::map<std::string, std::set<std::string>> without_lot_;  // Shipment numbers, by item.
-  std::multimap<std::string, std::size_t> positions_;  // Of the lines, by shipment key and lot.
+  // The position of each line, by shipment key and lot.
+  std::multimap<std::string, std::size_t> positions_;
   std::set<std::string> copied_;  // The keys of the shipments that have a copy.
   std::vector<Entry> entries_;
   bool is_all_in_ledger_ = true;
-  // The customers that got a lot at a location.
+  // The customers that received each lot, by lot and location.
   std::map<std::pair<std::string, std::string>, std::set<std::string>> holders_;
-  // What each customer still has, by lot, customer and unit.
+  // The quantity that each customer still has, by lot, customer and unit.
   std::map<std::tuple<const std::string*, std::string, std::string>, Decimal> held_;
-  std::map<std::string, std::vector<const Flow*>> unknown_;  // Without a customer, by shipment.
+  // The flows that lack a customer, by shipment.
+  std::map<std::string, std::vector<const Flow*>> unknown_;
   std::map<const Flow*, Parties> of_shipments_;
   // The customers of the orders, by number and key.
   std::map<std::string, std::map<std::string, std::string>> of_orders_;
-  std::set<std::string> asked_orders_;  // The numbers of those that had to supply a customer.
+  // The numbers of the orders that were needed to find a customer.
+  std::set<std::string> asked_orders_;
   std::map<std::string, Customer> customers_;
   json::Array returns_;
 };

@@ -1,5 +1,6 @@
-// Finds records by a business number: in keys, in keys after the system's name, and in indexes.
-// Names, barcodes, lots and rejected messages have no index, so they are found by scanning.
+// The search query, which finds records by a business number such as an order number. It compares
+// the number with whole keys, with the part of a key after the "system/" prefix, and with indexed
+// values. Names, barcodes, lots and dead letters have no index, so they are found by scanning.
 #include <algorithm>
 
 #include "runtime/answers/missing_messages.hpp"
@@ -23,9 +24,11 @@ using json::Value;
 constexpr Gap unsearched{"unsearched",
                          "These collections were searched only in part, because an index is being "
                          "built or too many keys have no system name"};
-// The names of systems are found by walking the keys, which skips all keys of a known system.
+// The system prefixes of a collection are found by walking its keys, skipping all further keys of
+// each prefix found. This constant limits the number of keys visited.
 constexpr std::size_t walked_keys_max = 200'000;
-// After this many keys without a system, the walk also skips series: after M-17, all keys M-1….
+// After this many keys without a system prefix, the walk also skips number series. For example,
+// after M-17 it skips all keys that begin with M-1.
 constexpr std::size_t plain_keys_max = 1000;
 
 std::string folded_name(std::string_view name) {
@@ -40,7 +43,8 @@ bool is_master_data(std::string_view collection) {
   return collection == "items" || collection == "parties" || collection == "locations";
 }
 
-// These fields are scanned unless they have an index. A slash leads into an object or a list.
+// The fields that are scanned in each collection, unless they have an index. In a field's path, a
+// slash descends into an object or into the items of an array.
 using SearchedFields = std::vector<std::string_view>;
 const std::map<std::string, SearchedFields>& searched_fields() {
   static const std::map<std::string, SearchedFields> fields{
@@ -100,8 +104,9 @@ class Search final : public Question {
     then([this, collection] { return search_next_system(collection); });
   }
 
-  // Scanning all documents is slow, so a number that identifies a sale ends the search, unless it
-  // is a lot as well. Plain digits can be anything.
+  // Returns true if the number clearly identifies an order or a shipment, so that the slow scan of
+  // all documents can be skipped. That is not the case if the number is also a lot, or consists
+  // only of digits and could be anything.
   bool is_identified() const {
     return !all_digits(name_) && !is_lot_ &&
            std::ranges::count(hits_, std::string{"lot"}, &Hit::index) == 0 &&
@@ -111,7 +116,8 @@ class Search final : public Question {
            });
   }
 
-  // Looks for the lot among the balances of one more item. Returns whether that is decided.
+  // Checks whether the number is a lot, by searching the stock balances of one more item. Returns
+  // true when the lot was found or no items remain.
   bool search_next_item() {
     if (last_item_.empty() && !(is_identified() && asker().may_see("stock_moves"))) return true;
     const std::string after = last_item_.empty() ? "" : std::exchange(last_item_, {}) + '\xff';
@@ -194,7 +200,8 @@ class Search final : public Question {
     if (scanned_[{hit.collection, hit.match}]++ <= limit_) hits_.push_back(std::move(hit));
   }
 
-  // The fields that the hits show the text to be a value of. Empty: it may be anything.
+  // Returns the names of the fields in which, judging by the hits, the search text is a value. An
+  // empty result means that it could be a value of any field.
   std::set<std::string> meanings() const {
     std::set<std::string> fields;
     for (const Hit& hit : hits_) {
@@ -213,13 +220,14 @@ class Search final : public Question {
     return fields;
   }
 
-  // Purged records matter if the search would have compared one of these fields.
+  // Adds a gap if the collection has purged records, and the search would have compared one of the
+  // fields in `meant`.
   void check_purged_values(const std::string& collection, const std::set<std::string>& meant) {
     const auto row = view().find_collection(collection);
     if (!row) return;
     std::set<std::string> fields;
     for (const record::IndexState& index : row->indexes) fields.insert(index.name);
-    // The names of a user's own indexes say nothing about their values.
+    // For a user-defined collection, the index names do not reveal which kind of value they hold.
     const auto scanned = searched_fields().find(collection);
     if (meant.empty() || (scanned == searched_fields().end() && !fields.empty()))
       return check_purged(collection);
@@ -237,7 +245,8 @@ class Search final : public Question {
     });
   }
 
-  // Purged records may share a value with the hits, unless the number is a document's own.
+  // Adds gaps for purged records and for missing messages. Purged records may contain the number as
+  // a field value, unless the hits show that it is only a document's own key.
   void check_missing() {
     const auto is_shared = [](const Hit& hit) {
       return hit.match == Match::field || hit.index == "customer" ||
@@ -275,7 +284,8 @@ class Search final : public Question {
         });
   }
 
-  // Returns whether the collection is finished.
+  // Finds the next "system/" key prefix and searches the keys under it. Returns true when the
+  // collection is finished.
   bool search_next_system(const std::string& collection) {
     std::string system;
     view().scan_records(collection, "", std::exchange(after_, {}),
@@ -318,7 +328,7 @@ class Search final : public Question {
       for (const Value& value : values) {
         const auto keys = keys_in(collection, index->id, value, limit_ + 1);
         for (const std::string& key : keys) {
-          // The index holds only the start of a long value.
+          // The index holds only the start of a long value, so the record itself is compared.
           const Value document = read(collection, key);
           const Value* field = json::find(document, text_of(declared, "pointer"));
           if (field != nullptr && *field == value)
@@ -356,12 +366,14 @@ class Search final : public Question {
   const std::size_t limit_;
   std::vector<Hit> hits_;
   std::vector<std::string> searched_;
-  std::map<std::pair<std::string, Match>, std::size_t> scanned_;  // The number of hits.
+  std::map<std::pair<std::string, Match>, std::size_t> scanned_;  // The number of hits from scans.
   std::map<std::string, std::set<std::string>> listed_;           // The keys, by collection.
-  std::vector<std::pair<std::string, std::string>> prefixes_;     // Each follows its collection.
-  std::string last_item_;  // The start of its balances' positions.
+  // The searched pairs of collection and key prefix.
+  std::vector<std::pair<std::string, std::string>> prefixes_;
+  // The balance key prefix of the item that search_next_item() last checked.
+  std::string last_item_;
   bool is_lot_ = false;
-  // These belong to the collection that is being searched.
+  // The progress of the key walk in the current collection.
   std::string after_;
   std::size_t walked_ = 0;
 };

@@ -13,7 +13,8 @@ namespace mainstay::answers {
 
 namespace {
 
-// The form of a value is not enough, because a lot may be named "1.10" or "2026-01-02".
+// Amounts and dates are recognized by the field name. The form of a value is not enough, because a
+// lot may be named "1.10" or "2026-01-02".
 constexpr std::string_view amount_and_date_fields[] = {
     "amount",  "book",     "cancelled",  "change",   "cut",         "delivered_at", "due",
     "end",     "expires",  "good",       "high",     "low",         "open",         "ordered",
@@ -57,9 +58,11 @@ bool SheetColumn::can_be_number(const json::Value& value) const {
   const std::string& number = value.text();
   if (json::number_of(number).digits.size() > spreadsheet_digits_max) return false;
   if (value.is(json::Type::number)) return true;
-  if (number.find_first_of("eE") != std::string::npos) return false;  // 4E7 is a resistor's value.
+  // A string such as "4E7" is a code, for example a resistor's value.
+  if (number.find_first_of("eE") != std::string::npos) return false;
   if (has_amounts_or_dates_) return true;
-  // Any other text may be a code, so the spreadsheet must show the same digits.
+  // Any other string may be a code, so it counts as a number only if the spreadsheet would show
+  // exactly the same digits.
   const std::size_t point = number.find('.'), sign = number.starts_with('-') ? 1 : 0;
   if (has_codes_ && (sign != 0 || point != std::string::npos)) return false;
   return (point == std::string::npos || !number.ends_with('0')) &&
@@ -75,7 +78,8 @@ void SheetColumn::learn(const json::Value& value) {
 std::string SheetColumn::draft(const json::Value& value) const {
   if (value.is(json::Type::null)) return {};
   if (!value.is(json::Type::string) && !value.is(json::Type::number)) return json::to_text(value);
-  // An import takes 4.7E+3 for a number that a spreadsheet has shortened.
+  // A number such as 4.7E+3 is written out in full. An import would otherwise mistake it for a
+  // number that a spreadsheet has truncated.
   if (value.is(json::Type::number) && text::is_cut_number(value.text()))
     return (can_be_number(value) ? "" : "'") +
            integration::decimal_text(value.text(), {}).value_or(lower(value.text()));

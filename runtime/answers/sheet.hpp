@@ -1,4 +1,5 @@
-// Writes JSON rows as CSV that a spreadsheet opens correctly. Pure.
+// Writes JSON rows as CSV that a spreadsheet program opens without altering the values. This code
+// does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -12,21 +13,23 @@
 
 namespace mainstay::answers {
 
-// Turns {"a":{"b":1}} into {"a.b":1}. Arrays stay whole. A name that contains a dot is put in
-// brackets, so that it differs from a nested field.
+// Turns {"a":{"b":1}} into {"a.b":1}. Arrays are left unchanged. A name that contains a dot is put
+// in brackets, to distinguish it from a nested field.
 json::Value flattened(const json::Value& value);
 
-// Text that a spreadsheet would convert or run gets an apostrophe. Formulas skip such cells without
-// a warning, so either all numbers of a column get one, or none does.
+// Formats the cells of one column. Text that a spreadsheet would convert or evaluate is prefixed
+// with an apostrophe. Formulas silently skip such text cells, so either all numbers in a column get
+// the apostrophe, or none does.
 class SheetColumn {
  public:
   explicit SheetColumn(std::string_view title);
 
-  // Call it for all values before the first cell().
+  // Inspects one value. Call it for every value of the column before the first call of cell().
   void learn(const json::Value& value);
   std::string cell(const json::Value& value) const;
 
-  // The two halves of cell(), for a writer that reads its values only once.
+  // cell() is finished(draft(value)). A writer that reads its values only once can call draft()
+  // immediately, and finished() after learn() has seen all values.
   std::string draft(const json::Value& value) const;
   std::string finished(std::string draft) const;
 
@@ -37,18 +40,20 @@ class SheetColumn {
   bool protects_numbers_ = false;
 };
 
-// A line of CSV without its end. It also quotes the other separators that spreadsheets accept.
+// Returns one line of CSV without the line end. Cells are also quoted if they contain another
+// separator that spreadsheets accept, such as a semicolon or a tab.
 std::string sheet_line(const std::vector<std::string>& cells);
 
+// Collects JSON rows, and returns them as one CSV file.
 class Sheet {
  public:
-  // Fields that are not among `columns` get further columns.
+  // Fields that are not in `columns` are appended as further columns.
   explicit Sheet(const std::vector<std::string>& columns = {});
 
   void add(const json::Value& row);
-  // About the size of the rows in the file.
+  // Returns the approximate size of the rows in the file.
   std::size_t bytes() const { return drafts_.size() + widths_.size() * (titles_.size() + 1); }
-  // Each note becomes a final row.
+  // Returns the CSV file. Each of the `notes` is appended as a row at the end.
   std::string file(const std::vector<std::string>& notes) const;
 
  private:
@@ -57,8 +62,9 @@ class Sheet {
   std::map<std::string, std::size_t> columns_;
   std::vector<std::string> titles_;
   std::vector<SheetColumn> kinds_;
-  std::string drafts_;                         // All cells, without separators.
-  std::vector<std::uint32_t> sizes_, widths_;  // The bytes of each cell, and the cells of each row.
+  std::string drafts_;  // All cells, without separators.
+  // The size of each cell, and the number of cells per row.
+  std::vector<std::uint32_t> sizes_, widths_;
 };
 
 }  // namespace mainstay::answers

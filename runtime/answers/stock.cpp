@@ -1,5 +1,10 @@
-// Stock on hand. The current stock comes from the balances, and past stock from the entries.
-// Quantities are added per item and unit first, then converted, and then added up to the rows.
+// The stock query, which returns the quantities on hand. Current stock is read from the ledger's
+// balances, and past stock is summed from its entries. Quantities are first added per item and
+// unit, then converted between units, and then added up to the result rows.
+//
+// A "position" is the key of a balance, which lists the values of all dimensions, each ended by a
+// zero byte. A "factor" converts an item's unit, such as a box, to its base unit. Factors can
+// change over time, and a "period" is the time in which one factor applies.
 #include <algorithm>
 #include <chrono>
 #include <unordered_map>
@@ -19,7 +24,7 @@ namespace {
 
 using json::Value;
 
-// Takes the first value from a balance's position or from a group.
+// Removes and returns the first value of a list in which each value ends with a zero byte.
 std::string_view take_value(std::string_view& values) {
   const std::string_view value = values.substr(0, values.find('\0'));
   values.remove_prefix(std::min(value.size() + 1, values.size()));
@@ -49,19 +54,20 @@ class Stock final : public Question {
     std::string name, wanted;
     bool is_kept = false, is_location = false, is_item = false, is_unit = false;
   };
-  // One item's share of a row, in all units.
+  // The quantities that one item contributes to one result row, in all of its units.
   struct Holding {
     std::string item;
     integration::DatedAmounts amounts;
     bool has_periods = false;
-    // With periods: the amounts by lot, and by whether their location is outside.
+    // If `has_periods` is set, the amounts by lot and by whether their location is outside the
+    // plant.
     std::map<std::pair<std::string, bool>, integration::DatedAmounts> lots;
-    std::string undated;  // An entry without a time that was committed after the cut-off.
+    std::string undated;  // The ID of an entry without a time that was committed after the cut-off.
     bool lacks_opening = false;
-    bool is_loaded = false;  // It has opening stock, or entries that no adapter posted.
+    bool is_loaded = false;  // True if it has opening stock, or entries that no adapter posted.
     Millis first_move = Millis::max(), last_opening = Millis::min();
   };
-  // The first dated opening entry of a lot at a location.
+  // The earliest dated entry of opening stock for one lot at one location.
   struct Opening {
     Millis time = Millis::max();
     record::Revision revision = 0;
@@ -117,7 +123,8 @@ class Stock final : public Question {
     set_columns(columns);
   }
 
-  // A slice ends only between two items, so that goods which move meanwhile count exactly once.
+  // Adds up the balances for one time slice of the query, and returns true when all are done. A
+  // slice ends only between two items, so that goods that move between slices count exactly once.
   bool sum_balances() {
     const std::string& wanted = dimensions_.front().wanted;
     const bool may_pause = dimensions_.front().name == "item";
@@ -137,8 +144,8 @@ class Stock final : public Question {
     return after_.empty();
   }
 
-  // A balance does not tell when its boxes moved, so an item with several factors needs its
-  // entries.
+  // A balance does not record when its goods moved. An item whose factor has changed is therefore
+  // marked in `recounted_`, to be summed again from its entries.
   void add_balance(std::string_view position, const Decimal& quantity) {
     Holding* holding = holding_at(position);
     if (holding != nullptr && may_net_places_ && !quantity.is_zero())
@@ -151,7 +158,8 @@ class Stock final : public Question {
       recounted_.emplace(item_);
   }
 
-  // Entries never change, so those up to one revision are the same in each view.
+  // Schedules the scans of the ledger's entries. Entries are immutable, so the entries up to
+  // `revision_` are the same in the read view of every slice.
   void plan_entries() {
     revision_ = view().counters().revision;
     times_ = record::read_time_state(view());
@@ -204,14 +212,16 @@ class Stock final : public Question {
       if (recounted_.contains(move_.dimension(end, "item"))) add_end(end, entry);
   }
 
-  // Returns null if this end of the entry does not belong to the answer.
+  // Adds the "from" or "to" end of the current entry to its Holding. Returns null if that end is
+  // not part of the result.
   Holding* add_end(std::string_view end, const record::Record& entry) {
     Holding* holding = holding_at(position_at(end));
     if (holding == nullptr) return nullptr;
     WallTime period = WallTime::max();
     const Decimal change = end == "to" ? move_.quantity() : move_.quantity().negated();
     if (holding->has_periods) {
-      // A reversal takes back as many pieces as its original moved.
+      // A reversal uses the factor at the time of its original, so that it cancels exactly the same
+      // number of pieces.
       const record::Record& fact = original_ ? *original_ : entry;
       const Raw data = Raw{fact.value.view()}["data"];
       period = units().period_of(holding->item, integration::fact_time(data["time"].text(), fact));
@@ -232,7 +242,8 @@ class Stock final : public Question {
            (holding_at(position_at("from")) != nullptr || holding_at(position_at("to")) != nullptr);
   }
 
-  // A day has no zone, so it begins in the plant's.
+  // Returns the time that the entry states, or nullopt if its commit time applies. A date without a
+  // time zone is interpreted in the plant's zone.
   std::optional<TimeParts> time_of_entry(std::string_view id, Raw data) {
     if (query_.by_commit_time) return std::nullopt;
     Raw given, day;
@@ -249,7 +260,8 @@ class Stock final : public Question {
       add_gap(
           {"unreadable_times", "These entries have an invalid time and count from their commit"},
           id);
-    // Earlier example mappings wrote a day as midnight UTC, together with `original`.
+    // Entries from earlier example mappings store a date as midnight UTC. They can be recognized by
+    // their field `original`.
     if (!time || !given.source().ends_with("T00:00:00Z\"") || !data["original"].is_object())
       return time;
     TimeParts local = *time;
@@ -272,7 +284,8 @@ class Stock final : public Question {
                               : committed;
     if (original_) {
       const auto own = time_of_entry(id, Raw{original_->value.view()}["data"]);
-      // A reversal cannot count before its undated original does.
+      // A reversal uses its original's time if it has none itself. It also must not count before an
+      // undated original does.
       if (!time || (!own && posted >= cut_off_.until)) time = own;
     }
     if ((time ? cut_off_.moment_of(*time) : posted) >= cut_off_.until) {
@@ -296,7 +309,8 @@ class Stock final : public Question {
            move_.dimension(end, "location");
   }
 
-  // Midnight may stand for the whole day.
+  // Returns the latest moment that `time` can mean. A time of exactly midnight may stand for the
+  // whole day.
   Millis latest_moment(const TimeParts& time) const {
     constexpr Millis day = std::chrono::days{1};
     return cut_off_.moment_of(time) +
@@ -321,8 +335,9 @@ class Stock final : public Question {
     }
   }
 
-  // Opening stock includes all earlier moves. If the hub posted the later of the two entries, a
-  // person has already decided to count both.
+  // Schedules a scan for entries that are dated before the opening stock. They would count twice,
+  // because opening stock already includes all earlier moves. No gap is reported if the hub posted
+  // the later of the two entries, because a person has then decided to count both.
   void plan_earlier_moves() {
     then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
       if (entry.revision > revision_) return;
@@ -377,7 +392,8 @@ class Stock final : public Question {
     return position_;
   }
 
-  // Returns null if the position does not belong to the answer. Sets `item_` and `unit_`.
+  // Returns the Holding for a position, or null if the position is not part of the result. Also
+  // sets `item_` and `unit_`.
   Holding* holding_at(std::string_view position) {
     std::string location;
     group_.clear();
@@ -408,7 +424,7 @@ class Stock final : public Question {
       give_up(added.error());
   }
 
-  // Whether goods have left in another unit than they came in.
+  // Returns true if goods were issued in a different unit than they were received in.
   static bool is_mixed(const integration::DatedAmounts& amounts) {
     if (amounts.size() < 2) return false;
     integration::Amounts sums;
@@ -419,7 +435,7 @@ class Stock final : public Question {
            std::ranges::any_of(sums, [](const auto& one) { return one.second.is_negative(); });
   }
 
-  // Adds the holding up again, with the size that each lot's boxes have.
+  // Sums the holding again, using the pack size that applies to each lot.
   void apply_sizes(Holding& holding) {
     holding.amounts.clear();
     const std::string base = units().base_unit(holding.item);
@@ -429,7 +445,8 @@ class Stock final : public Question {
       for (const auto& one : amounts)
         sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
       if (std::ranges::all_of(sums, [](const auto& one) { return one.second.is_zero(); })) continue;
-      // Nothing is left of a lot that was repacked into the new size and then issued.
+      // Skips a lot whose units cancel out, such as a lot that was repacked into another size and
+      // then issued.
       if (const auto left = units().total(holding.item, amounts, base);
           sums.size() > 1 && left && left->is_zero())
         continue;
@@ -445,7 +462,8 @@ class Stock final : public Question {
     }
   }
 
-  // A factor that was replaced before the item's first entry arrived may be a corrected mistake.
+  // Adds a gap if the total depends on a factor that was replaced before the item's first entry was
+  // committed. Such a factor may have been a data error that was then corrected.
   void check_factors(const Holding& holding, const std::string& unit, const Decimal& total) {
     integration::DatedAmounts corrected = holding.amounts;
     for (auto& one : corrected) one.at = std::max(one.at, first_commits_[holding.item]);
@@ -496,7 +514,8 @@ class Stock final : public Question {
               holding.undated);
   }
 
-  // Leaves each row's total in the last of its sums, and 0 in the others.
+  // Sorts `sums_` and merges the sums of each row. The last of them gets the total, and the others
+  // become 0.
   void add_up_rows() {
     std::ranges::sort(sums_, {}, &Sum::first);
     for (std::size_t i = 1; i < sums_.size(); ++i) {
@@ -507,6 +526,7 @@ class Stock final : public Question {
     }
   }
 
+  // Returns true if stock at the location is part of the result. The decision is cached.
   bool counts(const std::string& location) {
     const auto [at, is_new] = counted_.try_emplace(location);
     if (!is_new) return at->second;
@@ -539,15 +559,16 @@ class Stock final : public Question {
   const StockQuery query_;
   const CutOff cut_off_;
   std::vector<Dimension> dimensions_;
-  std::string area_;  // The location that was asked for.
+  std::string area_;  // The location in the query's filter, or "".
   Locations locations_;
   std::unordered_map<std::string, bool> counted_;
   bool converts_ = false, reads_entries_ = false;
-  bool may_net_places_ = false;  // A row can add up places inside and outside the plant.
+  bool may_net_places_ = false;  // True if a row may add up locations inside and outside the plant.
   std::optional<integration::ItemUnits> units_;
   Holdings holdings_;
   std::vector<Holdings::value_type*> order_;
-  std::unordered_set<std::string> recounted_;  // Items whose current stock needs their entries.
+  // Items whose current stock must be summed from their entries.
+  std::unordered_set<std::string> recounted_;
   Packs packs_;
   Reversals reversals_;
   std::map<std::string, Opening> openings_;  // By lot_place().

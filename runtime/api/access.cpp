@@ -40,7 +40,8 @@ constexpr Access table[] = {
     {Method::post, "/v1/actors/{kind}/{key}/{method}", Role::writer, true},
     {Method::get, "/v1/actors/{kind}/{key}", Role::reader, true},
     {Method::get, "/v1/actors/{kind}/{key}/calls/{id}", Role::reader, true},
-    // Those that name collections in their bodies or queries look at the grants themselves.
+    // Routes that name collections in their body or query check the access to these collections in
+    // their handlers.
     {Method::post, "/v1/transactions", Role::writer},
     {Method::post, "/v1/batch", Role::writer},
     {Method::get, "/v1/stock", Role::reader},
@@ -74,7 +75,7 @@ constexpr Access table[] = {
     {Method::post, "/v1/region/resume", Role::operating},
     {Method::post, "/v1/region/link/pause", Role::operating},
     {Method::post, "/v1/region/link/resume", Role::operating},
-    // These look at the grants for the collection of each conflict themselves.
+    // The handlers of these routes check the access to each conflict's collection.
     {Method::get, "/v1/conflicts", Role::reader},
     {Method::get, "/v1/conflicts/{conflict}", Role::reader},
     {Method::post, "/v1/conflicts/{conflict}/take", Role::writer},
@@ -106,7 +107,7 @@ constexpr Access table[] = {
     {Method::post, "/v1/upgrade/resume", Role::operating},
     {Method::post, "/v1/upgrade/back", Role::operating},
     {Method::post, "/v1/upgrade/finalize", Role::admin},
-    // Those of the hub look at the grants for its rows themselves.
+    // The handlers of the integration hub's routes check the access to the hub's collections.
     {Method::get, "/v1/adapters", Role::reader},
     {Method::get, "/v1/adapters/{adapter}", Role::reader},
     {Method::get, "/v1/adapters/{adapter}/definition", Role::operating},
@@ -172,7 +173,8 @@ constexpr Access table[] = {
     {Method::get, "/errors/{name}", Role::open},
 };
 
-// Moving the leadership, like draining a node, puts no data at risk.
+// Returns true if the route requires a token that is not restricted to some collections. A
+// leadership transfer is exempt, like draining a node, because it puts no data at risk.
 bool affects_all_collections(const Access& access) {
   const std::string_view path = access.pattern;
   if (access.method == Method::get || access.collection || path == "/v1/cluster/transfer")
@@ -259,7 +261,8 @@ Result<void> Principal::need_collection(std::string_view collection) const {
 Result<void> Principal::need_read(std::string_view collection) const {
   if (audit && collection == record::system_collection::audit) return need(Role::reader);
   if (collection == record::system_collection::tokens) return need(Role::admin);
-  // The losing versions come from all collections, including the tokens.
+  // This collection holds the versions that lost a conflict between regions. They come from all
+  // collections, including the tokens.
   if (collection == record::system_collection::conflicts)
     return collections
                ? fail(Errc::forbidden,
@@ -344,7 +347,7 @@ std::string token_members(const TokenRecord& token) {
   json::append_string(text, token.name);
   text += ",\"role\":\"" + std::string{to_string(token.role)} + "\"";
   if (token.collections) text += ",\"collections\":" + grants_text(*token.collections);
-  // Earlier releases ignore these fields, and thereby grant less.
+  // Earlier releases ignore these fields. That is safe, because they then grant fewer permissions.
   if (!token.read.empty()) text += ",\"read\":" + grants_text(token.read);
   if (token.audit) text += ",\"audit\":true";
   if (!token.calls.empty()) text += ",\"calls\":" + grants_text(token.calls);
@@ -361,8 +364,8 @@ std::string to_json(const TokenRecord& token) {
   std::string start = "{\"hash\":\"" + token.hash + "\",";
   if (!token.grants.empty()) start += "\"grants\":" + grants_text(token.grants) + ",";
   if (token.role != Role::region) return start + token_members(token) + "}";
-  // Release 0.5 cannot list its tokens if one has an unknown role. After a downgrade, it sees a
-  // reader that has access to no collection.
+  // Release 0.5 cannot list its tokens if any has an unknown role. A `region` token is therefore
+  // stored as a reader without access to any collection, plus a flag that release 0.5 ignores.
   TokenRecord stored = token;
   stored.role = Role::reader;
   stored.collections.emplace();

@@ -1,5 +1,5 @@
-// Who may do what: one table of routes with the role that each needs, and the tokens that give
-// roles. docs/security.md tells it to users.
+// Authentication and authorization for the HTTP API. One table lists each route with the role that
+// it requires, and tokens grant roles. See docs/security.md for the user's view.
 #pragma once
 
 #include <functional>
@@ -19,104 +19,117 @@ class Provider;
 
 namespace mainstay::api {
 
-// A ladder up to `admin`: each may do what those before it may. The role `region` may only read the
-// pages of the link between regions, which `admin` may too.
+// The roles from `open` to `admin` are ordered, and each includes the permissions of the previous
+// ones. The role `region` is separate. It may only read the replication routes between regions,
+// which `admin` may also read.
 enum class Role : std::uint8_t { open, reader, writer, operating, admin, region };
-std::string_view to_string(Role role);  // "operator" for operating
+std::string_view to_string(Role role);  // Role::operating is spelled "operator".
 std::optional<Role> role_of(std::string_view name);
 
+// A route and the role that it requires.
 struct Access {
   http::Method method;
   std::string_view pattern;
   Role role;
-  bool collection = false;  // the first part of the path that varies is a collection's name
+  bool collection = false;  // True if the first variable part of the path is a collection's name.
 };
 
-// Every route of the API. Requests for anything else are not handled.
+// Returns all routes of the API. A request for any other route is not handled.
 std::span<const Access> access_table();
-// Null: not in the table.
+// Returns null if the route is not in the table.
 const Access* find_access(http::Method method, std::string_view pattern);
 
-// Who asks.
+// The authenticated client of a request, with its permissions.
 struct Principal {
-  std::string name;  // of the token; in the audit trail
+  std::string name;  // The token's name, which appears in the audit log.
   Role role = Role::open;
-  // Names of collections, or beginnings of names ("wms-*"); nothing: all.
+  // The accessible collections, as names or patterns such as "wms-*". If unset, all collections are
+  // accessible.
   std::optional<std::vector<std::string>> collections;
-  std::optional<std::string> expires = {};  // Of the token, if it has an expiry time.
-  std::string id = {};                      // Of a stored token. Unlike the name, it is unique.
-  std::vector<std::string> read = {};       // Further collections, which are only readable.
-  bool audit = false;                       // Whether the audit log is readable with any role.
-  bool is_changing = false;                 // Whether the route that was entered changes something.
-  bool is_person = false;                   // Whether the token comes from single sign-on.
-  std::vector<std::string> calls = {};      // Methods of actors, as KIND/METHOD or KIND/*.
-  std::string person = {};  // The subject of the person who has signed in or created the token.
+  std::optional<std::string> expires = {};  // The token's expiry time, if it has one.
+  std::string id = {};                 // The ID of a stored token. Unlike the name, it is unique.
+  std::vector<std::string> read = {};  // Additional collections with read-only access.
+  bool audit = false;                  // True if the audit log is readable regardless of the role.
+  bool is_changing = false;            // True if the route passed to enter() modifies data.
+  bool is_person = false;              // Whether the token comes from single sign-on.
+  // The actor methods that it may call, as KIND/METHOD or KIND/*.
+  std::vector<std::string> calls = {};
+  // The single sign-on ID (OIDC subject) of the person who signed in or created the token.
+  std::string person = {};
 
-  // Checks the role for a route, and notes whether the route changes something. Errors: forbidden.
+  // Checks that the role is sufficient for the route, and sets `is_changing`. Errors: forbidden.
   Result<void> enter(const Access& access);
-  // Whether `calls` admits a request to this route, whatever the role and the collections are. With
-  // an empty kind, any kind counts. The handler checks the method.
+  // Returns true if `calls` permits a request to this route for the actor kind, regardless of the
+  // role and the collections. An empty `kind` matches any kind. The route's handler checks the
+  // method.
   bool enters_by_calls(const Access& access, std::string_view kind) const;
   bool has_call(const std::string& kind, const std::string& method) const;
-  // Errors: forbidden, naming the role that is needed.
+  // Checks that the client has at least this role. Errors: forbidden, with a message that names the
+  // required role.
   Result<void> need(Role needed) const;
-  // Whether records of this collection may be seen and, if the route changes something, changed.
-  // Mainstay's own collections need a role: _tokens admin, the others operator. Errors: forbidden.
+  // Checks that the client may read the collection and, if the route modifies data, write it.
+  // Mainstay's internal collections require a role instead, which is admin for _tokens and
+  // _conflicts, and operator for the others. Errors: forbidden.
   Result<void> need_collection(std::string_view collection) const;
   Result<void> need_read(std::string_view collection) const;
   bool may_see(std::string_view collection) const;
-  // Whether the role applies to every collection that fits this name or pattern.
+  // Returns true if the role applies to every collection that matches the name or pattern `grant`.
   bool covers(std::string_view grant) const;
   bool covers_reading(std::string_view grant) const;
-  // A token that is restricted to some collections may not use a route that changes where or for
-  // how long all collections are kept. Errors: forbidden.
+  // Rejects a token that is restricted to some collections if the route changes where or for how
+  // long all collections are stored. Errors: forbidden.
   Result<void> need_scope(const Access& access) const;
 };
 
-// With authentication off.
+// Returns the principal that is used when authentication is disabled. It has full access.
 Principal anybody();
 
-// A token's text: "mst_<id>_<secret>". Nothing for a text of another form.
+// A token has the form "mst_<id>_<secret>". token_id_of() returns the ID, or nullopt for a text of
+// any other form.
 inline constexpr std::size_t token_id_size = 8;
 inline constexpr std::size_t token_secret_size = 43;
 std::optional<std::string_view> token_id_of(std::string_view token);
 
-// What is kept of a token: the record _tokens/<id>.
+// The stored data of a token, which is the record _tokens/<id>.
 struct TokenRecord {
   std::string name;
-  std::string hash;  // "sha256:…" of the whole text
+  std::string hash;  // The hash of the complete token text, as "sha256:…".
   Role role = Role::reader;
   std::optional<std::vector<std::string>> collections;
   std::string created;
-  std::optional<std::string> expires;  // never without
+  std::optional<std::string> expires;  // If it is unset, the token never expires.
   std::vector<std::string> read = {};
   bool audit = false;
   std::string subject = {};  // After single sign-on, the person's ID at the identity provider.
   std::vector<std::string> calls = {};
-  std::string created_by = {};       // The name of a token, or the subject of a person.
-  std::string creator_subject = {};  // The person from whom it descends, also through other tokens.
-  std::vector<std::string> grants = {};  // Of a session. See oidc::Rights.
+  std::string created_by = {};  // The creating token's name, or the creating person's `subject`.
+  // The `subject` of the person who created the token, directly or through other tokens.
+  std::string creator_subject = {};
+  std::vector<std::string> grants = {};  // Set only for a sign-in session. See oidc::Rights.
 };
 Result<TokenRecord> parse_token_record(std::string_view json);
 std::string to_json(const TokenRecord& token);
-// `"collections":["orders"],` when there are any, and `"created":…,"expires":…`.
+// Returns the token's public fields as JSON, without the enclosing braces and without the hash.
 std::string token_members(const TokenRecord& token);
 
-std::string hash_of_token(std::string_view token);  // "sha256:…"
+// Returns "sha256:" followed by the hash in hex.
+std::string hash_of_token(std::string_view token);
 
 struct AuthOptions {
   std::string_view bootstrap_hash;
   std::uint64_t now_millis = 0;
   oidc::Provider* provider = nullptr;
 };
-// The record _tokens/<id>.
+// A function that reads the record _tokens/<id>.
 using TokenLookup = std::function<Result<std::optional<record::Record>>(const std::string& id)>;
-// Errors: unauthorized (another secret, expired); not_found (no token with this id is known here:
-// another node may know it already); those of `look_up`.
+// Verifies the token and returns its principal. Errors:
+// - unauthorized, if the secret is wrong or the token has expired.
+// - not_found, if this node has no token with that ID. Another node may already have it.
+// - Any error of `look_up`.
 Result<Principal> authenticate(const TokenLookup& look_up, std::string_view token,
                                const AuthOptions& options);
 
-// The token of `Authorization: Bearer …`. Errors: unauthorized.
+// Returns the token from the header `Authorization: Bearer …`. Errors: unauthorized.
 Result<std::string> bearer_of(const http::Request& request);
 
 }  // namespace mainstay::api

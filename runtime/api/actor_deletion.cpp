@@ -1,4 +1,5 @@
-// Deletes one actor or a whole kind. Each request makes one commit, so a client repeats it.
+// The routes that delete one durable actor or all actors of a kind. Each request makes one commit,
+// so the client repeats the request until the response's field `more` is false.
 #include <fmt/format.h>
 
 #include "runtime/api/body.hpp"
@@ -26,8 +27,8 @@ constexpr std::size_t deleted_states_max = 240;
 
 struct ActorDeletion {
   std::string kind;
-  std::string key = {};    // It is empty for the whole kind.
-  std::string after = {};  // The states up to this key are deleted.
+  std::string key = {};    // It is empty if the whole kind is deleted.
+  std::string after = {};  // The cursor. The states up to this key have already been deleted.
   bool is_standby = false;
   bool has_more = true;
 };
@@ -68,7 +69,8 @@ Result<void> check_actor_deletion(const Call& call, const record::StateReader& v
   return {};
 }
 
-// A collection that could not hold the kind's states only shares its name.
+// Returns the number of actor states to delete. A collection whose declaration does not fit actor
+// states is unrelated and merely has the kind's name, so it counts as 0.
 std::uint64_t count_actor_states(const record::StateReader& view, const ActorDeletion& deletion) {
   const auto declared =
       record::find_value(view, record::system_collection::collections, deletion.kind);
@@ -79,7 +81,8 @@ std::uint64_t count_actor_states(const record::StateReader& view, const ActorDel
   return view.find_collection(deletion.kind).value_or(record::Collection{}).live;
 }
 
-// All actors of a kind share its position in the feed, so one actor's changes cannot be deleted.
+// Sets `awaits_change` in the response if the change feed still holds a change for the actor. All
+// actors of a kind share one position in the feed, so that change cannot be deleted.
 void note_waiting_change(const record::StateReader& view, const ActorDeletion& deletion,
                          json::Value& response) {
   if (!deletion.key.empty() &&
@@ -139,7 +142,9 @@ record::Command delete_actor_states(const record::StateReader& view, ActorDeleti
   return command;
 }
 
-// A shard's row stays for its epoch, which fences a runner that is still stopping.
+// Returns the command that unassigns the kind's shards and deletes its feed positions and pauses.
+// Each shard's placement row is kept with a higher epoch, which fences a runner that is still
+// stopping.
 record::Command forget_actor_shards(const record::StateReader& view,
                                     const ActorDeletion& deletion) {
   const placement::Tables& tables = placement::services;
@@ -164,7 +169,10 @@ record::Command forget_actor_shards(const record::StateReader& view,
   return command;
 }
 
-// Placements are local, so a standby has only the first step. A pair cannot delete a collection.
+// Returns the command for the next step of deleting a kind. The steps remove the shards, the
+// states, the stored mail, and finally the mail's collection. A standby region runs only the first
+// step, because only placements are local to a region. Paired regions skip the last step, because
+// they cannot delete a collection.
 record::Command delete_actor_kind(const record::StateReader& view, ActorDeletion& deletion) {
   record::Command command = forget_actor_shards(view, deletion);
   deletion.has_more = !deletion.is_standby;

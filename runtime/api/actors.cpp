@@ -1,4 +1,5 @@
-// Durable actors: call one, send it a message, and look at it.
+// The routes for durable actors. They call an actor, send it an asynchronous message, and show its
+// state and the status of a call.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -64,9 +65,9 @@ Failure unknown_actor_kind(const std::string& kind) {
                   kind));
 }
 
-// What the nodes have published about the shard of one actor.
+// The status of the shard that hosts one actor, as published by the nodes.
 struct ActorShard {
-  std::uint32_t shards = 0;  // It is 0 if no node has the kind.
+  std::uint32_t shards = 0;  // The kind's number of shards, or 0 if no node defines the kind.
   placement::Placement placed;
   std::string mistake, detail;
 };
@@ -75,7 +76,8 @@ ActorShard actor_shard(const record::StateReader& view, const std::string& kind,
                        const std::string& key) {
   const placement::Tables& tables = placement::services;
   ActorShard found;
-  // The row of a lost node may have an earlier number of shards.
+  // The row of a lost node may have an outdated number of shards, so the node that hosts the first
+  // shard is preferred.
   const auto first = record::find_value(view, tables.placed, kind);
   record::scan_rows(view, tables.nodes, "", [&](std::string_view, const json::Value& row) {
     const placement::Node node = placement::node_of(tables, row).value_or(placement::Node{});
@@ -95,7 +97,8 @@ ActorShard actor_shard(const record::StateReader& view, const std::string& kind,
   return found;
 }
 
-// Whether the kind has run before, and now waits for a person.
+// Returns true if the actor kind has run before, but is stopped until an operator resumes or
+// repairs it.
 bool is_actor_stopped(const Call& call, const wire::ActorCall& frame) {
   const auto shown = call.backend().view();
   if (!shown) return false;
@@ -107,7 +110,8 @@ bool is_actor_stopped(const Call& call, const wire::ActorCall& frame) {
   return shard.shards == 0 ? !shard.mistake.empty() : shard.placed.paused || !shard.detail.empty();
 }
 
-// Explains why no runner has taken a call. It succeeds if waiting may help.
+// Called when no runner has accepted a call. Returns an error with the reason, or success if
+// waiting for a runner may help.
 Result<void> check_actor_runs(const Call& call, const wire::ActorCall& frame, bool has_waited) {
   TRY_ASSIGN(const auto view, call.backend().view());
   if (const auto role = placement::region_role(*view); role.is_standby)
@@ -192,7 +196,8 @@ http::Response actor_response(const Call& call, const wire::ActorCall& frame,
   return response;
 }
 
-// Does the work of Shard::run_call for a kind that has no runner. Nobody knows its methods now.
+// Stores an asynchronous call for a kind that has no runner, as Shard::run_call would. The method
+// name cannot be validated, because only a runner has the list of methods.
 void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::ActorCall>& frame) {
   const auto view = call->backend().view();
   if (!view) return call->refuse(view.error(), frame->operation);
@@ -228,7 +233,9 @@ void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::
                                     });
 }
 
-// The first attempt reads no view. Only if it finds no runner does the node look for the reason.
+// Sends the call to its shard's runner. For speed, the first attempt does not read the store. Only
+// if it finds no runner does the node read the reason, and then retry with `is_patient` set, which
+// waits for a runner.
 void route_actor_call(const CallPtr& call, const std::shared_ptr<const wire::ActorCall>& frame,
                       bool is_patient) {
   auto done = [call, frame, is_patient](wire::ActorReply reply) {
