@@ -1,4 +1,4 @@
-// Letters, digits and spaces of ASCII, whatever the locale says. Pure.
+// Helpers for ASCII letters, digits and spaces that do not depend on the locale.
 #pragma once
 
 #include <algorithm>
@@ -26,7 +26,7 @@ inline std::string lower(std::string_view text) {
   return small;
 }
 
-// Also of an empty text.
+// Returns true for an empty text too.
 inline bool all_digits(std::string_view text) {
   return std::all_of(text.begin(), text.end(), is_digit);
 }
@@ -34,7 +34,8 @@ inline bool is_whole_number(std::string_view text) {
   return !text.empty() && all_digits(text);
 }
 
-// The number that stands at `at` with exactly `digits` digits, nine at most; -1 if none does.
+// Parses exactly `digits` decimal digits at offset `at`. `digits` must be at most nine. Returns -1
+// if the text does not have that many digits there.
 constexpr int digits_at(std::string_view text, std::size_t at, std::size_t digits) {
   if (text.size() < at + digits) return -1;
   int number = 0;
@@ -45,7 +46,7 @@ constexpr int digits_at(std::string_view text, std::size_t at, std::size_t digit
   return number;
 }
 
-// Without those of `spaces` that stand at either end.
+// Returns `text` without leading and trailing characters that occur in `spaces`.
 inline std::string_view trimmed(std::string_view text, std::string_view spaces = " ") {
   text.remove_prefix(std::min(text.find_first_not_of(spaces), text.size()));
   return text.substr(0, text.find_last_not_of(spaces) + 1);

@@ -1,4 +1,4 @@
-// How long to wait before the next attempt. Pure. Used by one thread.
+// Computes exponential backoff delays between retries. It does no I/O and is not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -10,18 +10,21 @@
 
 namespace mainstay {
 
-// The wait after so many failures before this one, without jitter. It doubles from min to max.
+// Returns the delay without jitter, given the number of earlier failures. The delay starts at `min`
+// and doubles up to `max`.
 constexpr Millis backoff_after(std::size_t failures, Millis min, Millis max) {
   return std::min(max, Millis{min.count() << std::min<std::size_t>(failures, 20)});
 }
 
-// The same series, for a caller that keeps its last wait. `last` is 0 before the first failure.
+// Returns the next delay in the same series, for a caller that stores its last delay. `last` is 0
+// before the first failure.
 constexpr Millis next_backoff(Millis last, Millis min, Millis max = Millis::max()) {
   return last > max / 2 ? max : std::min(max, std::max(min, 2 * last));
 }
 
-// Doubles from min to max; each wait is drawn from the upper half ("equal jitter", Brooker,
-// "Exponential Backoff And Jitter", 2015), so that many do not come back at once.
+// Exponential backoff from `min` to `max` with jitter, so that many clients do not retry at the
+// same time. Each delay is drawn from the upper half of the interval ("equal jitter", Brooker,
+// "Exponential Backoff And Jitter", 2015).
 class Backoff {
  public:
   Backoff(Millis min, Millis max, Random& random) : min_{min}, max_{max}, random_{&random} {}
@@ -30,7 +33,7 @@ class Backoff {
   void reset() { failures_ = 0; }
   std::uint32_t failures() const { return failures_; }
 
-  // The wait after so many failures before this one.
+  // Returns a delay with jitter, given the number of earlier failures.
   Millis after(std::uint32_t failures) {
     const Millis whole = backoff_after(failures, min_, max_);
     const auto half = static_cast<std::uint64_t>(std::max<std::int64_t>(1, whole.count() / 2));

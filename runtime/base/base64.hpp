@@ -1,4 +1,4 @@
-// Base64 with its usual digits (RFC 4648, 4). Pure.
+// Base64 encoding and decoding with the standard alphabet (RFC 4648, section 4).
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 namespace mainstay {
 
 std::string base64(std::string_view bytes);
-// Up to the first character that is no digit, such as the '=' at the end.
+// Decodes `text` up to the first character that is not in the alphabet, such as the '=' padding.
 std::string bytes_of_base64(std::string_view text);
 
 }  // namespace mainstay

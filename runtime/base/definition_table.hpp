@@ -1,6 +1,7 @@
-// The tables of a definition: the files that say which adapters and services a node runs, TOML read
-// as JSON. Every member is looked up by who knows it; what is wrong, or known to nobody, is one
-// message with its place.
+// Reads and validates a table of a definition file. Definition files describe the adapters and
+// services that a node runs. They are written in TOML and converted to JSON. The caller looks up
+// every field that it supports. An invalid or unknown field produces one error message that
+// includes its location.
 #pragma once
 
 #include <cstdint>
@@ -14,25 +15,28 @@
 
 namespace mainstay {
 
-// Remembers the first problem. `value` must outlive it.
+// The getters do not fail. They return the default `otherwise` and record the first problem, which
+// finish() reports. `value` must outlive the table.
 class DefinitionTable {
  public:
   DefinitionTable(std::string where, const json::Value& value);
 
-  const json::Value* find(const std::string& name);  // null: not there
+  const json::Value* find(const std::string& name);  // Returns null if the field is missing.
   std::string text(const std::string& name, std::string otherwise, bool must = false);
   std::uint64_t number(const std::string& name, std::uint64_t otherwise, std::uint64_t low,
                        std::uint64_t high);
   bool boolean(const std::string& name, bool otherwise);
-  // "200ms", "5s", "1m", "2h", "14d"
+  // Reads a duration such as "200ms", "5s", "1m", "2h" or "14d".
   Millis duration(const std::string& name, Millis otherwise, Millis low, Millis high);
   std::vector<std::string> texts(const std::string& name);
-  // {"/status" = "open", "/site" = ["R1", "R2"]}
+  // Reads a table such as {"/status" = "open", "/site" = ["R1", "R2"]}. Returns one pair of JSON
+  // pointer and text for each value.
   std::vector<std::pair<std::string, std::string>> filter(const std::string& name);
 
   void problem(const std::string& name, const std::string& what);
   void adopt(Error error);
-  // Errors: invalid_argument: the first problem, or a member that nobody looked for.
+  // Fails with `invalid_argument` if a problem was recorded, or if the table has a field that was
+  // never looked up.
   Result<void> finish();
   const std::string& where() const { return where_; }
 

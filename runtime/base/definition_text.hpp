@@ -1,5 +1,6 @@
-// The text from which the hash of a TOML definition is made. Nodes of different releases compare
-// that hash, so each fraction has the 17 digits with which release 0.7.0 reads it. Pure.
+// Builds the canonical text that is hashed to identify a TOML definition. Nodes of different
+// releases compare that hash. Each floating-point number is therefore written with 17 significant
+// digits, as release 0.7.0 reads it.
 #pragma once
 
 #include <charconv>

@@ -1,5 +1,5 @@
-// Latencies with a relative error below 1/64: 64 linear steps in each power of two of microseconds.
-// Not thread-safe.
+// A histogram of latencies in microseconds, with a relative error below 1/64. Each power of two is
+// divided into 64 linear buckets. It is not thread-safe.
 #pragma once
 
 #include <array>
@@ -26,8 +26,9 @@ class Histogram {
     if (other.max_ > max_) max_ = other.max_;
   }
 
-  // The smallest recorded value (to the histogram's precision) that at least `share` of all values
-  // do not exceed. 0 when empty.
+  // Returns the smallest recorded value such that at least the fraction `share` of all values is
+  // less than or equal to it. The result is rounded down to the histogram's precision. Returns 0 if
+  // the histogram is empty.
   std::uint64_t quantile(double share) const {
     if (total_ == 0) return 0;
     const auto wanted = static_cast<std::uint64_t>(share * static_cast<double>(total_ - 1)) + 1;
@@ -45,8 +46,8 @@ class Histogram {
     return total_ == 0 ? 0 : static_cast<double>(sum_) / static_cast<double>(total_);
   }
 
-  // How many values lie in [2^n, 2^(n+1)) microseconds, from the first to the last power that has
-  // any; 0 counts as 1.
+  // A Band counts the values in [2^n, 2^(n+1)) microseconds. bands() returns all bands from the
+  // first to the last non-empty one. A value of 0 counts as 1.
   struct Band {
     std::uint64_t from = 0, to = 0, count = 0;
   };

@@ -8,8 +8,9 @@
 
 namespace mainstay {
 
-// Whether standard error is connected to the journal. A child process may inherit JOURNAL_STREAM
-// with another standard error, so the variable alone does not tell.
+// Returns true if standard error is connected to the journal. The JOURNAL_STREAM variable alone
+// does not prove this, because a child process may inherit it while its standard error is
+// redirected.
 bool stderr_is_journal();
 
 // Returns `text` with the level's prefix at the start of each line.

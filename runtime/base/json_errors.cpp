@@ -16,9 +16,10 @@ std::uint64_t digit_value(char digit) {
   return static_cast<std::uint64_t>(digit - '0');
 }
 
-// The parser keeps the leading digits of a number in a 64-bit mantissa. This is the power of ten
-// that it must then add to the exponent. `bytes_left` counts from the first digit to the end of the
-// text, because the parser reads up to 16 digits at once if enough bytes follow.
+// Returns the power of ten that the Boost.JSON parser adds to the exponent after it has stored the
+// leading digits of a number in a 64-bit mantissa. `bytes_left` counts from the first digit to the
+// end of the text. It matters because the parser reads up to 16 digits at once if enough bytes
+// follow.
 std::int64_t mantissa_scale(std::string_view digits, bool negative, std::size_t bytes_left) {
   constexpr std::size_t block = 16;
   constexpr std::size_t block_digits_max = 18;
@@ -42,7 +43,7 @@ std::int64_t mantissa_scale(std::string_view digits, bool negative, std::size_t 
   return -static_cast<std::int64_t>(kept);
 }
 
-// Whether a value may follow `start`, which is the valid beginning of a JSON text.
+// Returns true if a value may follow `start`, which must be a valid prefix of a JSON text.
 bool expects_value(std::string_view start) {
   std::string open;
   char last = ':';
@@ -81,8 +82,8 @@ std::optional<std::size_t> exponent_overflow_at(std::string_view text, std::stri
   return std::nullopt;
 }
 
-// If the text is too short for a literal, 1.81 points to its first wrong letter, and later versions
-// to its start.
+// If the text ends before a literal such as "true" is complete, Boost.JSON 1.81 points to the first
+// wrong letter. Later versions point to the start of the literal.
 std::size_t syntax_error_at(std::string_view text, std::size_t reported) {
   const std::string_view rest = text.substr(std::min(reported, text.size()));
   for (const std::string_view literal : {"true", "false", "null"}) {

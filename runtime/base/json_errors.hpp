@@ -1,6 +1,6 @@
-// Where Boost.JSON 1.81 stops reading a text. Later versions accept larger exponents and report
-// some errors at another byte. The state hash covers these refusals, so every system gives the
-// answers of 1.81. Internal to runtime/base. Pure.
+// Reproduces the errors and error positions of Boost.JSON 1.81. Later versions accept larger
+// exponents, and report some errors at a different byte. The state hash covers these errors, so
+// every build must report them as version 1.81 does. This header is internal to runtime/base.
 #pragma once
 
 #include <cstddef>
@@ -9,11 +9,13 @@
 
 namespace mainstay::json {
 
-// The byte of `text` at which 1.81 reports "exponent overflow" for `number`, if it does.
+// Returns the offset in `text` at which Boost.JSON 1.81 reports "exponent overflow" for `number`,
+// or nullopt if it accepts the number.
 // REQUIRES: `number` is a JSON number, and a view into `text`.
 std::optional<std::size_t> exponent_overflow_at(std::string_view text, std::string_view number);
 
-// The byte at which 1.81 reports the syntax error that the installed version reports at `reported`.
+// Converts the offset `reported`, at which the installed Boost.JSON found a syntax error, to the
+// offset that version 1.81 reports.
 std::size_t syntax_error_at(std::string_view text, std::size_t reported);
 
 }  // namespace mainstay::json

@@ -12,7 +12,7 @@ namespace mainstay::json {
 
 namespace {
 
-// Takes the parser's events and counts the values.
+// A parser listener that counts the values.
 class Counter : public Listener {
  public:
   explicit Counter(std::size_t values_max) : left_{values_max} {}
@@ -36,7 +36,7 @@ class Counter : public Listener {
  private:
   bool count(Code& code) {
     had_too_many_ = left_ == 0;
-    if (had_too_many_) code = boost::json::error::incomplete;  // any: stops the parser
+    if (had_too_many_) code = boost::json::error::incomplete;  // Any error code stops the parser.
     --left_;
     return !had_too_many_;
   }
@@ -45,9 +45,10 @@ class Counter : public Listener {
   bool had_too_many_ = false;
 };
 
-// What follows works on texts that were checked: every string, array and object has its end.
+// The following functions assume that the text passed check(), so every string, array and object is
+// terminated.
 
-// Behind white space and the signs between values.
+// Returns the first position at or after `at` that is not white space, a comma or a colon.
 std::size_t next_value(std::string_view text, std::size_t at) {
   return std::min(text.find_first_not_of(" \t\r\n,:", at), text.size());
 }
@@ -58,7 +59,7 @@ std::size_t end_of_string(std::string_view text, std::size_t at) {
   return at + 1;
 }
 
-// `at` is where the value begins.
+// Returns the position just after the value that begins at `at`.
 std::size_t end_of_value(std::string_view text, std::size_t at) {
   if (text[at] == '"') return end_of_string(text, at);
   if (text[at] != '{' && text[at] != '[')

@@ -1,5 +1,6 @@
-// Parts of a large JSON text without a value for all of it: a value takes many times the memory of
-// its text. Whoever reads a long array makes values of its items, one after the other. Pure.
+// Extracts parts of a large JSON text without parsing all of it into a json::Value, which takes
+// many times the memory of the text. A caller can thus parse the items of a long array one at a
+// time.
 #pragma once
 
 #include <cstddef>
@@ -10,21 +11,26 @@
 
 namespace mainstay::json {
 
-// Of one document that a counterpart sends: each takes a hundred bytes and more.
+// The limit on the number of values in one document from an external system. Each parsed value
+// takes a hundred bytes or more.
 inline constexpr std::size_t document_values_max = 1'000'000;
 
-// Whether parse() would take the text, but for a name that stands twice in one object. Needs no
-// memory to speak of. Errors: as parse(); too_large: it holds more values than that.
+// Checks that parse() would accept the text, except that duplicate field names are not detected. It
+// needs almost no memory. Fails with the errors of parse(), or with `too_large` if the text has
+// more than `values_max` values.
 Result<void> check(std::string_view text, std::size_t values_max = std::size_t(-1));
 
-// The text of what the pointer names; nothing if there is none. REQUIRES: check(text). Errors:
-// invalid_argument, where the name of a step stands twice.
+// Returns the text of the value at the JSON pointer, or nullopt if there is none. Fails with
+// `invalid_argument` if a field on the pointer's path occurs twice in its object.
+// REQUIRES: check(text) succeeded.
 Result<std::optional<std::string_view>> part(std::string_view text, std::string_view pointer);
 
-// The items of an array, each as its text.
+// Iterates over a JSON array, and returns each item as unparsed text.
 class Items {
  public:
-  // REQUIRES: check(array), and it is an array. `from` is 0, or at() of another one for this text.
+  // `from` is 0 to start at the first item. To resume, pass the at() of another Items for the same
+  // text.
+  // REQUIRES: check(array) succeeded, and the text is an array.
   explicit Items(std::string_view array, std::size_t from = 0)
       : array_{array}, at_{from == 0 ? array.find('[') + 1 : from} {}
 

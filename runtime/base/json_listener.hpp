@@ -1,5 +1,5 @@
-// What takes the events of Boost's JSON parser begins as this: no limits but those that the parser
-// is given, and no comments; internal to runtime/base.
+// The base class for handlers of Boost.JSON parser events. It sets no size limits of its own, and
+// ignores comments. This header is internal to runtime/base.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// Members of JSON objects by name, and what one that is missing or of another type counts as; texts
-// with text_of(). Pure.
+// Reads typed fields of JSON objects by name. A field that is missing or has another type gives a
+// default value. For string fields, use text_of().
 #pragma once
 
 #include <algorithm>
@@ -14,13 +14,13 @@
 
 namespace mainstay::json {
 
-// Null: there is none of this type.
+// Returns null if the field is missing or has another type.
 inline const Value* find(const Value& object, std::string_view name, Type type) {
   const Value* member = object.find(name);
   return member != nullptr && member->is(type) ? member : nullptr;
 }
 
-// 0: there is no whole number.
+// Returns 0 if the field is missing or is not an unsigned integer.
 inline std::uint64_t number_at(const Value& object, std::string_view name) {
   const Value* member = find(object, name, Type::number);
   if (member == nullptr) return 0;
@@ -40,7 +40,8 @@ inline const Array& items_at(const Value& object, std::string_view name) {
   return member == nullptr ? none : member->items();
 }
 
-// Errors: invalid_argument, with the place: no object, or one with a member that is not `known`.
+// Fails with `invalid_argument` if `value` is not an object, or has a field that is not in `known`.
+// The message begins with `place`.
 inline Result<void> check_members(const Value& value, std::string_view place,
                                   std::initializer_list<std::string_view> known) {
   const std::string where = std::string{place} + ": ";

@@ -1,4 +1,4 @@
-// The steps of JSON pointers (RFC 6901). Pure.
+// Parses and builds the reference tokens ("steps") of JSON pointers (RFC 6901).
 #pragma once
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 
 namespace mainstay::json {
 
-// The next step of a pointer, unescaped; `rest` starts with '/' and loses the step.
+// Removes the first step from `rest` and returns it unescaped. `rest` must start with '/'.
 inline std::string next_step(std::string_view& rest) {
   const std::size_t end = std::min(rest.find('/', 1), rest.size());
   std::string step;
@@ -23,7 +23,7 @@ inline std::string next_step(std::string_view& rest) {
   return step;
 }
 
-// The reverse: what leads from a pointer to the member of this name.
+// Returns the escaped step for a field name, including the leading '/'.
 inline std::string step_to(std::string_view name) {
   std::string step = "/";
   for (const char c : name) {

@@ -1,5 +1,5 @@
-// Runs Boost's JSON parser over one text, with the same result in every version of Boost; internal
-// to runtime/base.
+// Runs the Boost.JSON parser over one text, and gives the same result with every version of Boost.
+// This header is internal to runtime/base.
 #pragma once
 
 #include <cstddef>
@@ -27,13 +27,14 @@ class Reading {
   bool succeeded() const { return !code_ && end_ == text_.size(); }
   Handler& handler() { return parser_.handler(); }
 
-  // `reason` is given if the handler stopped the parser.
+  // Returns the parse error. Pass `reason` if the handler stopped the parser.
   Failure failure(std::string reason = {}) const {
     if (reason.empty()) reason = parser_reason();
     return fail(Errc::invalid_argument, "not JSON: " + reason + " at byte " + std::to_string(end_));
   }
 
  private:
+  // Wraps the handler so that it rejects the exponents that Boost.JSON 1.81 rejects.
   struct LimitedExponents : Handler {
     template <class... Arguments>
     explicit LimitedExponents(std::string_view whole, Arguments... arguments)

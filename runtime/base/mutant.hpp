@@ -1,13 +1,13 @@
-// Planted bugs for the mutation gate (`./check --mutants`). In a normal build MUTANT(name) is the
-// constant false and the bug does not exist; with MAINSTAY_MUTANTS the simulator switches one on by
-// name. tests/sim/mutants.def lists and explains them all.
+// Planted bugs for mutation testing (`./check --mutants`). In a normal build, MUTANT(name) is the
+// constant false, so the bug is compiled out. With MAINSTAY_MUTANTS defined, the simulator enables
+// one bug by name. tests/sim/mutants.def lists and explains all of them.
 #pragma once
 
 #ifdef MAINSTAY_MUTANTS
 
 namespace mainstay {
-// The name of the one active mutant, "" for none. Set by the simulator's main before anything else
-// runs.
+// The name of the active mutant, or "" for none. The simulator's main() sets it before anything
+// else runs.
 inline const char* active_mutant = "";
 namespace detail {
 constexpr bool same(const char* a, const char* b) {

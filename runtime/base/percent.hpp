@@ -1,5 +1,5 @@
-// Text in a URL: what is not a letter, a digit or one of "-._~" becomes "%" and two hexadecimal
-// digits (RFC 3986). Pure.
+// Percent-encodes text for use in a URL (RFC 3986). Every byte except letters, digits and "-._~"
+// becomes "%" and two hexadecimal digits.
 #pragma once
 
 #include <string>
@@ -9,7 +9,8 @@
 
 namespace mainstay {
 
-// Fit for one path segment or one query value; for a whole path with `kept` = "/".
+// Encodes one path segment or one query value. Characters in `kept` are not encoded, so pass "/" to
+// encode a whole path.
 inline std::string percent_encode(std::string_view text, std::string_view kept = {}) {
   constexpr std::string_view digits = "0123456789ABCDEF";
   constexpr std::string_view unreserved = "-._~";

@@ -1,5 +1,6 @@
-// The nodes of a cluster do the same work at the same time. Where each holds its clients up at
-// another moment of a cycle, the others can answer. Snapshots have no cycle: replica::staggered().
+// Staggers periodic work across the nodes of a cluster. Such work delays a node's clients. If each
+// node does it at a different time, the other nodes can respond meanwhile. Snapshots are not
+// periodic, and use replica::staggered() instead.
 #pragma once
 
 #include <cstdint>
@@ -9,15 +10,16 @@
 
 namespace mainstay {
 
-// A node's place in a cycle of this length. Eight nodes in a row get different ones, and three in a
-// row lie a quarter of the cycle apart at least.
+// Returns a node's offset within a cycle of the given length. Any eight consecutive node IDs get
+// different offsets. Any three consecutive IDs are at least a quarter of the cycle apart.
 constexpr std::uint64_t phase_of(NodeId node, std::uint64_t cycle) {
   return cycle * ((node.value - 1) * 3 % 8) / 8;
 }
 
-// How long until a node does again what it does once a period: between half a period and one and a
-// half, whatever the clock says. By the wall clock, for that is the one that hosts share.
-// period > 0.
+// Returns the time until the node should next run a periodic task. The result is always between 0.5
+// and 1.5 periods, even if the clock jumps. The phase follows the wall clock, because that clock is
+// common to all hosts.
+// REQUIRES: period > 0.
 constexpr Millis until_next_turn(NodeId node, Millis period, std::uint64_t wall_millis) {
   const auto cycle = static_cast<std::uint64_t>(period.count());
   const std::uint64_t behind = (wall_millis + cycle - phase_of(node, cycle)) % cycle;

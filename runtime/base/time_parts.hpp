@@ -12,15 +12,16 @@ namespace mainstay {
 
 struct TimeParts {
   std::chrono::year_month_day date{};
-  int hour = 0, minute = 0, second = 0;  // Any two digits.
-  std::string fraction;                  // The digits after the seconds.
-  std::string separators;                // Between the six numbers: "--", "--T:" or "--T::".
-  std::string zone;                      // As written: "", "Z", "+01", "+0100" or "+01:00".
-  std::chrono::minutes offset{};         // Ahead of UTC.
-  bool ends_as_rfc3339 = false;          // It has seconds and a zone, in the forms of that RFC.
+  int hour = 0, minute = 0, second = 0;  // Two digits each. Their range is not checked.
+  std::string fraction;                  // The digits of the fraction of a second.
+  std::string separators;         // The characters between the numbers: "--", "--T:" or "--T::".
+  std::string zone;               // As written: "", "Z", "+01", "+0100" or "+01:00".
+  std::chrono::minutes offset{};  // Positive for zones that are ahead of UTC.
+  // Whether the time has seconds and a zone in the forms that RFC 3339 allows.
+  bool ends_as_rfc3339 = false;
 
   bool is_time_of_day() const { return hour < 24 && minute < 60 && second < 60; }
-  // Since 1970. Without a zone, the time counts as UTC.
+  // Returns the time since 1970. A time without a zone is taken as UTC.
   Millis unix_time() const;
 };
 

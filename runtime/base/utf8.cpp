@@ -47,7 +47,7 @@ bool has_utf16_mark(std::string_view bytes) {
   return bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF");
 }
 
-// This does not use iconv, whose module for UTF-16 a host may lack.
+// This does not use iconv, because a host may lack its UTF-16 module.
 std::string editor_text(std::string bytes) {
   if (bytes.starts_with("\xEF\xBB\xBF")) return bytes.substr(3);
   if (!has_utf16_mark(bytes) || bytes.size() % 2 != 0) return bytes;

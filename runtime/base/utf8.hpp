@@ -1,5 +1,5 @@
-// Well-formed UTF-8 (Unicode 15, table 3-7): no overlong forms, no surrogates, nothing above
-// U+10FFFF. Pure.
+// Validates, repairs and encodes UTF-8. Well-formed text (Unicode 15, table 3-7) has no overlong
+// forms, no surrogates and no code points above U+10FFFF.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 namespace mainstay {
 
 struct CodePoint {
-  std::size_t bytes = 0;  // 0: not well-formed
+  std::size_t bytes = 0;  // The encoded length, or 0 if the sequence is not well-formed.
   std::uint32_t value = 0;
 
   bool is_control() const { return value < 0x20 || (value >= 0x7f && value < 0xa0); }
@@ -19,17 +19,18 @@ struct CodePoint {
 // REQUIRES: at < text.size().
 CodePoint code_point_at(std::string_view text, std::size_t at);
 
-// The text with U+FFFD for each byte that belongs to no code point.
+// Returns the text with each invalid byte replaced by U+FFFD.
 std::string well_formed(std::string_view text);
 
-// The text up to so many bytes, without a part of a character at its end.
+// Truncates the text to at most `bytes_max` bytes without splitting a character.
 std::string beginning_of(std::string_view text, std::size_t bytes_max);
 
-// Whether the bytes start with a byte order mark of UTF-16.
+// Returns true if the bytes start with a UTF-16 byte order mark.
 bool has_utf16_mark(std::string_view bytes);
 
-// The text of a file that an editor saved, as UTF-8 without a byte order mark. Converts well-formed
-// UTF-16 that has a mark, which Notepad and PowerShell write. Other bytes stay as they are.
+// Converts the content of a text file to UTF-8 without a byte order mark. It decodes well-formed
+// UTF-16 that has a byte order mark, as Notepad and PowerShell write it. Other content is returned
+// unchanged.
 std::string editor_text(std::string bytes);
 
 // REQUIRES: `value` is a code point.

@@ -15,7 +15,8 @@ std::optional<std::size_t> LeaderRoute::pick(std::size_t usual, MonotonicTime no
     if (i == usual || now < endpoint.avoid_until) continue;
     if (endpoint.node == leader_) return i;
     if (is_known || !endpoint.node.empty()) continue;
-    endpoint.avoid_until = now + avoid_first;  // Only one write at a time tries it.
+    // Only one write at a time probes an unknown endpoint.
+    endpoint.avoid_until = now + avoid_first;
     return i;
   }
   return std::nullopt;

@@ -1,6 +1,7 @@
-// Finds out which of a client's configured endpoints is the leader. Nodes name themselves and the
-// leader by ID in their responses to writes, so a server can never direct the client to another
-// address. Endpoints are positions in the client's list. Thread-safe.
+// Tracks which of a client's configured endpoints is the leader. A response to a write gives only
+// the IDs of the responding node and of the leader, so a server can never direct the client to
+// another address. An endpoint is identified by its index in the client's list. The class is
+// thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -21,13 +22,13 @@ class LeaderRoute {
 
   explicit LeaderRoute(std::size_t endpoints) : endpoints_(endpoints) {}
 
-  // Where to send a write instead of `usual`: to the leader, or to an endpoint that has not
-  // identified itself yet.
+  // Returns the endpoint that should get a write instead of `usual`. This is the leader, or an
+  // endpoint whose node ID is not known yet. Returns nullopt if the write should go to `usual`.
   std::optional<std::size_t> pick(std::size_t usual, MonotonicTime now);
 
-  // The headers Mainstay-Node and Mainstay-Leader of a response to a write.
+  // Records the Mainstay-Node and Mainstay-Leader headers of a response to a write.
   void identified(std::size_t endpoint, std::string_view node, std::string_view leader);
-  // A successful response had no such headers, like those of release 0.5.
+  // Records that a successful response lacked these headers, as in release 0.5.
   void anonymous(std::size_t endpoint, MonotonicTime now);
   void failed(std::size_t endpoint, MonotonicTime now);
 

@@ -1,4 +1,4 @@
-// Idempotency keys for clients.
+// Generates idempotency keys for clients.
 #pragma once
 
 #include <string>
@@ -9,8 +9,9 @@
 
 namespace mainstay::client {
 
-// Returns `prefix`, 12 hex digits of Unix milliseconds and 80 random bits. The nodes store keys in
-// order, so keys that begin with the time share pages, and random keys cost one page each.
+// Returns a key that consists of `prefix`, the Unix time in milliseconds as 12 hex digits, and 80
+// random bits. The nodes store keys in sorted order. Keys that begin with the time therefore share
+// database pages, while each fully random key would modify its own page.
 std::string new_operation_id(std::string_view prefix, WallTime now, Random& random);
 
 }  // namespace mainstay::client

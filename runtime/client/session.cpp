@@ -15,35 +15,37 @@ namespace mainstay::client {
 
 namespace {
 
-// With other nodes to turn to, one that hangs gets half of what is left of the deadline, within
-// this and the caller's attempt_max.
+// If there are several endpoints, one attempt gets half of the remaining time. This constant is the
+// lower bound for that share, and Terms::attempt_max is the upper bound.
 constexpr Millis attempt_min{250};
 constexpr Millis pause_min{20};
-// A larger write may need more time than the leader's attempt gets.
+// Larger writes are not routed to the leader, because they may take longer than
+// Options::leader_attempt.
 constexpr std::size_t routed_bytes_max = 64 * limits::kib;
 constexpr std::size_t token_file_bytes_max = 64 * limits::kib;
 
-// A reply that is a problem is an error that names who said it.
+// Converts an error reply to an Error whose message names the endpoint.
 Result<void> judge(const config::Endpoint& endpoint, const http::Reply& reply) {
   if (reply.status < 400) return {};
   const Error problem = problem_of(reply);
   return fail(problem.code, to_string(endpoint) + ": " + problem.message);
 }
 
-// Of an answer that no node gave: what a proxy in front of them says of those behind it.
+// Returns the error code for a response that came from a proxy instead of a node.
 Errc code_of_proxy(int status) {
   if (status == 503) return Errc::unavailable;
   return status == 502 || status == 504 ? Errc::deadline_exceeded : Errc::internal;
 }
 
-// A load balancer that follows the primary region needs some seconds to notice a hand-over.
+// Returns true if the request should be retried because a load balancer sent it to the wrong
+// region. A load balancer that follows the primary region needs some seconds to notice a handover.
 bool awaits_balancer(const Result<http::Reply>& reply, const Terms& terms) {
   return reply && reply->status == 409 && terms.repeat == Repeat::always &&
          reply->headers.find("Mainstay-Balancer") && problem_of(*reply).code == Errc::wrong_region;
 }
 
-// These rejections can come before the idempotency key is looked up. A proxy's have the code
-// internal.
+// Returns true if a rejection with this code can occur before the idempotency key is looked up, so
+// that it says nothing about earlier attempts. A rejection by a proxy has the code `internal`.
 bool ignores_earlier_attempts(const http::Call& call, Errc code) {
   const int status = http_status_of(code);
   return status == 401 || status == 403 || status >= 500 ||
@@ -132,7 +134,8 @@ bool Session::may_route(const http::Call& call, const Terms& terms) const {
          call.body.size() <= routed_bytes_max && terms.deadline >= 3 * options_.leader_attempt;
 }
 
-// The node is given the whole deadline, so that it does not count a slow write as failed.
+// The request carries the full deadline although the client waits for less, so that the node does
+// not count a slow write as failed.
 std::optional<Answer> Session::try_leader(const http::Call& call, const Terms& terms,
                                           bool& perhaps_done) {
   const MonotonicTime now = clock_.monotonic();
@@ -193,7 +196,7 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
   const bool is_routed = may_route(call, terms);
   if (is_routed)
     if (auto answer = try_leader(call, terms, perhaps_done)) return *std::move(answer);
-  std::size_t distrusted = 0;  // endpoints of this round whose certificates are not trusted
+  std::size_t distrusted = 0;  // The endpoints in this round whose certificates are not trusted.
   std::string distrust;
   Millis pause{0};
   for (std::size_t attempts = 0;; ++attempts) {
@@ -210,7 +213,7 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
     const std::size_t place = (first + attempts) % endpoints.size();
     auto reply = attempt(endpoints[place], call, wait);
     if (!reply && reply.error().code == Errc::unauthorized) {
-      // The others may do better; when none does, time does not cure it.
+      // Another endpoint may have a trusted certificate. If none has, retrying will not help.
       if (++distrusted == endpoints.size()) return Failure{reply.error()};
       distrust = "; " + reply.error().message;
       continue;
@@ -227,7 +230,8 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
       return Answer{*std::move(reply), place};
     }
     last = good.error();
-    // Not sent, or refused before anything was done: may go anywhere again.
+    // The request was not sent, or was rejected before it had any effect, so it is safe to retry on
+    // any node.
     if (http::retry_soon(last.code)) continue;
     perhaps_done = true;
     if (terms.repeat == Repeat::unless_sent) break;

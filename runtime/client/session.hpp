@@ -1,6 +1,6 @@
-// Asks a cluster through whichever of its nodes answers: tries the endpoints in turn until there is
-// a definite answer or the deadline passes. Writes carry an operation id, so sending one again,
-// even to another node, never does it twice. For the tool, `torture` and benchmarks.
+// A cluster client with failover. It tries the endpoints in turn until it gets a definite response
+// or the deadline passes. Writes carry an idempotency key, so a retry never applies a write twice,
+// even on another node. The command-line tool, `torture` and the benchmarks use it.
 #pragma once
 
 #include <atomic>
@@ -21,72 +21,78 @@
 namespace mainstay::client {
 
 struct Options {
-  std::vector<config::Endpoint> endpoints = {};             // one at least
-  std::string token = {};                                   // "" none
-  std::shared_ptr<const tls::ClientContext> tls = nullptr;  // null: plain HTTP
-  // The place of the endpoint that is asked first, and for how long another one is that answered in
-  // its stead.
+  std::vector<config::Endpoint> endpoints = {};             // At least one is required.
+  std::string token = {};                                   // Empty for no token.
+  std::shared_ptr<const tls::ClientContext> tls = nullptr;  // Null for plain HTTP.
+  // `home` is the index of the preferred endpoint. After another endpoint has responded in its
+  // place, the session stays with that endpoint for `away_max`, and then returns to `home`.
   std::size_t home = 0;
   Millis away_max = std::chrono::hours{24};
-  // The node answers at its deadline; its answer needs a moment to come back.
+  // Extra waiting time after the deadline. A node may respond just at the deadline, and the
+  // response needs time to arrive.
   Millis answer_slack{250};
-  // Between two rounds of all endpoints, which follow faster at first.
+  // The longest pause between two rounds over all endpoints. The first pauses are shorter.
   Millis pause_max{500};
-  // Whether a node's own trouble, such as a full disk, is waited out as that of a busy one is; else
-  // it is an answer.
+  // If true, a server-side error such as a full disk is retried like a `busy` response. If false,
+  // it is returned as the final response.
   bool outlast_trouble = false;
-  // Whether small writes to records go to the leader first, if it is one of the endpoints. If it
-  // has not responded within `leader_attempt`, the write takes its usual course. Later requests go
-  // to the node that responded, so that its status and local reads include the write.
+  // If true, small writes to records go to the leader first, provided that it is one of the
+  // endpoints. If the leader does not respond within `leader_attempt`, the session tries the
+  // endpoints as usual. Later requests go to the node that responded, so that its status and local
+  // reads include the write.
   bool leader_writes = false;
   Millis leader_attempt{300};
   // The path prefixes of gateways, such as "/mainstay", by "host:port".
   std::map<std::string, std::string> prefixes = {};
-  // If a node rejects the token, seek() and ask() look for a new one in this file. May be empty.
+  // If a node rejects the token, seek() and ask() read a replacement from this file. May be empty.
   std::string token_file = {};
 };
 
-// Whether a request may be sent again after it may have been carried out.
+// Whether a request may be sent again when an earlier attempt may have been carried out.
 enum class Repeat {
-  always,       // reads, and writes under an operation id
-  unless_sent,  // commands to the cluster: an answer that is lost is outcome_unknown
+  always,       // For reads, and for writes with an idempotency key.
+  unless_sent,  // For commands to the cluster. A lost response gives `outcome_unknown`.
 };
 
-// Of one question.
+// The time limits and the retry policy of one request.
 struct Terms {
-  Millis deadline{10'000};  // of all attempts together
-  // A node that hangs gets this at most while there are others to turn to.
+  Millis deadline{10'000};  // For all attempts together.
+  // The time limit for one attempt if there are other endpoints to try.
   Millis attempt_max{3'000};
   Repeat repeat = Repeat::always;
 };
 
 struct Answer {
   http::Reply reply;
-  std::size_t endpoint = 0;  // the place of the one that gave it
+  std::size_t endpoint = 0;  // The index of the endpoint that responded.
 };
 
 using Pause = std::function<void(Millis)>;
 
-// Thread-safe.
+// All member functions are thread-safe.
 class Session {
  public:
   Session(Options options, const sys::Clock& clock, Pause pause);
 
-  // A definite answer: by its status it is done, or it surely is not. Errors: outcome_unknown, when
-  // it may be done, now or later; unavailable, busy and their like, when nobody did it;
-  // unauthorized, when no endpoint has a certificate to trust.
+  // Retries the call until it gets a definite response, whose status shows either that the request
+  // was carried out or that it certainly was not.
+  // Errors: `outcome_unknown` if the request may have been carried out, or may still be.
+  // `unavailable`, `busy` or a similar code if no node carried it out. `unauthorized` if no
+  // endpoint has a trusted certificate.
   Result<Answer> seek(const http::Call& call, const Terms& terms);
-  // The same, but what was refused is the error that the problem document tells.
+  // Like seek(), but converts a rejection to the error in its problem document.
   Result<http::Reply> ask(const http::Call& call, const Terms& terms);
-  // The same of this one node, in one attempt.
+  // Like ask(), but makes a single attempt at the given node.
   Result<http::Reply> ask_node(const config::Endpoint& endpoint, const http::Call& call,
                                Millis wait);
 
-  // One attempt at each of these, at once; replies of any status, in their order.
+  // Sends one GET request to each target in parallel. Returns the replies, of any status, in the
+  // order of the targets.
   std::vector<Result<http::Reply>> ask_each(
       const std::vector<std::pair<config::Endpoint, std::string>>& targets, Millis wait);
 
-  // One attempt at one endpoint, `done` on the client's thread: for loads that are not waited for.
+  // Makes one attempt at one endpoint without blocking, for load generators. `done` runs on the
+  // HTTP client's thread.
   void send(const config::Endpoint& endpoint, http::Call call, Millis wait,
             http::Client::Done done);
 
@@ -94,15 +100,17 @@ class Session {
 
  private:
   Result<http::Reply> attempt(const config::Endpoint& endpoint, http::Call call, Millis wait);
-  // With what every request says of itself.
+  // Returns the call with the endpoint's path prefix, and with the deadline and authorization
+  // headers.
   http::Call complete(const config::Endpoint& endpoint, http::Call call, Millis wait) const;
   std::string token() const;
-  // True if the token file holds another token than `rejected`. Later requests then use it.
+  // Returns true if the token file holds a token other than `rejected`. Later requests then use
+  // that token.
   bool renew_token(const std::string& rejected);
   Result<Answer> try_endpoints(const http::Call& call, const Terms& terms, bool& perhaps_done);
   bool is_definite(const Error& error) const;
   bool may_route(const http::Call& call, const Terms& terms) const;
-  // Sets `perhaps_done` if the write may have been applied although there is no answer.
+  // Sets `perhaps_done` if the write may have been applied although no definite response arrived.
   std::optional<Answer> try_leader(const http::Call& call, const Terms& terms, bool& perhaps_done);
   void learn_leader(std::size_t endpoint, const http::Reply& reply);
   void stay_at(std::size_t endpoint);
@@ -111,14 +119,14 @@ class Session {
   const sys::Clock& clock_;
   const Pause pause_;
   http::Client client_;
-  std::atomic<std::size_t> first_;  // the place of the endpoint that is asked first
+  std::atomic<std::size_t> first_;  // The index of the endpoint that is tried first.
   std::atomic<MonotonicTime> away_since_{MonotonicTime{}};
   LeaderRoute route_;
   mutable std::mutex token_mutex_;
   std::string token_ = options_.token;
 };
 
-// The problem document of a reply as an Error.
+// Converts the problem document in a reply to an Error.
 Error problem_of(const http::Reply& reply);
 
 }  // namespace mainstay::client

@@ -10,10 +10,11 @@ namespace mainstay::cluster {
 namespace {
 
 constexpr std::size_t effect_prefix_digits = 12;
-// An ID has 32 digits and one or three numbers. A message's name begins with that length.
+// An ID consists of 32 digits and a suffix of one or three numbers. The name of a message's row
+// contains the length of the ID before the ID itself, so every possible length must be scanned.
 constexpr std::size_t effect_id_bytes_min = 34, effect_id_bytes_max = 72;
 
-// Returns the oldest version that is retained and no deletion, or else `newest`.
+// Returns the oldest retained version that is not a tombstone, or `newest` if there is none.
 record::Record message_as_sent(const record::StateReader& view, const std::string& collection,
                                std::string_view name, record::Record newest) {
   view.scan_history(collection, name, newest.revision, [&newest](const record::Record& older) {

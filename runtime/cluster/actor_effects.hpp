@@ -1,5 +1,6 @@
-// Finds the ledger entries and messages that one durable actor has made. Their IDs begin with a
-// hash of its kind and key. The key itself could name a person, and no entry can be erased. Pure.
+// Finds the ledger entries and messages that one durable actor has created. Their IDs begin with a
+// hash of the actor's kind and key. The IDs do not contain the key itself, because it could
+// identify a person, and ledger entries cannot be erased.
 #pragma once
 
 #include <cstddef>
@@ -11,18 +12,19 @@
 
 namespace mainstay::cluster {
 
-// Twelve hexadecimal digits.
+// Returns the twelve hexadecimal digits with which the IDs of this actor's entries and messages
+// begin.
 std::string effect_prefix(std::string_view kind, std::string_view key);
 
 struct ActorEffect {
-  // The ledger and the entry's ID, or the receiver's kind and key.
+  // For a ledger entry, the ledger and the entry's ID. For a message, the receiver's kind and key.
   std::string collection, key;
-  std::string method;  // Only a message has one.
+  std::string method;  // Empty for a ledger entry.
   record::Record version;
 };
 
-// Returns at most `most`, and none unless `kind` is a kind of actors. A message that was handled is
-// found only within the retention window.
+// Returns at most `most` entries and messages. The result is empty if `kind` is not an actor kind.
+// A message that was already handled is found only within the retention window.
 std::vector<ActorEffect> effects_of_actor(const record::StateReader& view, std::string_view kind,
                                           std::string_view key, std::size_t most);
 

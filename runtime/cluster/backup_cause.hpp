@@ -1,5 +1,5 @@
-// Why a backup service does not protect the cluster. Decisions use this code, and never the text of
-// the problem. Pure.
+// Lists the reasons why a backup service may fail to protect the cluster. Program logic must use
+// these codes, never the text of the problem.
 #pragma once
 
 #include <array>
@@ -13,13 +13,13 @@ namespace mainstay::cluster::backups {
 
 enum class Cause : std::uint8_t {
   none,
-  // The service reports these.
-  repository_error,     // A call has failed or hangs. It may succeed when it is repeated.
-  repository_wrong,     // It was emptied or replaced, or another service writes to it.
-  repository_diverged,  // It holds writes that are not part of this cluster's history.
-  files_lost,           // The service is saving the data again.
+  // The backup service itself reports the following causes.
+  repository_error,     // A call to the repository failed or hangs. A retry may succeed.
+  repository_wrong,     // The repository was emptied or replaced, or another service writes to it.
+  repository_diverged,  // The repository holds writes that are not part of this cluster's history.
+  files_lost,           // The repository has lost files, and the service is saving the data again.
   definitions_differ,
-  // exposure_of() finds these.
+  // exposure_of() derives the following causes.
   not_running,
   not_confirmed,
   late,
@@ -36,8 +36,9 @@ inline constexpr std::array<std::string_view, 10> cause_names{"none",
                                                               "late",
                                                               "stale"};
 
-// The field "problem_cause" of the service's row. An older release keeps fields that it does not
-// know, so the code counts only while `since` equals the row's "problem_since".
+// Returns the value for the field "problem_cause" of the service's row. An older release leaves
+// this field unchanged when it updates the row. The code is therefore valid only while `since`
+// equals the row's "problem_since".
 inline json::Value stored_cause(Cause cause, WallTime since) {
   const std::string_view name = cause_names.at(static_cast<std::size_t>(cause));
   return json::Value::object({{"code", json::Value::string(std::string{name})},

@@ -1,5 +1,5 @@
-// Backups as the services of kind `backup` make them and as people ask for them: rows that only
-// Mainstay itself writes. Pure.
+// Defines the internal collections that hold the state of the backup services and the requests made
+// to them. Only Mainstay itself writes these rows. The functions do no I/O.
 #pragma once
 
 #include <string>
@@ -13,49 +13,51 @@
 namespace mainstay::cluster::backups {
 
 inline constexpr const char* kind = "backup";
-// <service>: what is saved and how it goes, told to people as it is (schemas/openapi.yaml, Backup).
+// One row per service, with what it has saved and its current status. The API returns the row
+// unchanged (schemas/openapi.yaml, Backup).
 inline constexpr const char* states = "hub-backups";
-// <service>: the last request for a set.
+// One row per service, with the last request for a backup.
 inline constexpr const char* requests = "hub-backup-requests";
 
-// <service>: what the service last found in its repository (recovery.hpp).
+// One row per service, with the last listing of its repository (recovery.hpp).
 inline constexpr const char* listings = "hub-backup-listings";
 
-// Drills, which prove that a repository leads to a cluster again. <service>: what came of the last
-// one (Drill).
+// A drill is a test restore, which proves that the cluster can be restored from a repository. The
+// collection `drills` has one row per drill service, with the result of its last drill (Drill).
 inline constexpr const char* drill_kind = "drill";
 inline constexpr const char* drills = "hub-drills";
 
 struct Request {
-  std::string operation;  // that asked; "": nobody did
-  std::string what;       // "full", "increment"
+  std::string operation;  // The idempotency key of the request, or "" if there was no request.
+  std::string what;       // "full" or "increment" (a differential backup).
   std::string asked_by;
-  std::string at;               // RFC 3339
-  bool new_repository = false;  // accept a repository that is not the one the cluster remembers
+  std::string at;  // An RFC 3339 time.
+  // Accept a repository that differs from the one that the cluster has recorded.
+  bool new_repository = false;
 };
 json::Value to_value(const Request& request);
 Request request_of(const json::Value& row);
 
-// Whether the commit changes only rows of these collections and of the service levels, or
-// records the progress of a region's link.
+// Returns true if the commit changes only rows of the collections above, service-level rows, or the
+// progress of a region's link.
 bool is_bookkeeping(const record::Commit& commit);
 
-// Nothing was committed behind `revision` but rows of these and service levels, so far as a short
-// look can tell: who has everything up to there has all that people wrote.
+// Returns true if all commits after `revision` are bookkeeping, so that a backup up to `revision`
+// holds all user writes. Returns false if there are too many commits to check quickly.
 bool is_idle_since(const record::StateReader& view, record::Revision revision);
 
-// The first entry of this cluster's log that is not saved by the service, as it told last; 0: it
-// has told nothing.
+// Returns the first entry of this cluster's log that the service has not saved according to its
+// last report, or 0 if it has reported nothing.
 std::uint64_t unsaved_from(const record::StateReader& view, const std::string& service,
                            ClusterId cluster);
 
-// The clusters from whose backups `cluster` was restored, as far as a row of hub-backups tells, the
-// oldest first. They are added to `found`.
+// Adds to `found` the clusters from whose backups `cluster` was restored, according to one row of
+// hub-backups. The oldest cluster comes first.
 void add_ancestors(const json::Value& row, ClusterId cluster, std::vector<ClusterId>& found);
-// The same for all rows.
+// Returns the ancestors according to all rows of hub-backups.
 std::vector<ClusterId> ancestors_in(const record::StateReader& view, ClusterId cluster);
 
-// Name and declaration of all these collections.
+// Returns the name and the declaration of each collection above.
 std::vector<std::pair<std::string, std::string>> collections();
 
 }  // namespace mainstay::cluster::backups

@@ -15,7 +15,7 @@ namespace {
 using json::Type;
 using json::Value;
 
-// Fields that are told in another form than their type has.
+// Wrappers for fields whose JSON form differs from their C++ type.
 struct RoleText {
   MemberView& member;
 };
@@ -23,7 +23,8 @@ struct TimeText {
   std::int64_t& unix_seconds;
 };
 
-// --- the list: every member of the JSON and its field, in the order in which they are told ---
+// The each_field() overloads list every JSON field with its struct member, in output order. Writer
+// and Reader both use them.
 
 template <class Visit>
 void each_field(MemberView& member, const Visit& visit) {
@@ -121,15 +122,16 @@ class Writer {
  private:
   static Value written(bool flag) { return Value::boolean(flag); }
   static Value written(std::integral auto number) { return Value::number(number); }
-  // With a point even when it is whole, so that readers with types find the same one each time.
-  // The flag `#` cannot add it, because fmt 10 writes "2.", which is not JSON.
+  // A whole number also gets a decimal point, so that typed JSON readers always see a
+  // floating-point value. The format flag `#` cannot add the point, because fmt 10 writes "2.",
+  // which is not valid JSON.
   static Value written(double number) {
     const std::string text = fmt::format("{}", number);
     return Value::number(text.find_first_of(".e") == std::string::npos ? text + ".0" : text);
   }
   static Value written(const std::string& text) { return Value::string(text); }
   static Value written(NodeId id) { return id ? Value::number(id.value) : Value{}; }
-  // Not a number: many JSON readers keep 53 bits only.
+  // Written as a string, because many JSON readers keep only 53 bits of a number.
   static Value written(Incarnation life) { return Value::string(to_string(life)); }
   static Value written(BootId boot) { return Value::string(std::to_string(boot.value)); }
   static Value written(const ClusterId& id) { return Value::string(to_string(id)); }
@@ -146,7 +148,7 @@ class Writer {
   }
 };
 
-// A value of another form than the writer's counts as none.
+// A JSON value of an unexpected type is treated as missing.
 class Reader {
  public:
   template <class Record>

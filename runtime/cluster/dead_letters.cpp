@@ -141,7 +141,8 @@ std::vector<record::Command> creation(const record::StateReader& view, const Let
   std::vector<record::Command> commands;
   if (!view.find_collection(collection))
     commands.push_back(record::declare_rows(collection, declaration));
-  // Both values together can exceed the size of a transaction.
+  // The previous value gets its own command, because both values together can exceed the size limit
+  // of a transaction.
   if (letter.change.previous)
     commands.push_back(record::single(
         record::put_action(collection, key_of(letter, "#previous"), *letter.change.previous)));

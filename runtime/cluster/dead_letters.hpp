@@ -1,5 +1,6 @@
-// Dead letters of services: changes that a service failed to process and has skipped. They stay
-// until an operator retries or discards them. Pure.
+// Stores the dead letters of services. A dead letter (`Letter`) is a record change that a service
+// failed to process and has skipped. It stays until an operator retries or discards it. The
+// functions do no I/O.
 //
 // The collection hub-service-letters has these keys. ORDER is the letter's ID with padded numbers.
 //   SERVICE/ORDER            the letter
@@ -26,19 +27,20 @@ inline constexpr std::size_t letters_max = 1'000;
 
 struct Letter {
   std::string service;
-  std::uint64_t node = 0;  // The instance that failed if the service runs on each node, else 0.
-  Change change;           // Its values are present only after with_values().
+  // For a service that runs on every node, the node on which it failed. Otherwise 0.
+  std::uint64_t node = 0;
+  Change change;  // Its values are present only after with_values().
   std::string error;
   std::uint64_t attempts = 0;
   WallTime failed_at;
   bool is_retrying = false;
   record::Version version = 0;  // The version of the letter's own record, or 0 if it is not stored.
 
-  // REVISION-POSITION, followed by -NODE if the letter has a node.
+  // Returns the ID in the form REVISION-POSITION, followed by -NODE if `node` is set.
   std::string id() const;
 };
 
-// The letter as it is stored, and as the API shows it.
+// Returns the letter as it is stored, and as the API shows it.
 json::Value to_value(const Letter& letter);
 
 // Visits the letters in the order of their changes, starting after the ID `after` ("" for all).
@@ -46,14 +48,15 @@ void scan(const record::StateReader& view, const std::string& service, const std
           const std::function<bool(Letter)>& visit);
 std::size_t count(const record::StateReader& view, const std::string& service);
 bool is_id(const std::string& text);
-// Errors: not_found.
+// Fails with `not_found` if the service has no such letter.
 Result<Letter> find(const record::StateReader& view, const std::string& service,
                     const std::string& id);
 Letter with_values(const record::StateReader& view, Letter letter);
-// Changes whenever an operator asks for a retry.
+// Returns a revision that changes whenever an operator requests a retry.
 record::Revision last_retry(const record::StateReader& view, const std::string& service);
 
-// The commands that store a new letter, in order. The letter exists only after the last one.
+// Returns the commands that store a new letter. They must be committed in order. The letter exists
+// only after the last command.
 std::vector<record::Command> creation(const record::StateReader& view, const Letter& letter);
 // These commands are rejected if the letter has changed since it was read.
 record::Command update(const Letter& letter);

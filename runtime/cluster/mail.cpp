@@ -106,7 +106,8 @@ Result<void> check_json(std::string_view text, std::string_view what, std::size_
   return {};
 }
 
-// The idempotency key comes first. Most begin with the time, so that new receipts share pages.
+// The idempotency key comes first. Most idempotency keys begin with the time, so consecutive
+// receipts share database pages.
 std::string call_name(std::string_view key, std::string_view operation) {
   return fmt::format("c/{}/{}/{}", operation.size(), operation, key);
 }
@@ -160,7 +161,7 @@ std::string caller_for(std::string_view kind) {
   return std::string{record::encode_author({record::AuthorKind::actor, kind}).view()};
 }
 
-// Only the actor itself can have set a timer.
+// The caller of a timer is always the actor itself, because nobody else can set its timers.
 void add_caller(json::Value& object, std::string_view kind, const Row& row) {
   if (row.name.starts_with('t'))
     object.set("caller", caller_value({record::AuthorKind::actor, kind}));
@@ -186,7 +187,8 @@ Row dead_letter_of(Row message, std::uint64_t now_millis) {
   return message;
 }
 
-// The limit of a body does not apply, so that every valid reply can be delivered.
+// The size limit for message bodies is not applied here, so that every valid reply can be
+// delivered.
 Answer answer_to(std::string_view kind, const Row& request, std::string_view reply,
                  const Order& order, std::uint64_t now_millis) {
   const std::size_t slash = request.sender.find('/');
@@ -214,7 +216,8 @@ void rename(Answer& answer) {
       message_name(address.key, fmt::format("{}-{:x}", address.id, xxh3_128(answer.row.queue)[0]));
 }
 
-// A body is stored as text, because it can be nested too deeply to become a field.
+// The body is stored as a string, because it may be nested too deeply to be embedded as a JSON
+// value.
 std::string to_text(const Row& row) {
   json::Value value = json::Value::object();
   record::set_if_any(value, "queue", row.queue);
@@ -405,8 +408,8 @@ record::Command retry_together(const record::StateReader& view, std::string_view
                                std::vector<Row> letters) {
   record::Command command, marks = pass_on_mark(view, kind, letters);
   for (Row& letter : letters) {
-    // A report, such as that of a gap in the feed, has nothing to run, and stays until it is
-    // discarded.
+    // A dead letter without a method only reports a problem, such as a gap in the change feed. It
+    // cannot be run, so it stays until it is discarded.
     if (!letter.method.empty()) {
       letter.former_queue = std::exchange(letter.queue, former_place(letter));
       letter.error.reset();
@@ -418,7 +421,8 @@ record::Command retry_together(const record::StateReader& view, std::string_view
   return command;
 }
 
-// A client may still retry its request, so its message leaves a receipt.
+// A discarded call from a client is replaced by a receipt, because the client may still retry the
+// call.
 record::Command discard(const record::StateReader& view, std::string_view kind, const Row& letter) {
   const HlcStamp stamp = view.counters().stamp;
   Row ended = letter;

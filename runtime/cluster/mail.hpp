@@ -1,6 +1,7 @@
-// The messages, timers, receipts and dead letters of durable actors. Each kind keeps them in the
-// collection hub-mail-KIND, which has an index on /queue. docs/formats/actors.md has the grammar.
-// Pure.
+// Stores the messages, timers, receipts and dead letters of durable actors, together called "mail".
+// A receipt is the stored result of a client's call. Each actor kind keeps its mail in the
+// collection hub-mail-KIND, which has an index on /queue. docs/formats/actors.md describes the
+// format. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -19,38 +20,45 @@ namespace mainstay::cluster::mail {
 inline constexpr const char* declaration =
     R"({"description":"Messages, timers and receipts of actors",)"
     R"("indexes":[{"name":"queue","pointer":"/queue"}]})";
-// Stored rows depend on this number. Each possible number of shards divides it.
+// Actor keys are hashed into this many slots. Stored rows depend on this number. Every allowed
+// number of shards divides it.
 inline constexpr std::uint32_t slots = 60;
 inline constexpr std::size_t key_bytes_max = 200;
 inline constexpr std::size_t body_bytes_max = 64 * 1024;
-// From this cluster version on, a message can ask for an answer.
+// The first cluster version in which a message can request an answer (see Row::reply_to).
 inline constexpr std::uint32_t answers_version = 5;
 
+// The type of a row. Its value is the first character of Row::queue.
 enum class Lane : char { message = 'm', timer = 't', receipt = 'r', dead = 'd' };
 
 struct Row {
   std::string name;  // The key of the row's record.
+  // The indexed sort key, which gives the row's type and its position among rows of that type.
   std::string queue = {};
   std::string method = {};
   std::string body = {};  // JSON text. A receipt keeps the reply here.
   std::string sender = {};
   std::uint64_t sent_millis = 0;  // For a timer, this is when it is due.
+  // Whether the message delivers a record that existed before the actor kind began to follow its
+  // collection.
   bool is_initial = false;
-  std::string hash = {};  // Identifies a client's request. Other mail has none.
+  std::string hash = {};  // The call_hash() of a client's request. Empty for other mail.
   std::optional<Error> error = {};
   bool has_failed = false;
   std::uint64_t attempts = 0;
   record::Version version = 0;  // Only find() sets it.
-  std::string caller = {};      // As record::encode_author() writes it. It is empty if unknown.
-  std::string reply_to = {};    // The sender's method that gets the answer.
-  // A dead letter remembers its place among the waiting mail, and a retried one its ID.
+  std::string caller = {};      // The author, encoded by record::encode_author(). Empty if unknown.
+  std::string reply_to = {};    // The method of the sender that receives the answer.
+  // For a dead letter, the `queue` to which a retry returns it. For a retried message, the `queue`
+  // that it had as a dead letter, which preserves the letter's ID.
   std::string former_queue = {};
   std::uint64_t failed_millis = 0;
-  std::string crashed_code = {};  // In a receipt, the hash of the program that failed on the call.
-  bool is_overtaken = false;      // The actor has completed a later turn.
+  // In a receipt, the hash of the program that failed while handling the call.
+  std::string crashed_code = {};
+  bool is_overtaken = false;  // The actor has completed a later turn (one run of a handler).
   std::uint64_t repeats =
-      0;  // So many timers in a row have led to this one without a later due time.
-  bool is_superseded = false;  // The actor has handled a later message of this letter's sender.
+      0;  // For a timer, how many timers in a row have led to it without advancing the due time.
+  bool is_superseded = false;  // The actor has handled a later message from this letter's sender.
   bool is_backdated = false;   // The timer was already overdue when its message arrived.
 
   bool is(Lane lane) const { return queue.starts_with(static_cast<char>(lane)); }
@@ -58,23 +66,25 @@ struct Row {
 
 std::string collection_of(std::string_view kind);
 std::uint32_t slot_of(std::string_view key);
-// Errors of all four: invalid_argument, too_large.
+// These four checks fail with `invalid_argument` or `too_large`.
 Result<void> check_kind(std::string_view kind);
 Result<void> check_key(std::string_view key);
 Result<void> check_method(std::string_view method);
 Result<void> check_json(std::string_view text, std::string_view what, std::size_t bytes_max);
 
+// These functions build the record key (Row::name) for a client's call, another message and a
+// timer.
 std::string call_name(std::string_view key, std::string_view operation);
 std::string message_name(std::string_view key, std::string_view id);
 std::string timer_name(std::string_view key, std::string_view timer);
-// The two arguments from which a name was made. Both are empty if it is malformed.
+// The two arguments from which a row's name was built. Both are empty if the name is malformed.
 struct Address {
   std::string_view key;
   std::string_view id;
 };
 Address address_of(std::string_view name);
 
-// Messages are delivered in this order.
+// The sort key that determines the order in which messages are delivered.
 struct Order {
   std::uint64_t millis = 0, major = 0, minor = 0;
 };
@@ -83,28 +93,33 @@ std::string timer_queue(std::string_view key, std::uint64_t due_millis);
 std::string queue_prefix(Lane lane, std::optional<std::uint32_t> slot = {});
 std::uint64_t millis_of(std::string_view queue);
 
-// Identifies a client's request. The caller is left out, so that a retry may use another token.
+// Returns a hash that identifies a client's request. The caller is not included, so that a retry
+// may use another token.
 std::string call_hash(std::string_view method, std::string_view body, bool is_async);
-// The error for an idempotency key whose row has another hash.
+// Returns the error for an idempotency key that was already used for a request with another hash.
 Error reused_key_error();
-// The caller of the messages that an actor of this kind sends.
+// Returns the Row::caller for messages that an actor of this kind sends.
 std::string caller_for(std::string_view kind);
 // Sets the field `caller` of an object, unless the caller is unknown.
 void add_caller(json::Value& object, std::string_view kind, const Row& row);
 
 Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis);
-// REQUIRES: the message has its error. If it has not failed before, the time determines its ID.
+// Turns a message into a dead letter. If the message has not failed before, the letter's ID is
+// derived from `now_millis`.
+// REQUIRES: `message.error` is set.
 Row dead_letter_of(Row message, std::uint64_t now_millis);
 
 struct Answer {
   std::string collection;
   Row row;
 };
-// The message that gives the sender the request's error, or else `reply`. Its name depends only on
-// the request, so that the answers of two regions merge. REQUIRES: the request has `reply_to`.
+// Builds the message that answers `request`. It carries the request's error if there is one, and
+// otherwise `reply`. Its name depends only on the request, so that the answers from two regions
+// merge into one row.
+// REQUIRES: `request.reply_to` is set.
 Answer answer_to(std::string_view kind, const Row& request, std::string_view reply,
                  const Order& order, std::uint64_t now_millis);
-// Gives an answer another name, because an earlier answer with its name is still stored.
+// Gives an answer another name. Call it if an earlier answer with the same name is still stored.
 void rename(Answer& answer);
 
 std::string to_text(const Row& row);
@@ -114,27 +129,29 @@ std::optional<Row> find(const record::StateReader& view, std::string_view kind, 
 // only the index, which has no tombstones.
 void scan(const record::StateReader& view, std::string_view kind, const std::string& prefix,
           const std::function<bool(std::string_view queue, std::string_view name)>& visit);
-// The kinds that have a collection of mail.
+// Returns the actor kinds that have a mail collection.
 std::vector<std::string> stored_kinds(const record::StateReader& view);
-// An earlier release would handle a request without answering it. Errors: conflict.
+// Fails with `conflict` if a stored message requests an answer and `cluster_version` does not
+// support answers. An earlier release would handle that message without answering it.
 Result<void> check_mail_allows(const record::StateReader& view, std::uint32_t cluster_version);
 
-// --- dead letters, for operators ---
+// --- Dead letters, for operators ---
 
 std::size_t count_dead(const record::StateReader& view, std::string_view kind);
 std::string letter_id(const Row& letter);
 std::optional<Row> find_letter(const record::StateReader& view, std::string_view kind,
                                const std::string& id);
-// Finds a waiting message by its ID, or by KEY/ID. Errors: not_found, and conflict if several fit.
+// Finds a waiting message by its ID, or by KEY/ID. Fails with `not_found`, or with `conflict` if
+// several messages match.
 Result<Row> find_waiting(const record::StateReader& view, std::string_view kind,
                          const std::string& id);
-// The letter as the API shows it, with the fields of a service's dead letter.
+// Returns the letter as the API shows it, with the same fields as a service's dead letter.
 json::Value letter_value(const std::string& kind, const Row& letter);
 // These commands are rejected if the letter has changed since it was read.
 record::Command retry(const record::StateReader& view, std::string_view kind, Row letter);
 record::Command retry_together(const record::StateReader& view, std::string_view kind,
                                std::vector<Row> letters);
-// It also takes a waiting message. A sender that expects an answer gets an error.
+// Discards a dead letter or a waiting message. A sender that expects an answer receives an error.
 record::Command discard(const record::StateReader& view, std::string_view kind, const Row& letter);
 
 }  // namespace mainstay::cluster::mail

@@ -1,4 +1,5 @@
-// The rows of mail that stand for followed changes. Pure.
+// Helpers for actor mail that carries a followed change. An actor kind can follow a collection, and
+// then receives each change to a record as a message. The functions do no I/O.
 #pragma once
 
 #include <string>
@@ -10,18 +11,19 @@
 
 namespace mainstay::cluster::mail {
 
-// Whether the row is the message or the dead letter of a followed change.
+// Returns true if the row is the message or the dead letter of a followed change.
 inline bool is_change(const Row& row) {
   return !row.sender.empty() && !row.method.empty() && !is_sent(row.name);
 }
 
-// The name of the receipt that a discarded change of `sender` leaves at an actor.
+// Returns the name of the receipt which records that a change from the record `sender` was
+// discarded for the actor `key`.
 inline std::string discard_name(std::string_view key, std::string_view sender) {
   return call_name(key, "discarded-" + hex_of(xxh3_128(sender)));
 }
 
-// Like discard(), for an actor that lives on. It may later get `deleted` for a record that it has
-// never handled, so a followed change leaves a receipt.
+// Like discard(), for an actor that continues to exist. For a followed change it also stores a
+// receipt, because the actor may later receive `deleted` for a record that it has never handled.
 inline record::Command discard_and_note(const record::StateReader& view, std::string_view kind,
                                         const Row& letter) {
   record::Command command = discard(view, kind, letter);

@@ -15,20 +15,25 @@ namespace mainstay::cluster::mail {
 
 namespace {
 
-// A report is in no line. Timers and the messages of clients have no sender.
+// Returns the key prefix of the row's line, or "" if the row has no such line. A letter without a
+// method only reports a problem, and is in no line. Timers and messages from clients have no sender
+// line.
 std::string line_of_message(Line line, const Row& row) {
   if (row.method.empty() || (line == Line::sender && row.sender.empty())) return {};
   return fmt::format("{}\n{}\n", address_of(row.name).key, line == Line::sender ? row.sender : "");
 }
 
-// An actor's line is in the order of failures. A retried message remembers its own.
+// Returns the row's sort key within its line. An actor's line is sorted by time of failure. A
+// retried message keeps the position of its dead letter, and any other message sorts last.
 std::string place_in_line(Line line, const Row& row, const std::string& place) {
   if (line == Line::sender) return place + row.name;
   if (row.is(Lane::dead)) return row.queue;
   return row.former_queue.empty() ? "~" : row.former_queue;
 }
 
-// An actor does not get every change of its record, such as a deletion or a corrected key.
+// Classifies the retry of a followed change by comparing it with the current record. The marks are
+// not enough, because an actor does not receive every change to its record, such as a deletion or a
+// corrected key.
 Retry judge_record(const record::StateReader& view, std::string_view kind, const Row& letter) {
   if (is_sent(letter.name)) return Retry::in_order;
   const std::size_t slash = letter.sender.find('/');
@@ -36,8 +41,10 @@ Retry judge_record(const record::StateReader& view, std::string_view kind, const
       view.find_record(letter.sender.substr(0, slash), letter.sender.substr(slash + 1));
   const auto routed = view.find_record(collection_of(kind), letter.name);
   if (!current || !routed)
-    return Retry::overtaken;  // The letter may be the expired deletion itself.
-  // Release 0.7.0 has left no mark if it routed the correction together with the failed change.
+    // The letter may itself report the deletion, whose tombstone has expired.
+    return Retry::overtaken;
+  // Release 0.7.0 left no mark if it routed the correction together with the failed change. For its
+  // letters, which have no `former_queue`, the times are compared.
   const bool is_outdated = current->revision > routed->created_revision ||
                            (letter.former_queue.empty() &&
                             record::read_time_state(view).time_of(*current) > letter.sent_millis);
@@ -46,7 +53,8 @@ Retry judge_record(const record::StateReader& view, std::string_view kind, const
 
 }  // namespace
 
-// The ID of a change is a hash of 32 digits. That of an actor's message also has a suffix.
+// The ID of a followed change is a hash of 32 digits. The ID of an actor's message also has a
+// suffix after a '-'.
 bool is_sent(std::string_view name) {
   return name.starts_with('c') || (name.starts_with('m') && address_of(name).id.find('-') == 32);
 }
@@ -76,10 +84,11 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
 std::string place_among_changes(const record::TimeState& times, std::string_view name,
                                 std::string_view queue, const record::Record& stored) {
   constexpr std::uint64_t after_changes = 0xf000'0000'0000;
-  constexpr std::size_t count_digits = 11;  // They order the messages of one commit.
+  // These last digits order the messages within one commit.
+  constexpr std::size_t count_digits = 11;
   std::string place =
       message_queue(address_of(name).key, {times.time_of(stored), stored.revision, after_changes});
-  // A retried message has got its place back from its dead letter.
+  // A retried message has already received its position from its dead letter.
   if (!is_sent(name) || stored.revision != stored.created_revision || queue.size() != place.size())
     return std::string{queue};
   place.replace(place.size() - count_digits, count_digits,
@@ -94,7 +103,7 @@ record::Revision revision_of_change(std::string_view queue) {
   return revision;
 }
 
-// Release 0.7.0 did not remember the place, so the order of its letters stands in.
+// Release 0.7.0 did not store the position, so its letters are ordered by their time of failure.
 std::string former_place(const Row& letter) {
   if (!letter.former_queue.empty()) return letter.former_queue;
   return message_queue(address_of(letter.name).key,
@@ -148,11 +157,11 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
     std::ranges::sort(letters, std::greater{}, [line](const Row& one) {
       return place_in_line(line, one, former_place(one));
     });
-    std::map<std::string, Retry> verdicts;  // By line.
+    std::map<std::string, Retry> verdicts;  // Keyed by line.
     for (const Row& letter : letters) {
       const auto [own, is_last] = verdicts.emplace(line_of_message(line, letter), Retry::in_order);
       if (own->first.empty()) continue;
-      // The turns of release 0.7.0 leave no mark, so its letters are never known to be in order.
+      // Release 0.7.0 sets no marks, so its letters are never known to be in order.
       if (line == Line::actor && (letter.is_overtaken || letter.former_queue.empty()))
         own->second = Retry::overtaken;
       if (line == Line::sender && is_last) own->second = judge_record(view, kind, letter);

@@ -1,4 +1,7 @@
-// The order of an actor's messages, and what follows from it for their dead letters. Pure.
+// Orders the messages of a durable actor, and decides whether retrying a dead letter would break
+// that order. A "followed change" is a message that reports a change to a record in a collection
+// that the actor kind follows. A "place" is a position in the delivery order, in the format of
+// Row::queue. The functions do no I/O.
 #pragma once
 
 #include <functional>
@@ -12,58 +15,71 @@
 
 namespace mainstay::cluster::mail {
 
-// Whether a client or an actor has sent the row with this name.
+// Returns true if a client or an actor sent the row with this name. Returns false for timers and
+// followed changes.
 bool is_sent(std::string_view name);
 
-// The actor that a followed record names at `pointer`, or "". Equal numbers name one actor. An
-// actor that already exists under a name such as 7.0 keeps it.
+// Returns the key of the actor that a followed record refers to at `pointer`, or "" if there is
+// none. Numbers are normalized, so 7 and 7.0 refer to the same actor. However, an actor that
+// already exists under a key such as 7.0 keeps that key.
 std::string followed_key(const record::StateReader& view, const std::string& kind,
                          const std::string& collection, const std::string& pointer,
                          const json::Value& value);
 
-// A followed change is queued at its commit. A sender cannot know its own commit, and queues its
-// message at an earlier one. This returns the queue at the end of the message's own commit.
+// Returns the position of a sent message relative to followed changes, which is the end of the
+// commit that stored the message. A followed change is queued at its own commit. A sender cannot
+// know its commit in advance, so the stored `queue` of its message refers to an earlier commit.
 std::string place_among_changes(const record::TimeState& times, std::string_view name,
                                 std::string_view queue, const record::Record& stored);
 
-// REQUIRES: this is the queue of a followed change.
+// Returns the revision of the commit that made a followed change.
+// REQUIRES: `queue` belongs to a followed change.
 record::Revision revision_of_change(std::string_view queue);
 
-// The queue to which a retry returns a dead letter.
+// Returns the Row::queue to which a retry returns a dead letter.
 std::string former_place(const Row& letter);
 
 enum class Line : std::uint8_t { actor, sender };
 
-// The dead letters of a kind, in one line for each actor, and in one for each actor and sending
-// actor or record. Every completed turn marks the last letter before it in both lines, as overtaken
-// and as superseded. A mark also holds for the earlier letters of its line.
+// An index of the dead letters of one actor kind. It sorts them into sequences called lines. Each
+// actor has one line (Line::actor), and one more for each actor or record that sends to it
+// (Line::sender).
+//
+// When an actor has handled a message, the last earlier letter in its actor line is marked as
+// overtaken. The last earlier letter in its sender line is marked as superseded. A mark also
+// applies to all earlier letters in the same line.
 class LetterLines {
  public:
   using Test = std::function<bool(const std::string& name)>;
 
-  // Reads the stored letters that it lacks. Of those that are not stored, it keeps the pending
-  // ones.
+  // Adds the stored letters that the index lacks. It removes the letters that are not stored,
+  // except those for which `is_pending` returns true.
   void update(const record::StateReader& view, std::string_view kind, const Test& is_pending = {});
   void add(const Row& letter);
   bool empty() const { return places_.empty(); }
-  // Visits the letters that precede a message or letter in its line, from the last one, until
-  // `visit` returns false. `place` is its place among the waiting mail.
+  // Visits the names of the letters that precede `message` in its line, latest first, until `visit`
+  // returns false. `place` is the position of `message` among the waiting mail.
   void each_before(Line line, const Row& message, const std::string& place,
                    const Test& visit) const;
 
  private:
-  std::map<std::string, std::string> names_;                // By line and place.
-  std::map<std::string, std::vector<std::string>> places_;  // The keys of names_, by name.
+  // The names of the letters, keyed by line and position.
+  std::map<std::string, std::string> names_;
+  // For each letter's name, its keys in `names_`.
+  std::map<std::string, std::vector<std::string>> places_;
 };
 
 enum class Retry : std::uint8_t {
   in_order,
-  overtaken,   // It may run after a later turn of its actor.
-  superseded,  // It would break the order of a sending actor, or deliver an outdated record.
+  overtaken,  // The retry may run after the actor has handled a later message.
+  // The retry would reorder the messages of a sending actor, or deliver an outdated record.
+  superseded,
 };
-// What the retry of each dead letter would mean if all were retried, by name.
+// Classifies the retry of each dead letter, assuming that all letters are retried. The result is
+// keyed by the letter's name.
 std::map<std::string, Retry> judge_retries(const record::StateReader& view, std::string_view kind);
-// For the command that retries or discards letters: leaves their marks to the letters before them.
+// Returns the actions that move the marks of `letters` to the preceding letters in their lines. Add
+// them to the command that retries or discards `letters`.
 record::Command pass_on_mark(const record::StateReader& view, std::string_view kind,
                              const std::vector<Row>& letters);
 

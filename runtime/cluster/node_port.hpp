@@ -1,4 +1,5 @@
-// The port of a node: waits for the answers of its Cluster. A wait ends early when the node stops.
+// The implementation of Port in a running node. It turns the asynchronous calls of Cluster into
+// blocking calls. A wait ends early when the node stops.
 #pragma once
 
 #include <atomic>
@@ -11,7 +12,8 @@
 
 namespace mainstay::cluster {
 
-// Waits for an answer in slices, so that a stopping node is not held up.
+// Waits up to `most` for the result. It checks `stopping` at short intervals, so that it does not
+// delay the shutdown of the node.
 template <class T>
 Result<T> answer_of(std::future<Result<T>>& answer, Millis most,
                     const std::atomic<bool>& stopping) {
@@ -24,8 +26,8 @@ Result<T> answer_of(std::future<Result<T>>& answer, Millis most,
 
 class NodePort final : public Port {
  public:
-  // Both must outlive it. `stopping`: set by whoever stops the node. `author`: of the commands that
-  // name none.
+  // `cluster` and `clock` must outlive the port. `stopping` is set when the node stops. `author` is
+  // used for commands that have no author.
   NodePort(Cluster& cluster, const sys::Clock& clock,
            std::shared_ptr<const std::atomic<bool>> stopping, Bytes author = {})
       : cluster_{cluster},
@@ -34,8 +36,9 @@ class NodePort final : public Port {
         author_{std::move(author)} {}
 
   Result<record::Outcome> commit(record::Command command) override;
-  // What this node has applied. The placement that lets a worker act is there with everything that
-  // was committed before it, and commits answer after their own apply.
+  // Returns the state that this node has applied. This is recent enough for two reasons. A worker
+  // starts only after its placement, and thus every earlier commit, has been applied here. And
+  // commit() returns only after this node has applied the command.
   Result<std::shared_ptr<const record::StateReader>> view() override { return cluster_.view(); }
   Result<record::Revision> wait(record::Revision after, Millis most) override;
   WallTime wall() const override { return clock_.wall(); }

@@ -1,5 +1,5 @@
-// What each node reports to its peers about once a second, so that any node can show all of them.
-// Plain values.
+// The status report that each node sends to its peers about once a second, so that any node can
+// show the state of all nodes. The structs are plain values.
 #pragma once
 
 #include <cstdint>
@@ -15,15 +15,15 @@
 namespace mainstay::cluster {
 
 inline constexpr Millis report_interval{1'000};
-// An older report says nothing about the node's present state.
+// A report older than this is too stale to describe the node's current state.
 inline constexpr Millis report_age_max{3'000};
 // Changes are measured between two reports that are at least this far apart.
 inline constexpr Millis report_comparison_span{2'000};
 
 struct NodeReport {
   ClusterView view;
-  std::vector<Check> checks;  // as in /readyz
-  // Some metrics by name and labels. Empty if the node could not read its metrics.
+  std::vector<Check> checks;  // The same checks as in /readyz.
+  // Selected metrics, keyed by name and labels. Empty if the node could not read its metrics.
   std::map<std::string, double, std::less<>> samples;
   // The supervisor of each built-in actor, by the actor's name.
   std::map<std::string, std::string> supervisors;
@@ -35,24 +35,24 @@ struct NodeReport {
 };
 
 std::string encode(const NodeReport& report);
-// Accepts the report of any release, and ignores unknown members. Errors: invalid_argument,
-// internal.
+// Parses the report of any release, and ignores unknown fields. Errors: invalid_argument, internal.
 Result<NodeReport> decode_node_report(std::string_view json);
 
-// What this node has heard from one node.
+// The reports that this node has received from one node.
 struct Heard {
   bool linked = false;
   bool sends_reports = true;  // False for a release before 0.6.0.
   std::string release;
-  std::shared_ptr<const NodeReport> latest;  // Null if there is none from the node's current run.
-  MonotonicTime received;                    // When `latest` arrived, by this node's clock.
-  // The newest report that is `report_comparison_span` older than `latest`, or null.
+  // Null if no report has arrived since that node last started.
+  std::shared_ptr<const NodeReport> latest;
+  MonotonicTime received;  // When `latest` arrived, by this node's clock.
+  // The newest report that is at least `report_comparison_span` older than `latest`, or null.
   std::shared_ptr<const NodeReport> earlier;
 };
-// It includes this node.
+// The reports of all nodes, including this node.
 using NodeReports = std::map<NodeId, Heard>;
 
-// The state of a node in one word. If several apply, the first one counts.
+// A one-word summary of a node's state. If several values apply, the first one listed is used.
 enum class NodeState : std::uint8_t {
   unknown,
   lost_writes,

@@ -18,9 +18,9 @@ namespace mainstay::cluster::backups {
 
 namespace {
 
-// The same limit as in the alert on the restorable time.
+// The alert on the last restorable time uses the same limit.
 constexpr Millis unsaved_time_max{60'000};
-// Later commits are counted without being read.
+// measure_loss() reads at most this many commits. It counts the later ones without reading them.
 constexpr std::uint64_t commits_read_max = 2'000;
 
 json::Value span_value(const std::string& from, const std::string& until) {
@@ -50,7 +50,7 @@ Cause cause_in(const json::Value& row) {
     return name == cause_names.end() ? Cause::repository_error
                                      : static_cast<Cause>(name - cause_names.begin());
   }
-  // Releases up to 0.6.0 store only these words.
+  // Releases up to 0.6.0 store no code, so the cause is derived from the message.
   for (const auto& [words, cause] :
        {std::pair{"does not match this cluster", Cause::repository_diverged},
         {": conflict: ", Cause::repository_wrong},
@@ -189,7 +189,8 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
     exposure.cause = cause;
     return exposure;
   };
-  // What the service saved earlier is not known to be in this repository.
+  // If the repository is wrong or has diverged, the data that the service saved earlier may not be
+  // in it.
   const bool is_void =
       saved.cause == Cause::repository_wrong || saved.cause == Cause::repository_diverged;
   exposure.service = saved.name;
@@ -219,7 +220,7 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   if (fault != Cause::none) return judged(State::failing, fault);
   if (is_late) return judged(State::behind, Cause::late);
   if (saved.revision == 0) return judged(State::behind, Cause::not_confirmed);
-  // A service reports nothing while nobody writes.
+  // A service sends no reports while there are no writes, so the restorable time is the present.
   if (saved.unsaved_commits == 0) exposure.restorable_until = now;
   return judged(State::safe, Cause::none);
 }

@@ -1,5 +1,6 @@
-// What the backups can restore, and what a disaster would lose right now. Everything is read from
-// replicated rows, so any node can answer without access to the repository. Pure.
+// Reports which times the backups can restore, and how much data a disaster would lose at this
+// moment. All inputs are replicated rows, so any node can compute this without access to the
+// repository. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,61 +16,69 @@
 
 namespace mainstay::cluster::backups {
 
-// What a backup service found in its repository: its row in `listings`. Times are RFC 3339.
+// The contents of a repository as its backup service last listed them. This is the service's row in
+// `listings`. Times are in RFC 3339 format.
 struct Listing {
+  // A period in which any time can be restored.
   struct Window {
     std::string from, until;
   };
+  // A period that cannot be restored.
   struct Hole {
     std::string from, until;
-    bool is_lost = false;  // log files are missing; otherwise they were pruned or never written
+    // True if log files are missing. False if they were pruned or never written.
+    bool is_lost = false;
   };
+  // A full or differential backup.
   struct Set {
     std::string name, at;
-    std::string until;  // the log continues from it up to this time
+    std::string until;  // The archived log continues from this backup up to this time.
     bool is_full = true;
     std::uint64_t entry = 0;
-    std::uint64_t bytes = 0;  // 0 if an older release made it
+    std::uint64_t bytes = 0;  // 0 if an older release made the backup.
     std::string damage = {};
   };
 
   std::string cluster, repository;
-  std::string at;               // "" if the repository has never been listed
-  std::string problem;          // why the last attempt failed
-  std::vector<Window> windows;  // oldest first, like the holes between them
+  std::string at;               // Empty if the repository has never been listed.
+  std::string problem;          // Why the last attempt to list the repository failed.
+  std::vector<Window> windows;  // Oldest first. `holes` has the same order.
   std::vector<Hole> holes;
-  std::vector<Set> sets;  // the newest, newest first
+  std::vector<Set> sets;  // The most recent backups, newest first.
   std::uint64_t sets_total = 0;
 };
 json::Value to_value(const Listing& listing);
 Listing listing_of(const json::Value& row);
 
-// A backup service's row in `states`, and what the cluster knows about that service.
+// A backup service's row in `states`, together with the service's status in the cluster.
 struct SavedState {
   struct Set {
     std::string name;
     std::optional<WallTime> at;
   };
   std::string cluster, repository, problem;
-  Cause cause = Cause::none;  // of the problem
-  std::string running;        // the kind of the backup in progress, or ""
+  Cause cause = Cause::none;  // The cause of `problem`.
+  std::string running;        // The kind of the backup in progress, or "".
   std::optional<WallTime> at, problem_since, restorable_until, next_full;
-  Set full, increment;            // the newest of each kind
-  record::Revision revision = 0;  // the last commit that can be restored; 0 if it is not known
+  Set full, increment;            // The newest full backup and the newest differential backup.
+  record::Revision revision = 0;  // The last commit that can be restored, or 0 if it is unknown.
   std::uint64_t newest_set_entry = 0;
-  std::vector<std::string> rivals;  // related clusters between which a restore cannot choose
+  // Related clusters in the repository between which a restore cannot choose.
+  std::vector<std::string> rivals;
 
-  // The row does not have the rest.
-  std::string name, state;  // of the service, as in GET /v1/services
+  // The remaining fields are not stored in the row.
+  std::string name, state;  // The service's name and state, as in GET /v1/services.
   bool definitions_differ = false;
-  std::optional<std::uint64_t> unsaved_commits;  // empty if they cannot be counted
-  std::optional<WallTime> unsaved_since;         // the time of the oldest one
+  std::optional<std::uint64_t> unsaved_commits;  // Empty if the commits cannot be counted.
+  std::optional<WallTime> unsaved_since;         // The time of the oldest unsaved commit.
 };
-// Reads a row, or an item of GET /v1/backups, of any release.
+// Parses a stored row or an item of GET /v1/backups, as written by any release.
 SavedState saved_state_of(const json::Value& row);
-// Sets the last two members. Beyond `commits_max`, the count is an upper bound.
+// Sets `unsaved_commits` and `unsaved_since`. If there are more than `commits_max` commits, the
+// count is an upper bound.
 void measure_loss(const record::StateReader& view, std::uint64_t commits_max, SavedState& saved);
 
+// How well one backup service protects the cluster, and how much data a disaster would lose.
 struct Exposure {
   // From best to worst.
   enum class State : std::uint8_t { safe, behind, failing, unknown, no_backup };
@@ -77,24 +86,26 @@ struct Exposure {
   State state = State::no_backup;
   Cause cause = Cause::none;
   std::optional<Millis> report_age;  // An idle service reports once an hour.
-  bool needs_attention = false;  // The cause has lasted for a minute, or will not end by itself.
+  // The cause has lasted for a minute, or needs an operator to fix it.
+  bool needs_attention = false;
   std::string service;
   std::optional<WallTime> restorable_until;
-  // Both are empty if they are not known.
-  std::optional<Millis> lost_time;  // the age of the oldest write that is not saved
+  // The next two fields are empty if they are unknown.
+  std::optional<Millis> lost_time;  // The age of the oldest unsaved write.
   std::optional<std::uint64_t> lost_commits;
-  std::string reason;  // of a failing service
+  std::string reason;  // Why the service is failing.
 
   bool is_better_than(const Exposure& other) const;
   std::string text() const;
 };
 std::string_view to_string(Exposure::State state);
 
-// The only judgement of a backup service. `now` is empty if `saved` may be stale.
+// Evaluates a backup service. No other code decides whether a service protects the cluster. Pass an
+// empty `now` if `saved` may be stale.
 Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now);
 
-// A listing is some minutes old. This extends its newest window to what the service has saved
-// since.
+// Extends the newest window of the listing to include the data that the service has saved since. A
+// listing can be several minutes old.
 void extend_newest_window(Listing& listing, const SavedState& saved, const Exposure& exposure);
 
 }  // namespace mainstay::cluster::backups

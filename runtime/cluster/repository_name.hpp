@@ -6,7 +6,7 @@
 
 namespace mainstay::cluster::backups {
 
-// Ignores repeated and final slashes, and the endpoint of storage other than S3.
+// Ignores repeated and trailing slashes. The endpoint is compared only for S3 storage.
 inline bool is_same_repository(std::string_view one, std::string_view other) {
   const auto plain = [](std::string_view name) {
     if (!name.starts_with("s3://")) name = name.substr(0, name.rfind(" at http"));

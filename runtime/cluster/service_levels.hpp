@@ -1,4 +1,5 @@
-// When the cluster served, as services of the kind `service-levels` note it on each node. Pure.
+// Stores the periods in which the cluster was available. A service of the kind `service-levels`
+// records them on each node. The functions do no I/O.
 #pragma once
 
 #include <optional>
@@ -12,11 +13,12 @@
 namespace mainstay::cluster::service_levels {
 
 inline constexpr const char* kind = "service-levels";
-// <from>/<node>: a Span in which the node was served all along.
+// The collection of spans, keyed by <from>/<node>. Each Span is a period in which the cluster
+// served that node without interruption.
 inline constexpr const char* spans = "hub-service-levels";
 
-// A node notes so often that it is served. So what happened longer before the newest note has been
-// noted by every node that was served.
+// A node records its availability once per `note_every`. A time that lies more than `settled_after`
+// before the newest record has therefore been recorded by every node that was served at that time.
 inline constexpr Millis note_every{30'000};
 inline constexpr Millis settled_after{35'000};
 
@@ -28,9 +30,9 @@ struct Span {
 };
 std::string key_of(const Span& span, NodeId node);
 json::Value to_value(const Span& span);
-std::optional<Span> span_of(const json::Value& row);  // nothing: it is none
+std::optional<Span> span_of(const json::Value& row);  // Returns nullopt if the row is not a span.
 
-// The parts of `whole` that are in none of the spans, in order.
+// Returns, in order, the parts of `whole` that no span in `served` covers.
 std::vector<Span> gaps_of(std::vector<Span> served, const Span& whole);
 
 }  // namespace mainstay::cluster::service_levels

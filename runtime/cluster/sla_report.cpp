@@ -12,16 +12,17 @@ namespace mainstay::cluster::service_levels {
 
 namespace {
 
-// The caller's clock need not be synchronized as well as the nodes' clocks are.
+// The caller's clock may be less accurate than the clocks of the nodes.
 constexpr std::chrono::minutes clock_error_max{5};
-// Longer than that error plus the minute by which the measurements normally lag.
+// This exceeds `clock_error_max` plus the one minute by which the measurements normally lag.
 constexpr std::chrono::minutes report_stale_after{10};
 
 bool overlaps(const Span& a, const Span& b) {
   return a.from < b.until && b.from < a.until;
 }
 
-// From the first recorded span to the time that every node has reported on.
+// Returns the part of the month from the first recorded span to the last time for which every node
+// has reported.
 Span measured_part(const std::vector<Span>& served, const Span& month) {
   Span known{month.until, month.from};
   for (const Span& span : served)

@@ -1,4 +1,5 @@
-// The availability of a cluster in one month, for GET /v1/sla and `mainstay sla`. Pure.
+// Computes the availability of a cluster in one month, for GET /v1/sla and `mainstay sla`. The
+// functions do no I/O.
 #pragma once
 
 #include <optional>
@@ -10,13 +11,14 @@
 
 namespace mainstay::cluster::service_levels {
 
-// The error budget is the rest of the month: one part in `budget_divisor`.
+// The error budget is the downtime that the target allows, which is the length of the month divided
+// by `budget_divisor`.
 inline constexpr const char* target_percent = "99.99";
 inline constexpr int budget_divisor = 10'000;
 
 // A calendar month in UTC.
 struct Month {
-  std::string name;  // "2026-12"
+  std::string name;  // For example "2026-12".
   Span span;
 };
 std::optional<Month> month_of(const std::string& name);
@@ -25,7 +27,9 @@ std::optional<Month> month_at(WallTime time);
 struct Clocks {
   std::optional<WallTime> now;  // The cluster time, if it is known.
   std::vector<Span>
-      uncertain;  // Periods with unreliable timestamps. An open one ends at WallTime::max().
+      // Periods with unreliable timestamps. A period that has not ended has WallTime::max() as its
+      // end.
+      uncertain;
 };
 // Reads the result of GET /v1/cluster/time.
 Clocks clocks_of(const json::Value& status);
@@ -40,16 +44,18 @@ struct Report {
   Span measured;
   WallTime::duration down{};
   std::vector<Outage> outages;
-  bool stale = false;  // The measurements stop well before now, or before the end of a past month.
+  // The measurements end well before the current time, or before the end of a past month.
+  bool stale = false;
 };
 
-// `now` is the caller's own clock. Errors: not_found (nothing was measured in that month), conflict
-// (the clocks are wrong).
+// Builds the report for one month. `now` is the time on the caller's own clock. Fails with
+// `not_found` if nothing was measured in that month, and with `conflict` if the cluster's clocks
+// are wrong.
 Result<Report> report_of(const Month& month, std::vector<Span> served, const Clocks& clocks,
                          WallTime now);
 
 json::Value to_value(const Report& report, std::string (*format_time)(WallTime));
-// Adds the error budget of the whole month, what remains of it, and whether that is stale.
+// Adds the error budget of the whole month, the remaining budget, and the `stale` flag to `object`.
 void add_budget(json::Value& object, const Report& report);
 
 }  // namespace mainstay::cluster::service_levels

@@ -78,8 +78,8 @@ Sparing can_spare(const ClusterView& view, NodeId node) {
       node == view.self ? view.takes_part : member != nullptr && member->takes_part;
   const std::uint64_t others =
       view.voters_taking_part - (takes_part && view.voters_taking_part > 0 ? 1 : 0);
-  // A follower that is behind may have been promoted without knowing it, so its own member list
-  // proves nothing. It is not a voter if all voters take part without it.
+  // A lagging follower may have been promoted without having applied that change, so its own member
+  // list is not reliable. It counts as a non-voter only if all voters take part without it.
   const bool voter = leads ? member != nullptr && member->voter : others < view.voters;
   if (!voter) return can_spare_non_voter(node);
   return can_spare_voter(node, view.voters, others,

@@ -1,5 +1,5 @@
-// Decides whether a node can be stopped without interrupting the cluster. `GET /sparez`, the
-// upgrader and the tool all use this rule. Pure.
+// Decides whether a node is safe to stop, that is, whether the cluster keeps serving without it.
+// `GET /sparez`, the upgrader and the command-line tool all use this rule. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,15 +15,15 @@ enum class SpareReason : std::uint8_t {
   quorum_remains,
   not_a_voter,
   quorum_at_risk,
-  too_few_voters,  // waiting does not change this answer
+  too_few_voters,  // Waiting does not change this result.
   no_leader,
-  old_leader,  // a leader before 0.6.0 does not report which voters take part
+  old_leader,  // A leader older than release 0.6.0 does not report which voters take part.
 };
 std::string_view to_string(SpareReason reason);
 
 struct Sparing {
   SpareReason reason = SpareReason::no_leader;
-  std::string detail;  // a sentence that names the node
+  std::string detail;  // A sentence for the operator that names the node.
 
   bool ok() const {
     return reason == SpareReason::quorum_remains || reason == SpareReason::not_a_voter;
@@ -34,16 +34,20 @@ constexpr std::uint64_t quorum_of(std::uint64_t voters) {
   return voters / 2 + 1;
 }
 
-// Decides for a voter, given how many of the other voters take part. `space_needed` is as in
-// MemberView. `members` includes the learners, which are about to become voters.
+// Decides whether a voter is safe to stop. `others_taking_part` counts the other voters that
+// respond, have caught up and are not draining. `space_needed` is as in MemberView. `members`
+// includes the learners, which are about to become voters.
 Sparing can_spare_voter(NodeId node, std::uint64_t voters, std::uint64_t others_taking_part,
                         bool space_needed, std::size_t members);
 Sparing can_spare_non_voter(NodeId node);
 
-// The leader's view can decide for any node. Another node's view can decide only for that node.
+// Decides whether `node` is safe to stop. The leader's view can decide this for any node. Another
+// node's view can decide it only for that node itself.
 Sparing can_spare(const ClusterView& view, NodeId node);
 
-// Open links outlive a certificate, but no new link can be made with it. `view` is any node's own.
+// Changes a positive `answer` to a negative one if the peer certificate of the node that produced
+// `view` has expired. Open links keep working after the expiry, but a restarted node could not
+// connect again.
 Sparing unless_certificate_expired(Sparing answer, const ClusterView& view, WallTime now);
 
 }  // namespace mainstay::cluster

@@ -1,5 +1,5 @@
-// Wakes the parts of a node that depend on a few collections, so that they neither poll nor wake
-// for other writes. Thread-safe.
+// Notifies parts of a node when particular collections change, so that they need not poll and are
+// not woken by other writes. The class is thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -17,12 +17,13 @@ class Watches {
  public:
   struct Watch {
     std::vector<std::string> collections;
-    std::function<void()> wake;  // It runs on the thread that applies, and must not block.
-    // Set it before taking a view. The next change clears it and calls `wake`.
+    std::function<void()> wake;  // Runs on the applier's thread, and must not block.
+    // The owner sets this flag before it opens a view. The next change clears the flag and calls
+    // `wake`.
     std::atomic<bool> is_armed{false};
   };
 
-  // The watch ends with the returned pointer.
+  // Registers a watch. It stays registered as long as the returned pointer exists.
   std::shared_ptr<Watch> add(std::vector<std::string> collections, std::function<void()> wake) {
     auto watch = std::make_shared<Watch>();
     watch->collections = std::move(collections);
@@ -33,7 +34,8 @@ class Watches {
     return watch;
   }
 
-  // Call it when views show the changes. `has_changed` takes the name of a collection.
+  // Wakes the affected watches. Call it after the changes have become visible in views.
+  // `has_changed` takes the name of a collection.
   template <class Predicate>
   void notify(const Predicate& has_changed) const {
     const std::lock_guard lock{mutex_};

@@ -1,4 +1,4 @@
-// Groups the members of a cluster by their zone labels. Pure.
+// Groups the members of a cluster by their zone labels. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -23,13 +23,13 @@ struct ZoneLayout {
   std::uint64_t voters = 0;
 
   const Zone* find(std::string_view name) const;
-  // True if the voters outside the zone are numerous enough for a quorum.
+  // Returns true if the voters outside the zone form a quorum.
   bool survives_loss_of(const Zone& zone) const;
 };
 
 ZoneLayout zone_layout_of(const std::vector<MemberView>& members);
 
-// Completes the labels that `members` lacks with those that another node knows.
+// Fills in the labels that `members` lacks from another node's view.
 void learn_labels(std::vector<MemberView>& members, const ClusterView& other);
 
 // True if any member has a zone or a priority other than the default.

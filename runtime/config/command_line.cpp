@@ -22,7 +22,7 @@ Result<std::string> read_file(const std::string& name) {
     return fail(Errc::invalid_argument, name +
                                             ": the configuration file is empty. To print an "
                                             "example, run `mainstayd --example-config`");
-  // A directory opens, but cannot be read.
+  // Opening a directory succeeds, so the read must be checked too.
   if (!file || !(text << file.rdbuf()))
     return fail(Errc::invalid_argument, name + ": cannot read the configuration file");
   return std::move(text).str();
@@ -60,7 +60,7 @@ Result<Sources> sources_of(std::string file_name, const Settings& environment, S
   return sources;
 }
 
-// Whatever else they say.
+// Returns the configured data directory, even if other settings are invalid.
 std::string data_directory_in(const Sources& sources) {
   constexpr std::string_view option = "data.directory";
   const auto settings = read_toml(sources.file_name, sources.file_text);
@@ -99,7 +99,8 @@ Invocation parse_command_line(const std::vector<std::string>& arguments,
         ->group(
             "Settings (you can also set them in the configuration file or as MAINSTAY_<OPTION> "
             "environment variables)");
-  std::vector<std::string> reversed{arguments.rbegin(), arguments.rend()};  // as CLI11 takes them
+  // CLI11 expects the arguments in reverse order.
+  std::vector<std::string> reversed{arguments.rbegin(), arguments.rend()};
   try {
     app.parse(reversed);
   } catch (const CLI::ParseError& error) {

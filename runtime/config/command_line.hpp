@@ -1,5 +1,5 @@
-// The command line of mainstayd: --config FILE, a flag for every option, --check-config,
-// --rehearse, --example-config, --help, --version.
+// Parses the command line of mainstayd. It accepts --config FILE, a flag for every option,
+// --check-config, --rehearse, --example-config, --help and --version.
 #pragma once
 
 #include <string>
@@ -9,26 +9,29 @@
 
 namespace mainstay::config {
 
-// What the command line asks for: to run with a configuration, or only to print something and exit.
+// The result of parsing. The program either runs with a configuration, or prints `output` and
+// exits.
 struct Invocation {
   bool run = false;
-  bool check = false;     // only whether it could run
-  bool rehearse = false;  // only the copy that an upgrade has left for this release
-  Loaded loaded;          // run only
-  std::string output;     // otherwise: for standard output, or standard error if exit_code is not 0
+  bool check = false;  // Only check whether the node could run (--check-config).
+  // Only test this release on the copy of the data that an upgrade has prepared.
+  bool rehearse = false;
+  Loaded loaded;  // Valid only if `run` is true.
+  // The text to print if `run` is false. It goes to standard error if `exit_code` is not 0.
+  std::string output;
   int exit_code = 0;
-  // Also where the configuration is refused, which another release may take. "": no node was asked
-  // for, or its file cannot be read.
+  // Set even if the configuration is rejected, because another release may accept it. Empty if the
+  // command line does not start a node, or the configuration file cannot be read.
   std::string data_directory;
-  std::string file;  // the configuration file; "" if there is none
+  std::string file;  // The configuration file, or "" if there is none.
 };
 
-// `arguments` without the program's name; `environment` as name and value. Reads the file named by
-// --config or MAINSTAY_CONFIG.
+// Parses the arguments, and reads the file named by --config or MAINSTAY_CONFIG. `arguments`
+// excludes the program's name. `environment` holds pairs of name and value.
 Invocation parse_command_line(const std::vector<std::string>& arguments,
                               const Settings& environment, const std::string& version);
 
-// The environment of this process.
+// Returns the environment variables of this process.
 Settings process_environment();
 
 }  // namespace mainstay::config

@@ -10,7 +10,7 @@ namespace mainstay::config {
 
 namespace {
 
-// Findings of one pass; all are reported, so that a file is repaired in one go.
+// Collects all problems of one pass, so that the user can fix them together.
 class Findings {
  public:
   void add(std::string_view finding) {
@@ -42,7 +42,8 @@ void apply(Config& config, const std::string& where, std::string_view name, std:
 void apply_environment(Config& config, const Settings& environment, Findings& findings,
                        std::vector<std::string>& warnings) {
   constexpr std::string_view prefix = "MAINSTAY_";
-  // Read by the command line and by the tool, not options of the node.
+  // These variables belong to the command-line parser and the tool. They are not options of the
+  // node.
   constexpr std::string_view others[] = {
       "MAINSTAY_CONFIG",       "MAINSTAY_ENDPOINTS", "MAINSTAY_CONTEXT",
       "MAINSTAY_CONTEXT_FILE", "MAINSTAY_TOKEN",     "MAINSTAY_TOKEN_FILE",
@@ -55,7 +56,8 @@ void apply_environment(Config& config, const Settings& environment, Findings& fi
       return environment_name(option.name) == wanted;
     });
     if (at == all.end()) {
-      // Orchestrators set variables of their own (MAINSTAY_PORT …): worth a line, not a refusal.
+      // Orchestrators set their own variables, such as MAINSTAY_PORT, so an unknown variable causes
+      // only a warning.
       warnings.push_back("environment: ignoring the unknown variable " + variable);
       continue;
     }
@@ -83,7 +85,8 @@ void check_peers(const Config& config, Findings& findings) {
         "the certificate files with `mainstay certs`");
 }
 
-// It stands in the URI of certificates without quoting.
+// The allowed characters are limited, because the name appears unescaped in the URI of
+// certificates.
 bool is_cluster_name(const std::string& name) {
   constexpr std::string_view taken =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._";

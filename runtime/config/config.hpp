@@ -1,5 +1,5 @@
-// The configuration of a node: one immutable value, put together from a file, the environment and
-// flags, checked as a whole.
+// The configuration of a node. It is an immutable value that is assembled from a file, the
+// environment and flags, and then validated as a whole.
 #pragma once
 
 #include <string>
@@ -10,20 +10,21 @@
 
 namespace mainstay::config {
 
-// One member an option, as options.def names it; sizes in bytes.
+// Has one member for each option in options.def. Sizes are in bytes.
 struct Config {
 #define X(field, name, kind, default_text, range, restart, sentence) \
   ValueOf<Kind::kind>::Type field{};
 #include "runtime/config/options.def"
 #undef X
 
-  // What involves more than one option. Errors: invalid_argument, a line for each finding.
+  // Checks required options and the rules that involve several options. Fails with
+  // `invalid_argument`, and the message has one line for each problem.
   Result<void> validate() const;
-  // What is allowed but should be known: a line for each.
+  // Returns one warning for each setting that is valid but risky.
   std::vector<std::string> warnings() const;
 
-  // The addresses others are told: the advertised one, else what cluster.peers says of this node,
-  // else where it listens.
+  // These two functions return the addresses that the node advertises. They use the `advertise`
+  // option if it is set, then this node's entry in cluster.peers, and finally the listen address.
   std::string peer_address() const;
   std::string api_address() const;
   std::string display_name() const;
@@ -33,26 +34,26 @@ struct Config {
 
 using Settings = std::vector<std::pair<std::string, std::string>>;
 
-// Where the settings come from; later ones here are overruled by earlier ones: flags, environment,
-// file, defaults.
+// The sources of the settings. Flags override the environment, which overrides the file, which
+// overrides the defaults.
 struct Sources {
-  Settings flags;         // option name ("api.listen") and value
-  Settings environment;   // variables; those that do not start with MAINSTAY_ are ignored
-  std::string file_name;  // for messages; "" when there is no file
-  std::string file_text;  // TOML
+  Settings flags;         // Pairs of option name, such as "api.listen", and value.
+  Settings environment;   // Variables whose names do not start with MAINSTAY_ are ignored.
+  std::string file_name;  // Used in messages. Empty if there is no file.
+  std::string file_text;  // The content of the TOML file.
 };
 
 struct Loaded {
   Config config;
-  // Config::warnings(), and variables MAINSTAY_… that no option has.
+  // Config::warnings(), and a warning for each MAINSTAY_ variable that matches no option.
   std::vector<std::string> warnings;
 };
 
-// Errors: invalid_argument; the message has a line for each finding, with file, line and the
-// nearest option where one is misspelt.
+// Builds and validates the configuration. Fails with `invalid_argument`. The message has one line
+// for each problem, with its file and line. For a misspelled option it suggests the closest name.
 Result<Loaded> load(const Sources& sources);
 
-// Defaults only, node.id aside: for tests and examples.
+// Returns the default configuration with the given node.id, for tests and examples.
 Config default_config(NodeId node);
 
 }  // namespace mainstay::config

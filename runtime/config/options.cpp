@@ -9,7 +9,7 @@ namespace mainstay::config {
 
 namespace {
 
-// "low..high" with either end open.
+// Checks `value` against a range of the form "low..high". Either bound may be omitted.
 template <class Parse, class T>
 Result<void> check_range(std::string_view range, Parse parse, const T& value) {
   if (range.empty()) return {};
@@ -108,8 +108,8 @@ constexpr const char* example_head =
 #   curl --cacert certs/ca.pem -H 'Authorization: Bearer TOKEN' https://127.0.0.1:7400/v1/cluster
 )";
 
-// What the example sets instead of showing the default: a node needs an id, and whoever copies the
-// file begins with TLS and tokens.
+// The options that the example file sets explicitly instead of showing their defaults. A node needs
+// an ID, and a user who copies the file should start with TLS and tokens enabled.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 4> example_settings{{
     {"node.id", "1"},
     {"api.tls_certificate", "/etc/mainstay/api.pem"},
@@ -157,7 +157,7 @@ std::string_view nearest_option(std::string_view name) {
   std::string_view nearest;
   std::size_t best = std::max<std::size_t>(3, name.size() / 3) + 1;
   for (const Option& option : table) {
-    // A key written without its section counts as near.
+    // A key that is written without its section also counts as similar.
     const std::size_t distance =
         std::min(edit_distance(name, option.name), edit_distance(name, key_of(option.name)) + 1);
     if (distance < best) {
@@ -182,7 +182,7 @@ std::string flag_name(std::string_view option) {
 std::string example_file() {
   std::string text = example_head;
   std::string_view section;
-  std::string peers;  // [[cluster.peers]] opens a table, so it must be the last of its section
+  std::string peers;  // [[cluster.peers]] opens a new table, so it must come last in its section.
   for (const Option& option : table) {
     if (section_of(option.name) != section) {
       text += std::exchange(peers, "");
@@ -213,7 +213,7 @@ std::string options_document() {
   for (const Option& option : table) {
     auto code = [](std::string_view value) {
       if (value.empty()) return std::string{};
-      std::string escaped;  // a bar would end the table cell
+      std::string escaped;  // An unescaped '|' would end the table cell.
       for (const char c : value) escaped += c == '|' ? std::string{"\\|"} : std::string{c};
       return "`" + escaped + "`";
     };

@@ -1,4 +1,5 @@
-// The table of options (options.def) at run time: names, setters, and the texts made from it.
+// Gives run-time access to the options in options.def, and generates the example file and the
+// reference page from them.
 #pragma once
 
 #include <span>
@@ -10,26 +11,28 @@
 namespace mainstay::config {
 
 struct Option {
-  std::string_view name;  // "api.listen"
+  std::string_view name;  // For example "api.listen".
   Kind kind;
   std::string_view default_text;
   std::string_view range;
   bool restart;
   std::string_view sentence;
-  // Parses, checks the range, stores. Errors: invalid_argument, without the option's name.
+  // Parses `text`, checks its range and stores the value in `config`. Fails with
+  // `invalid_argument`. The message does not include the option's name.
   Result<void> (*set)(Config& config, std::string_view text);
 };
 
-// In the order of options.def.
+// Returns all options in the order of options.def.
 std::span<const Option> options();
 const Option* find_option(std::string_view name);
-// The option whose name is nearest, "" if none is near.
+// Returns the option name that is most similar to `name`, or "" if none is similar.
 std::string_view nearest_option(std::string_view name);
 
-std::string environment_name(std::string_view option);  // "MAINSTAY_API_LISTEN"
-std::string flag_name(std::string_view option);         // "--api-listen"
+std::string environment_name(std::string_view option);  // For example "MAINSTAY_API_LISTEN".
+std::string flag_name(std::string_view option);         // For example "--api-listen".
 
-// config/mainstayd.example.toml and docs/configuration.md; tests compare the files with these.
+// These functions generate config/mainstayd.example.toml and docs/configuration.md. Tests check
+// that the files match the output.
 std::string example_file();
 std::string options_document();
 

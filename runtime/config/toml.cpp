@@ -17,7 +17,7 @@ std::string position(const std::string& file, const toml::source_region& source)
   return file + ":" + std::to_string(source.begin.line) + ":" + std::to_string(source.begin.column);
 }
 
-// The position of the last character of the string that starts at `at`.
+// Returns the position of the last character of the string that starts at `at`.
 std::size_t end_of_toml_string(std::string_view text, std::size_t at) {
   const char quote = text[at];
   const std::string quotes(text.substr(at, 3) == std::string(3, quote) ? 3 : 1, quote);
@@ -26,7 +26,8 @@ std::size_t end_of_toml_string(std::string_view text, std::size_t at) {
   return std::min(text.find_first_not_of(quote, at), text.size()) - 1;
 }
 
-// toml++ does not limit the parts of a dotted key, and recurses once for each of them.
+// Rejects deep nesting before parsing. toml++ recurses once for each part of a dotted key, and does
+// not limit the number of parts.
 Result<void> check_nesting(const std::string& file_name, std::string_view text) {
   constexpr int depth_max = 512;  // Twice the limit that toml++ has for brackets.
   std::vector<int> open{0};       // The depth inside each open bracket.
@@ -59,8 +60,8 @@ Result<toml::table> parse(const std::string& file_name, const std::string& bytes
   }
 }
 
-// "id", "peer", "api" of one [[cluster.peers]] table, as the text form of a peer. A missing or
-// misspelt key is a problem.
+// Converts one [[cluster.peers]] table, with the keys "id", "peer" and "api", to the text form of a
+// peer. Sets `problem` if a key is missing or misspelled.
 std::string peer_text(const toml::table& table, std::string& problem) {
   for (auto&& [key, value] : table) {
     const std::string_view name = key.str();
@@ -153,7 +154,7 @@ Result<std::vector<FileSetting>> read_toml(const std::string& file_name, const s
 
 namespace {
 
-// A string as it is, a list of strings with commas between.
+// Converts a string or a list of strings to a setting. A list is joined with commas.
 FileSetting text_setting(std::string name, const std::string& file_name, const toml::node& node) {
   FileSetting setting{std::move(name), "", position(file_name, node.source()), ""};
   const auto add = [&setting](const toml::node& item) {
@@ -204,12 +205,13 @@ json::Value value_of(const toml::node& node) {
   if (const auto* boolean = node.as_boolean()) return Value::boolean(boolean->get());
   if (const auto* number = node.as_integer()) return Value::number(number->get());
   if (const auto* number = node.as_floating_point()) {
-    // The parser would print 0.1 as 0.10000000000000001, and readers take each digit as exact.
+    // toml++ would print 0.1 as 0.10000000000000001, and the users of this value treat every digit
+    // as exact.
     std::string digits = fmt::format("{}", number->get());
     if (digits.find_first_of(".e") == std::string::npos) digits += ".0";
     if (json::is_number(digits)) return Value::number(digits);
   }
-  // Dates, times, inf and nan become texts.
+  // Dates, times, inf and nan become strings.
   std::ostringstream text;
   text << toml::node_view<const toml::node>{node};
   return Value::string(text.str());

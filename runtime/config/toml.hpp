@@ -1,4 +1,4 @@
-// Flattens a TOML file into settings; the only place that sees toml++.
+// Converts TOML files to flat lists of settings or to JSON. Only this module uses toml++.
 #pragma once
 
 #include <string>
@@ -10,21 +10,24 @@
 namespace mainstay::config {
 
 struct FileSetting {
-  std::string name;     // "api.listen"
-  std::string text;     // the value in the form of values.hpp
-  std::string where;    // "mainstayd.toml:12:3"
-  std::string problem;  // not empty: the value has a type that the option does not take
+  std::string name;   // For example "api.listen".
+  std::string text;   // The value in the text form that values.hpp describes.
+  std::string where;  // The location, such as "mainstayd.toml:12:3".
+  // An error message if the value has the wrong type for the option, and otherwise empty.
+  std::string problem;
 };
 
-// Errors: invalid_argument when the text is not TOML, with file and line.
+// Reads the options of mainstayd. Fails with `invalid_argument` if the text is not valid TOML. The
+// message gives the file and the line.
 Result<std::vector<FileSetting>> read_toml(const std::string& file_name, const std::string& text);
 
-// A file of texts that are no options of mainstayd, such as the tool's contexts: "section.name" or
-// "name", a list of texts joined by commas. Errors: as above.
+// Reads a file of string settings that are not options of mainstayd, such as the tool's contexts.
+// Each setting is named "section.name" or "name". A list of strings is joined with commas. The
+// errors are those of read_toml().
 Result<std::vector<FileSetting>> read_texts(const std::string& file_name, const std::string& text);
 
-// Any TOML file as JSON: tables are objects, dates and times are texts, integers keep their digits.
-// Errors: as above.
+// Converts any TOML file to JSON. Tables become objects, dates and times become strings, and
+// integers stay exact. The errors are those of read_toml().
 Result<json::Value> read_table(const std::string& file_name, const std::string& text);
 
 }  // namespace mainstay::config

@@ -25,7 +25,7 @@ std::string quoted(std::string_view text) {
   return "'" + std::string{text} + "'";
 }
 
-// A whole number and one of the units; overflow is refused.
+// Parses an integer followed by one of the units. A result that would overflow is rejected.
 template <std::size_t n>
 Result<std::uint64_t> parse_with_unit(std::string_view text, const std::array<Unit, n>& units,
                                       std::string_view expected) {

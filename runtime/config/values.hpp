@@ -1,5 +1,5 @@
-// The kinds of option values and how each is written: the same text in the file, the environment
-// and a flag. Pure; thread-safe.
+// Defines the kinds of option values and parses them. A value has the same text form in the file,
+// in the environment and in a flag. The functions are thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -14,32 +14,33 @@
 namespace mainstay::config {
 
 enum class Kind {
-  integer,   // 3
-  text,      // any
-  path,      // a file or directory
-  size,      // 256MiB; units B KiB MiB GiB TiB
-  duration,  // 1500ms; units ms s m h
-  boolean,   // true, false
-  address,   // host:port, [::1]:port
-  choice,    // one of the words of its range
-  peers,     // 1@host:port/api=host:port, 2@…; in the file rather an array of tables
+  integer,   // For example 3.
+  text,      // Any string.
+  path,      // A file or a directory.
+  size,      // For example 256MiB. The units are B, KiB, MiB, GiB and TiB.
+  duration,  // For example 1500ms. The units are ms, s, m and h.
+  boolean,   // true or false.
+  address,   // host:port or [IPv6]:port.
+  choice,    // One of the words in the option's range.
+  // A list such as 1@host:port/api=host:port,2@…. A file normally uses an array of tables instead.
+  peers,
 };
 std::string_view to_string(Kind kind);
 
 struct Endpoint {
-  std::string host;  // without brackets
+  std::string host;  // An IPv6 address is stored without brackets.
   std::uint16_t port = 0;
 
   bool operator==(const Endpoint&) const = default;
 };
-// "host:port", with brackets around an IPv6 host.
+// Returns "host:port", with brackets around an IPv6 host.
 std::string to_string(const Endpoint& endpoint);
 
 // A node of the initial cluster.
 struct Peer {
   NodeId id;
-  std::string peer_address;  // host:port for other nodes
-  std::string api_address;   // host:port for clients; "" not given
+  std::string peer_address;  // The host:port for other nodes.
+  std::string api_address;   // The host:port for clients, or "" if it was not given.
 
   bool operator==(const Peer&) const = default;
 };
@@ -55,7 +56,7 @@ struct ValueOf<Kind::integer> {
 };
 template <>
 struct ValueOf<Kind::size> {
-  using Type = std::uint64_t;  // bytes
+  using Type = std::uint64_t;  // In bytes.
 };
 template <>
 struct ValueOf<Kind::duration> {
@@ -70,7 +71,7 @@ struct ValueOf<Kind::peers> {
   using Type = std::vector<Peer>;
 };
 
-// All: invalid_argument with what is expected.
+// All parsers fail with `invalid_argument`, and the message describes the expected form.
 Result<std::uint64_t> parse_integer(std::string_view text);
 Result<std::uint64_t> parse_size(std::string_view text);
 Result<Millis> parse_duration(std::string_view text);
@@ -78,7 +79,7 @@ Result<bool> parse_boolean(std::string_view text);
 Result<Endpoint> parse_endpoint(std::string_view text);
 Result<std::vector<Peer>> parse_peers(std::string_view text);
 
-// Number of single-character edits between two words: for "did you mean".
+// Returns the Levenshtein distance between two words, for "did you mean" suggestions.
 std::size_t edit_distance(std::string_view a, std::string_view b);
 
 }  // namespace mainstay::config

@@ -1,26 +1,26 @@
-// The Raft core of one group on one node: a pure state machine. Inputs are method calls; outputs
-// are collected in a Ready.
+// The Raft core of one group on one node. It is a pure state machine. Its inputs are method calls,
+// and its outputs are collected in a Ready.
 //
 //   loop:  core.tick() | core.step(message) | core.propose(…) | core.stored(…) | …
 //          while (core.has_ready()) { Ready ready = core.take_ready(); … }
 //
-// The caller's duties for each Ready, in this order of dependencies (not of time; each may be done
-// in another thread):
-//   1. persist: hand `persist` (hard state, truncation, entries, snapshot switch) to the log writer
-//      as ONE durable commit. When that commit has returned, call stored(persist.mark). Commits
-//      happen in the order of the Readies.
-//   2. send_now: may leave at once.
-//   3. send_after_stored: may leave only after the persist of the same Ready is durable (votes
-//      granted, appends acknowledged).
-//   4. committed: apply in order, then call applied(index).
-//   5. reads: serve each once applied >= its index.
-// If persisting fails the process stops: the core has no way to hear of it.
+// The caller must process each Ready as follows. The steps may run concurrently on different
+// threads, except where a dependency is stated.
+//   1. persist: Pass it (hard state, truncation, entries, snapshot switch) to the log writer as
+//      ONE durable commit. When that commit has returned, call stored(persist.mark). The
+//      commits must happen in the order of the Readies.
+//   2. send_now: Send these messages at once.
+//   3. send_after_stored: Send these messages (granted votes, acknowledged appends) only after
+//      the persist of the same Ready is durable.
+//   4. committed: Apply the entries in order, and then call applied(index).
+//   5. reads: Serve each read when the applied index has reached its index.
+// If persisting fails, the process must stop. The core has no input for that failure.
 //
-// Owner: the replica actor (or the simulator). Not thread-safe: one thread calls everything. No
-// I/O, no clock, no allocation of meaning elsewhere. The same inputs give the same outputs.
+// The replica actor or the simulator owns the core. It is not thread-safe, so one thread must make
+// all calls. It does no I/O and reads no clock. The same inputs give the same outputs.
 //
-// Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014); etcd-io/raft for the shape;
-// deviations are commented where they are.
+// The algorithm follows Ongaro, "Consensus: Bridging Theory and Practice" (2014), and the interface
+// follows etcd-io/raft. Deviations are commented where they occur.
 #pragma once
 
 #include <cstdint>
@@ -42,72 +42,82 @@ struct CoreOptions {
   NodeId id;
   Incarnation incarnation;
   GroupId group = first_group;
-  // In ticks. The defaults are limits.hpp divided by limits::tick_ms.
+  // Timeouts in ticks. The defaults are the times in limits.hpp divided by limits::tick_ms.
   std::uint32_t heartbeat_ticks = 5;
   std::uint32_t election_ticks_min = 20;
   std::uint32_t election_ticks_max = 30;
-  // a leader whose own persist is pending this long hands over
+  // A leader transfers the leadership if its own write to disk has been pending for this long.
   std::uint32_t disk_stall_ticks = 40;
   std::uint32_t promote_lag_entries = 1000;
-  // a learner must stay within the lag this long before it is promoted
+  // A learner must stay within `promote_lag_entries` for this long before it is promoted.
   std::uint32_t promote_stable_ticks = 100;
   std::size_t append_bytes_max = 1 << 20;
   std::size_t inflight_appends_max = 256;
   std::size_t inflight_bytes_max = 16 << 20;
   std::size_t uncommitted_bytes_max = 64 << 20;
-  std::size_t apply_bytes_max = 4 << 20;  // entries in one Ready::committed
+  std::size_t apply_bytes_max = 4 << 20;  // The size limit for the entries in one Ready::committed.
   std::size_t recent_bytes_max =
-      4 << 20;  // durable entries kept in memory; 0: always read them back through LogReader
-  std::size_t pending_reads_max = 65536;  // more are refused (ReadState index 0)
-  bool compare_payloads = true;  // False in a replay, which knows only the sizes of payloads.
+      // The size limit for durable entries that are cached in memory. With 0, they are always read
+      // through LogReader.
+      4 << 20;
+  // Further reads are rejected with a ReadState whose index is 0.
+  std::size_t pending_reads_max = 65536;
+  // False when a recorded run is replayed, because the recording has only the sizes of the
+  // payloads.
+  bool compare_payloads = true;
   // Whether this node can send and receive a snapshot as a stream of rows. Release 0.5 cannot.
   bool streams_rows = false;
-  // Leader preference (preference.cpp). It is off between two nodes that both have the default
-  // priority and no zone.
+  // Settings for choosing a preferred leader (preference.cpp). The preference does not apply
+  // between two nodes that both have the default priority and no zone.
   bool has_zone = false;
   std::uint8_t priority = limits::node_priority_default;
-  std::uint32_t reach_delay_ticks = 250;  // Before a voter that reaches more voters takes over.
-  std::uint32_t failback_ticks = 3000;    // Before a voter with a higher priority takes over.
+  // The delay before a voter that can reach more voters becomes the leader.
+  std::uint32_t reach_delay_ticks = 250;
+  // The delay before a voter with a higher priority becomes the leader.
+  std::uint32_t failback_ticks = 3000;
 };
 
-// What the log store held when the process started.
+// The state that was on disk when the process started.
 struct InitialState {
   HardState hard_state;
-  Membership membership;  // as of the snapshot (or bootstrap) point
-  // the state machine's durable applied index; everything up to it is committed
+  // The membership at the snapshot, or the initial membership if there is no snapshot.
+  Membership membership;
+  // The state machine's durable applied index. All entries up to it are committed.
   Index applied = 0;
 };
 
 enum class CoreRole : std::uint8_t { follower, pre_candidate, candidate, leader };
 std::string_view to_string(CoreRole role);
 
-// Identifies one Persist among all: the core recognises by (term, last_index) that an
-// acknowledgement belongs to what it still holds, so that a completion of overwritten entries
-// cannot acknowledge their successors.
+// Identifies one Persist. The core uses `term` and `last_index` to check that a completed write
+// refers to entries that it still holds. The completion for entries that were since overwritten
+// thus cannot acknowledge the entries that replaced them.
 struct PersistMark {
-  std::uint64_t sequence = 0;  // 1, 2, 3 … in the order of the Readies; 0: the Persist is empty,
-                               // there is nothing to store or report
-  Term term = 0;               // term of the last entry appended; 0 when none was
+  // Counts from 1 in the order of the Readies. It is 0 for an empty Persist, which needs neither a
+  // write nor a call to stored().
+  std::uint64_t sequence = 0;
+  Term term = 0;  // The term of the last appended entry, or 0 if none was appended.
   Index last_index = 0;
 };
 
-// One durable commit of the log store. Applied in this order: snapshot switch, truncation, appends,
-// hard state.
+// One durable commit of the log store. Its parts are applied in this order: snapshot switch,
+// truncation, appends, hard state.
 struct Persist {
   PersistMark mark;
   std::optional<HardState> hard_state;
-  std::optional<Index> truncate_from;  // remove this entry and all after it
-  std::vector<Entry> entries;          // contiguous, following what remains
-  // The staged snapshot becomes the state of this node: the log restarts after it. Set only after
-  // the caller reported it as received.
+  std::optional<Index> truncate_from;  // Remove this entry and all later entries.
+  std::vector<Entry> entries;          // Contiguous entries that directly follow the remaining log.
+  // If set, the staged snapshot becomes the state of this node, and the log restarts after it. It
+  // is set only after the caller has called snapshot_received().
   std::optional<SnapshotMeta> snapshot;
 
   bool empty() const { return !hard_state && !truncate_from && entries.empty() && !snapshot; }
 };
 
 struct ReadState {
-  std::uint64_t context = 0;  // as given to read_index()
-  // serve when applied >= index; 0: refused (no leader, no quorum): ask again
+  std::uint64_t context = 0;  // The value that was passed to read_index().
+  // The read may be served when the applied index has reached this index. 0 means that the read was
+  // rejected, for example without a leader or a quorum, and the caller should retry.
   Index index = 0;
 };
 
@@ -115,11 +125,11 @@ struct Ready {
   Persist persist;
   std::vector<Message> send_now;
   std::vector<Message> send_after_stored;
-  // next entries to apply, contiguous, limits::apply_bytes_max at a time
+  // The next entries to apply. They are contiguous, and limited to limits::apply_bytes_max.
   std::vector<Entry> committed;
   std::vector<ReadState> reads;
-  // A leader offered a snapshot: pull its bytes from `snapshot_source`, verify and stage them, then
-  // call snapshot_received().
+  // Set if a leader offered a snapshot. The caller must download it from `snapshot_source`, verify
+  // and stage it, and then call snapshot_received().
   std::optional<SnapshotMeta> pull_snapshot;
   NodeId snapshot_source;
 };
@@ -134,15 +144,16 @@ struct MemberStatus {
   Index applied = 0;
   ProgressState state = ProgressState::probe;
   bool recently_active = false;
-  bool disk_low = false;  // as last reported, and the next two
+  // This field and the next two hold the values that the member last reported.
+  bool disk_low = false;
   bool draining = false;
   Merit merit = {};
 };
 
-// This node's log and a leader's log contradict each other, which proves that a disk was rolled
-// back to an older copy. The node ignores that leader. If the leader stays in office anyway, it has
-// a majority without this node, and the conflict is confirmed. The core then accepts no further
-// messages, and its owner decides what happens to the data.
+// A contradiction between this node's log and a leader's log, which proves that a disk was rolled
+// back to an older copy. The node ignores that leader. If the leader nevertheless stays the leader,
+// it has a quorum without this node, and the conflict is confirmed. The core then accepts no
+// further messages, and its owner decides what happens to the data.
 struct Conflict {
   enum class Kind : std::uint8_t {
     rolled_back,     // This node no longer has entries that it acknowledged.
@@ -162,7 +173,7 @@ struct Status {
   CoreRole role = CoreRole::follower;
   Term term = 0;
   NodeId vote;
-  NodeId leader;  // none: unknown
+  NodeId leader;  // Unset if the leader is unknown.
   Index first = 0;
   Index last = 0;
   Index stored = 0;
@@ -174,17 +185,17 @@ struct Status {
   bool draining = false;
   Membership membership;
   bool membership_committed = true;
-  // Leaders only: a member needs entries that are compacted, and LogReader::snapshot() has no
-  // snapshot recent enough: make one.
+  // Set on a leader if a member needs entries that were compacted, and LogReader::snapshot() is not
+  // recent enough. The caller should then create a snapshot.
   bool snapshot_wanted = false;
-  bool installing_snapshot = false;   // a Persist with a snapshot is under way
-  std::vector<MemberStatus> members;  // leaders only
+  bool installing_snapshot = false;   // A Persist with a snapshot is in progress.
+  std::vector<MemberStatus> members;  // Filled only on a leader.
   std::optional<Conflict> conflict;
-  std::uint8_t reach = 0;  // As given to set_reach().
+  std::uint8_t reach = 0;  // The value that was passed to set_reach().
 };
 
-// Of a node that does not lead: in ticks, since it last heard of a leader or voted, and until it
-// asks for votes itself.
+// The election timer of a node that is not the leader, in ticks. `elapsed` counts from the last
+// contact with a leader or the last vote. At `timeout`, the node starts an election.
 struct ElectionTimer {
   std::uint32_t elapsed = 0;
   std::uint32_t timeout = 0;
@@ -198,83 +209,88 @@ class Core {
   ~Core();
   Core(Core&&) noexcept;
 
-  // --- inputs ---
+  // --- Inputs ---
 
-  // Time passes: one tick (limits::tick_ms). Call at an even pace; several missed ticks may be made
-  // up by several calls.
+  // Advances the time by one tick (limits::tick_ms). Call it at a steady rate. The caller may make
+  // up for missed ticks with several calls.
   void tick();
 
-  // A message from another core. Strangers, other incarnations and nonsense are dropped and
-  // counted.
+  // Processes a message from another core. Messages from unknown nodes or other incarnations, and
+  // invalid messages, are dropped and counted.
   void step(Message message);
 
-  // Appends an entry with this payload; returns its place. Errors: not_leader; busy (uncommitted
-  // bytes at the limit, or a transfer runs).
+  // Appends an entry with this payload, and returns its index. Fails with `not_leader`, or with
+  // `busy` if the uncommitted bytes are at their limit or a leadership transfer is in progress.
   Result<Index> propose(Bytes payload, EntryKind kind = EntryKind::batch);
 
-  // Several payloads, one entry each, one Ready: same errors, all or none. Returns the index of the
-  // first.
+  // Appends one entry for each payload within one Ready, and returns the index of the first. Either
+  // all entries are appended or none. The errors are the same as above.
   Result<Index> propose(std::vector<Bytes> payloads);
 
-  // Appends an entry without payload at which all replicas take their state hash. Errors as
-  // propose().
+  // Appends an entry without payload, at which all replicas compute their state hash. The errors
+  // are those of propose().
   Result<Index> propose_check();
 
-  // One membership change: `next` must differ from the current one in one member (added, removed,
-  // role, or incarnation replaced while it is a learner afterwards). Errors: not_leader, conflict
-  // (another change is under way; no commit in this term yet), invalid_argument.
+  // Proposes a membership change. `next` must differ from the current membership in exactly one
+  // member. That member may be added, removed or given another role. Its incarnation may be
+  // replaced if it is a learner afterwards.
+  // Errors: not_leader, invalid_argument, and conflict if another change is in progress or no entry
+  // of this term is committed yet.
   Result<Index> propose_membership(Membership next);
 
-  // Asks for a linearizable read point; the answer is a ReadState with this context. On a follower
-  // it is forwarded to the leader; lost messages are not repeated here: the caller asks again with
-  // a new context after its own timeout.
+  // Requests the index for a linearizable read. The result is a ReadState with this context. A
+  // follower forwards the request to the leader. The core does not resend lost messages, so the
+  // caller must retry with a new context after its own timeout.
   void read_index(std::uint64_t context);
 
-  // Hands leadership to `to`, or if none to the best successor. Errors: not_leader,
-  // invalid_argument (no voter), conflict (runs).
+  // Transfers the leadership to `to`, or to the best successor if `to` is unset. Errors:
+  // not_leader, invalid_argument (the target is not a voter), conflict (a transfer is in progress).
   Result<void> transfer(NodeId to);
 
-  // Give up leadership and do not campaign while draining, unless nobody else can lead.
+  // A draining node gives up the leadership and does not campaign, unless no other node can lead.
   void set_draining(bool draining);
 
-  // Whether this node has little disk space left. Such a leader hands over to a voter that has
-  // more, if there is one.
+  // Sets whether this node is low on disk space. A leader that is low on space transfers the
+  // leadership to a voter that is not, if there is one.
   void set_disk_low(bool low);
 
-  // The number of voters that this node currently hears, including itself.
+  // Sets the number of voters that this node can currently reach, including itself.
   void set_reach(std::uint8_t voters);
 
-  // A node whose state differs from the majority (state hash), or that is not trusted yet, neither
-  // campaigns nor votes.
+  // A quarantined node neither campaigns nor votes. A node is quarantined if its state hash differs
+  // from the majority's, or if it is not trusted yet.
   void set_quarantined(bool quarantined);
 
-  // The connection to a peer closed. A follower that loses its leader's connection starts a
-  // pre-vote soon (one to a few ticks).
+  // Reports that the connection to a peer has closed. A follower that loses the connection to its
+  // leader starts a pre-vote within a few ticks.
   void report_unreachable(NodeId peer);
 
-  // This Persist is durable.
+  // Reports that the Persist with this mark is durable.
   void stored(const PersistMark& mark);
 
-  // The state machine has applied up to here (in memory or better).
+  // Reports that the state machine has applied all entries up to `index`. The result need not be
+  // durable.
   void applied(Index index);
 
-  // The snapshot offered in Ready::pull_snapshot is staged and verified (ok), or could not be had.
+  // Reports the result of Ready::pull_snapshot. `ok` is true if the snapshot is staged and
+  // verified, and false if it could not be fetched.
   void snapshot_received(const SnapshotMeta& snapshot, bool ok);
 
-  // Instead of snapshot_received(): the staged snapshot lacks a write that this node has applied.
+  // Call this instead of snapshot_received() if the staged snapshot lacks a write that this node
+  // has applied.
   void snapshot_lacks_writes(const SnapshotMeta& snapshot);
 
-  // Leader: a member reported by its snapshot server as having finished or failed is resumed by its
-  // own snapshot_reply; nothing to call.
+  // A leader needs no call when a member finishes or fails a snapshot download. The member's
+  // snapshot_reply message resumes the replication.
 
-  // --- outputs ---
+  // --- Outputs ---
 
   bool has_ready() const;
   Ready take_ready();
   Status status() const;
   ElectionTimer election_timer() const;
-  // The number of ticks, at least 1, until the next heartbeat, election or retry. Without other
-  // inputs, the caller may deliver them together.
+  // Returns the number of ticks, at least 1, until the next heartbeat, election or retry. If no
+  // other input arrives, the caller may deliver these ticks together.
   std::uint32_t ticks_until_due() const;
   NodeId leader() const;
   CoreRole role() const;
@@ -282,20 +298,22 @@ class Core {
   const Membership& membership() const;
   const std::optional<Conflict>& conflict() const;
 
-  // Leaders: so many voters have little disk space left that the others are no majority. What needs
-  // space should be refused: it would fill the disks of nodes that the group cannot do without.
+  // Returns true on a leader if the voters with enough disk space do not form a quorum. The caller
+  // should then reject writes that need space, because they would fill the disks of nodes that the
+  // quorum needs.
   bool majority_disk_low() const;
 
-  // Messages dropped because sender or receiver identity did not match.
+  // Returns the number of messages that were dropped because the identity of the sender or the
+  // receiver did not match.
   std::uint64_t strangers_dropped() const;
 
-  // The lowest index that compaction must keep because a member is being fed from there (pins are
-  // bounded by the caller).
+  // Returns the lowest index that log compaction must keep, because a member is being replicated
+  // from there. The caller limits how much of the log is kept for this reason.
   Index needed_from() const;
 
  private:
-  // core_impl.hpp: shared by the topic files election, replication, reads, membership, transfer,
-  // snapshot
+  // Defined in core_impl.hpp, and shared by the source files for election, replication, reads,
+  // membership, transfer and snapshots.
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };

@@ -43,9 +43,10 @@ Result<S3Response> S3Client::send(const S3Request& request, const std::string& n
 
 Result<S3Response> S3Client::send_to(const S3Address& address, S3Request request,
                                      const std::string& name, std::size_t body_bytes_max) {
-  // Each time, for they may be replaced, and may expire.
+  // The credentials are read for every request, because they may expire and be replaced.
   auto credentials = read_s3_credentials(credentials_file_, profile_);
-  // A missing credentials file must not pass for a missing file of the repository.
+  // A missing credentials file must not be mistaken for a missing repository file, so a request for
+  // a file reports it as `unauthorized`.
   if (!credentials)
     return fail(name.empty() ? credentials.error().code : Errc::unauthorized,
                 credentials.error().message);

@@ -1,5 +1,5 @@
-// Sends one signed request to an S3 server, and follows its redirects. Private to runtime/backup.
-// One thread.
+// Sends one signed request to an S3 server, and follows its redirects. This header is private to
+// runtime/backup. Only one thread may use a client.
 #pragma once
 
 #include <string>
@@ -17,7 +17,8 @@ class S3Client {
   S3Client(const PlaceOptions& options, S3Address address, const sys::Clock& clock);
 
   const std::string& prefix() const { return address_.prefix; }
-  // For repeating send() together with the check of its response.
+  // Returns the retry policy, with which the caller repeats send() and its own check of the
+  // response.
   Retries& retries() { return retries_; }
 
   // Makes one attempt at `request` for the file `name`, or for the bucket if `name` is empty.

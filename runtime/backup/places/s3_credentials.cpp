@@ -1,4 +1,4 @@
-// Reads S3 credentials from the files that people have: the AWS CLI's credentials file, shell
+// Reads S3 credentials from three common file formats: the AWS CLI's credentials file, shell
 // assignments, and the CSV file that a provider's console offers for download.
 #include <algorithm>
 #include <utility>
@@ -37,7 +37,7 @@ std::vector<std::string_view> trimmed_parts(std::string_view text, std::string_v
   return parts;
 }
 
-// Without its quotes, or without a comment after it.
+// Returns the value without its quotes or its trailing comment.
 std::string credential_value(std::string_view text) {
   text = trimmed(text, " \t");
   if (text.starts_with('"') || text.starts_with('\''))
@@ -46,7 +46,8 @@ std::string credential_value(std::string_view text) {
   return std::string{trimmed(text, " \t")};
 }
 
-// Null for other names. "export AWS_ACCESS_KEY_ID" and "Access key ID" name the same field.
+// Returns the field of `credentials` that the name `written` refers to, or null for an unknown
+// name. For example, "export AWS_ACCESS_KEY_ID" and "Access key ID" refer to the same field.
 std::string* credential_field(S3Credentials& credentials, std::string_view written) {
   std::string name = lower(written);
   std::erase_if(name, [](char c) { return !is_alphanumeric(c); });
@@ -71,7 +72,7 @@ S3Credentials credentials_of_csv(std::string_view heading, std::string_view row)
   return credentials;
 }
 
-// Only those that have a key.
+// Parses a credentials file. Returns only the profiles that have both a key ID and a secret.
 std::vector<S3Profile> s3_profiles_of(std::string_view text) {
   std::vector<std::string_view> lines = trimmed_parts(text, "\r\n");
   std::erase_if(lines, [](std::string_view line) {

@@ -28,7 +28,7 @@ constexpr std::string_view access_key_advice =
     "Check the access key in the credentials file ('s3_credentials', --s3-credentials), and the "
     "profile ('s3_profile', --s3-profile)";
 
-// The codes whose meaning does not follow from the status.
+// Rules for the S3 error codes whose meaning does not follow from the HTTP status.
 constexpr std::array s3_error_rules = {
     S3ErrorRule{"SlowDown", Errc::unavailable},
     S3ErrorRule{"Throttling", Errc::unavailable},
@@ -67,14 +67,15 @@ Errc kind_of_status(const S3Response& response, std::string_view code) {
   const int status = response.status;
   if (code.find("StorageFull") != code.npos || code.find("Quota") != code.npos || status == 507)
     return Errc::storage_full;
-  // A load balancer without a backend answers 404 with a page of its own. That proves no absence.
+  // A load balancer without a backend returns status 404 with its own error page. That response
+  // does not prove that the object is missing.
   if (status == 404)
     return code.empty() && !response.body.empty() ? Errc::unavailable : Errc::not_found;
   if (status == 412) return Errc::already_exists;
-  if (status == 416) return Errc::corrupt;  // the object ends before the requested range
+  if (status == 416) return Errc::corrupt;  // The object ends before the requested range.
   if (status == 501) return Errc::unsupported;
   if (is_redirect(status)) return Errc::invalid_argument;
-  // 409: somebody else is writing the same name just now.
+  // Status 409 means that another client is writing the same object at this moment.
   if (status < 300 || status == 408 || status == 409 || status == 429 || status >= 500)
     return Errc::unavailable;
   return Errc::unauthorized;
@@ -102,7 +103,8 @@ bool is_s3_success(const S3Response& response) {
   if (response.status != 200 && response.status != 204) return false;
   if (MUTANT(s3_status_trusted_alone)) return true;
   if (!trimmed(response.body, " \t\r\n").starts_with('<')) return true;
-  // Only the start: a listing is large, and pugixml keeps the elements that it has read.
+  // Only the start of the body is parsed, because a listing is large. pugixml keeps the elements
+  // that it read before the point of truncation.
   pugi::xml_document document;
   document.load_buffer(response.body.data(), std::min<std::size_t>(response.body.size(), 4096));
   return document.child("Error").empty();

@@ -26,7 +26,8 @@ Result<pugi::xml_node> root_of_page(pugi::xml_document& document, std::string_vi
   return invalid_listing(std::string{"the response is not a complete "} + name + " document");
 }
 
-// A page that does not say is the last one only if it is not full and offers no continuation.
+// Returns true if another page follows. A page without IsTruncated counts as the last page only if
+// it is not full and offers no continuation.
 bool is_truncated(const pugi::xml_node& page, std::size_t entries, std::string_view continuation) {
   const std::string said = lower(trimmed(page.child_value("IsTruncated"), " \t\r\n"));
   if (!said.empty()) return said != "false";
@@ -45,7 +46,7 @@ Result<std::uint64_t> size_of_object(const pugi::xml_node& object) {
   return invalid_listing("'" + std::string{object.child_value("Key")} + "' has no size");
 }
 
-// Servers send between zero and nine decimal places.
+// Parses LastModified. Servers send between zero and nine decimal places of a second.
 Result<WallTime> time_of_object(const pugi::xml_node& object) {
   const std::string text = object.child_value("LastModified");
   if (text.size() >= 20 && text.ends_with('Z')) {
@@ -57,11 +58,11 @@ Result<WallTime> time_of_object(const pugi::xml_node& object) {
                          "' has no valid time of last modification");
 }
 
-// Adds a name that may lie deeper than the folder. Then it stands for its first component.
+// Adds `name` to a folder listing. If the name lies in a subfolder, only that subfolder is added.
 void add_to_folder(std::map<std::string, std::uint64_t>& sizes, const std::string& name,
                    std::uint64_t bytes) {
   const std::size_t slash = name.find('/');
-  if (name.empty() || slash == 0) return;  // The folder's own placeholder object.
+  if (name.empty() || slash == 0) return;  // This is the placeholder object of the folder itself.
   if (slash == std::string::npos)
     sizes[name] = bytes;
   else
@@ -160,7 +161,9 @@ Result<void> S3VersionListing::add_page(std::string_view xml) {
   return continue_with(std::move(next));
 }
 
-// Times may be whole seconds. Among equal times, the server lists the newer version first.
+// Chooses `version` if it fits better than the version chosen so far. Timestamps may have a
+// resolution of one second. If two versions have equal times, the server lists the newer version
+// first.
 void S3VersionListing::consider(const std::string& name, Version version, bool is_latest) {
   const auto before = chosen_.find(name);
   const bool is_first = before == chosen_.end();

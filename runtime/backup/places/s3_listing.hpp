@@ -1,5 +1,5 @@
-// Collects the pages of an S3 listing. A listing counts as complete only when the server has said
-// that no page follows. Private to runtime/backup. Pure.
+// Collects the pages of an S3 listing. A listing is complete only when a response shows that no
+// page follows. This header is private to runtime/backup. The classes do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace mainstay::backup {
 
 using S3Query = std::map<std::string, std::string>;
 
-// The query of the next request, for both kinds of listing.
+// The base class of both kinds of listing. It holds the query that requests the next page.
 class S3Pages {
  public:
   bool is_complete() const { return is_complete_; }
@@ -24,7 +24,8 @@ class S3Pages {
 
  protected:
   explicit S3Pages(S3Query first) : query_{std::move(first)} {}
-  // Nothing: the last page was read. Errors: unavailable if that page was requested before.
+  // Sets the query for the next page. An empty `next` means that the last page was read. Fails with
+  // `unavailable` if the same page was requested before.
   Result<void> continue_with(std::optional<S3Query> next);
 
  private:
@@ -33,24 +34,27 @@ class S3Pages {
   bool is_complete_ = false;
 };
 
-// One folder, by ListObjectsV2. Falls back to ListObjects if the server sends no continuation
-// token.
+// Lists one folder with ListObjectsV2. It falls back to ListObjects if the server sends no
+// continuation token.
 class S3FolderListing : public S3Pages {
  public:
   // `prefix` is empty or ends with '/'.
   explicit S3FolderListing(std::string prefix);
 
-  // Errors: unavailable if the page is invalid or cannot be continued. It may be requested again.
+  // Adds a response to the listing. Fails with `unavailable` if the page is invalid or gives no way
+  // to continue. The caller may then request the page again.
   Result<void> add_page(std::string_view xml);
   std::vector<PlacedFile> files() const;
 
  private:
   const std::string prefix_;
-  std::map<std::string, std::uint64_t> sizes_;  // By name after the prefix. Folders end with '/'.
+  // File sizes, keyed by the name without the prefix. Folder names end with '/'.
+  std::map<std::string, std::uint64_t> sizes_;
 };
 
-// All versions below a prefix, by ListObjectVersions. Chooses one version of each object: the one
-// that was current at `as_of`, or without a time the first that was written.
+// Lists all object versions under a prefix with ListObjectVersions, and chooses one version of each
+// object. If `as_of` is set, it chooses the version that was current at that time. Otherwise it
+// chooses the first version that was written.
 class S3VersionListing : public S3Pages {
  public:
   struct Version {
@@ -62,13 +66,14 @@ class S3VersionListing : public S3Pages {
 
   S3VersionListing(std::string prefix, std::optional<WallTime> as_of);
 
-  // Errors: as S3FolderListing::add_page().
+  // Adds a response to the listing. The errors are those of S3FolderListing::add_page().
   Result<void> add_page(std::string_view xml);
   // `folder` is relative to the prefix, and is empty or ends with '/'.
   std::vector<PlacedFile> files_in(const std::string& folder) const;
-  // Null if the object did not exist.
+  // Returns the chosen version of an object, or null if the object did not exist.
   const Version* find(const std::string& name) const;
-  // When an object was last deleted or overwritten, according to the pages so far.
+  // Returns the last time at which an object was deleted or overwritten, according to the pages
+  // added so far.
   std::optional<WallTime> last_replaced_at() const { return last_replaced_at_; }
 
  private:

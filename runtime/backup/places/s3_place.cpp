@@ -14,7 +14,8 @@ namespace mainstay::backup {
 
 namespace {
 
-constexpr std::size_t page_bytes_max = 16 * limits::mib;  // of a listing
+// The size limit for one page of a listing.
+constexpr std::size_t page_bytes_max = 16 * limits::mib;
 constexpr int hint_pages_max = 10;
 
 S3Request s3_request(const char* method, S3Query query = {}) {
@@ -24,7 +25,8 @@ S3Request s3_request(const char* method, S3Query query = {}) {
   return request;
 }
 
-// A write returns an ETag or an empty body. A proxy's notice page has neither.
+// Checks that the response to a write came from an S3 server, which returns an ETag or an empty
+// body. A proxy's notice page has a body and no ETag.
 Result<void> check_confirmed(const S3Response& response, const std::string& what) {
   if (!response.etag.empty() || trimmed(response.body, " \t\r\n").empty()) return {};
   return fail(Errc::unavailable,
@@ -123,7 +125,8 @@ Result<void> S3Place::put_once(const std::string& name, S3Request request) {
     has_conditions_ = false;
     request.headers.erase("if-none-match");
   }
-  // Alibaba OSS and older servers cannot refuse to replace an object, so look first.
+  // Alibaba OSS and older servers do not support conditional writes, so check first whether the
+  // object exists.
   const auto present = client_->send(s3_request("GET"), name, 0, what);
   if (present || present.error().code == Errc::too_large)
     return fail(Errc::already_exists, what + ": the object already exists");
@@ -136,16 +139,18 @@ Result<void> S3Place::put(const std::string& name, std::string_view content) {
   TRY(check_writable());
   S3Request request = s3_request("PUT");
   request.body = content;
-  // Buckets with locks take nothing without it.
+  // Buckets with Object Lock reject uploads that have no Content-MD5 header.
   if (const std::string sum = crypto::md5(content); !sum.empty())
     request.headers["content-md5"] = base64(sum) + "==";
   auto done = client_->retries().run([&] { return put_once(name, request); });
   if (done || done.error().code != Errc::already_exists) return done;
-  // Also after one attempt: libcurl repeats a request by itself when a kept connection breaks.
+  // The existing object may be our own upload, even after a single attempt, because libcurl repeats
+  // a request by itself when a reused connection breaks.
   return settle_repeated_write(get(name, content.size()), content, done.error());
 }
 
-// Asks for everything from the last expected byte on, which needs only the permission of get().
+// Requests the range that starts at the last expected byte. This needs only the same permission as
+// get().
 Result<bool> S3Place::has_size(const std::string& name, std::size_t bytes) {
   if (reads_versions_) return Place::has_size(name, bytes);
   const std::string what = "cannot read '" + name + "' in '" + url_ + "'";
@@ -171,7 +176,8 @@ Result<void> S3Place::remove(const std::string& name) {
 
 std::string S3Place::recovery_hint() {
   if (reads_versions_) return "";
-  // One attempt for each page: the caller is about to report another error.
+  // Each page is requested only once, without retries, because the caller is about to report
+  // another error.
   S3VersionListing listing{client_->prefix(), std::nullopt};
   for (int page = 0; page < hint_pages_max && !listing.is_complete(); ++page) {
     const auto response = client_->send(s3_request("GET", listing.query()), "", page_bytes_max, "");

@@ -1,6 +1,7 @@
-// A part of a bucket on a server that speaks S3, as a Place: names begin with the prefix of the
-// url. In a versioned bucket, remove() only adds a delete marker, and PlaceOptions::as_of or
-// ::original_versions give a read-only view of earlier versions.
+// Stores backups in an S3 bucket, by implementing Place (the backup storage interface). All object
+// names begin with the prefix from the URL. In a versioned bucket, remove() only adds a delete
+// marker. PlaceOptions::as_of and PlaceOptions::original_versions give a read-only view of earlier
+// versions.
 #pragma once
 
 #include <memory>
@@ -20,13 +21,13 @@ class S3VersionListing;
 
 class S3Place final : public Place {
  public:
-  // Errors: invalid_argument: one of the options.
+  // Fails with `invalid_argument` if an option is invalid.
   static Result<std::unique_ptr<Place>> open(const PlaceOptions& options,
                                              const sys::Clock& clock = sys::system_clock());
   ~S3Place() override;
 
   std::string text() const override { return url_; }
-  // Buckets are made by those who run the server: this only looks whether it is there.
+  // Only checks that the bucket exists. Creating buckets is left to the server's administrators.
   Result<void> make() override;
   Result<std::vector<PlacedFile>> list(const std::string& folder) override;
   Result<std::string> get(const std::string& name, std::size_t bytes_max) override;
@@ -49,12 +50,13 @@ class S3Place final : public Place {
   const bool reads_versions_;
   const std::unique_ptr<S3Client> client_;
   std::unique_ptr<S3VersionListing> versions_;
-  bool has_conditions_ = true;  // the server knows If-None-Match for what is put
+  bool has_conditions_ = true;  // Whether the server supports If-None-Match on PUT.
 };
 
 // Reads `aws_access_key_id`, `aws_secret_access_key` and optionally `aws_session_token`,
-// `proxy_user` and `proxy_password`. Without a `profile`, it takes the profile "default", or the
-// first one if there is none of that name. Errors: not_found; unauthorized: it has no such key.
+// `proxy_user` and `proxy_password` from `file`. If `profile` is empty, it uses the profile
+// "default", or the first profile if none has that name. Fails with `not_found` if the file is
+// missing, and with `unauthorized` if it has no matching access key.
 Result<S3Credentials> read_s3_credentials(const sys::Path& file, const std::string& profile = "");
 
 }  // namespace mainstay::backup

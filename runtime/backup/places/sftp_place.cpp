@@ -28,13 +28,15 @@ auto SftpPlace::ask(Call call) {
   auto result = retries_->run([&] {
     auto first = call();
     // When a connection breaks, libssh2 reports the status of an earlier request, which may be "no
-    // such file". Only a second call, which then uses a new connection, proves such an answer.
+    // such file". Such an error is therefore confirmed by a second call, which uses a new
+    // connection.
     if (first || (first.error().code != Errc::not_found && first.error().code != Errc::io_error))
       return first;
     retries_->server_answered();
     return call();
   });
-  // A server that refuses goes on to do so until somebody changes it.
+  // A request that the server rejects keeps failing until an administrator changes the server, so
+  // it is reported as `unauthorized`.
   if (!result && result.error().code == Errc::io_error) result.error().code = Errc::unauthorized;
   return result;
 }
@@ -48,7 +50,7 @@ Result<void> SftpPlace::make() {
 Result<std::vector<PlacedFile>> SftpPlace::list(const std::string& folder) {
   auto files = ask([&] { return sftp_.list_exactly(folder); });
   if (!files && files.error().code == Errc::not_found && !folder.empty()) {
-    TRY(list(""));  // else the repository itself is missing
+    TRY(list(""));  // Fails if the repository itself is missing.
     return std::vector<PlacedFile>{};
   }
   if (!files) return Failure{std::move(files).error()};
@@ -71,7 +73,7 @@ Result<void> SftpPlace::put_once(const std::string& name, std::string_view conte
     retries_->server_answered();
   }
   auto done = sftp_.write(name, content, part);
-  // Somebody may have removed the folder since.
+  // Another process may have removed the folder since it was cached.
   if (!done && done.error().code == Errc::not_found) made_.clear();
   if (!done) return done;
   // libcurl ignores an error on closing the file, which is where NFS reports an exceeded quota.
@@ -84,7 +86,7 @@ Result<void> SftpPlace::put_once(const std::string& name, std::string_view conte
 }
 
 Result<void> SftpPlace::put(const std::string& name, std::string_view content) {
-  // Two may write the same file at once.
+  // The temporary file has a random name, because two writers may write the same file at once.
   const std::string part = name + "." + std::to_string(sys::system_random().next()) + ".part";
   auto done = ask([&] { return put_once(name, content, part); });
   if (done) {
@@ -98,7 +100,7 @@ Result<void> SftpPlace::put(const std::string& name, std::string_view content) {
   if (error.code == Errc::already_exists)
     return settle_repeated_write(get(name, content.size()), content, error);
   if (error.code != Errc::not_found) return done;
-  TRY(list(""));  // else the repository itself is missing
+  TRY(list(""));  // Fails if the repository itself is missing.
   return fail(Errc::unauthorized,
               "cannot create the folder of '" + name + "' in '" + url_ +
                   "'. Check the user's permissions and the server's disk space");
@@ -116,7 +118,7 @@ Result<void> SftpPlace::remove(const std::string& name) {
     TRY_ASSIGN(const bool is_there, sftp_.exists(name));
     return is_there ? removed : Result<void>{};
   }));
-  // Folders that hold nothing any more; the first that does ends it.
+  // Remove the parent folders that have become empty. Stop at the first folder that is not empty.
   for (std::string folder = folder_of(name); !folder.empty() && sftp_.remove_directory(folder);
        folder = folder_of(folder))
     made_.clear();

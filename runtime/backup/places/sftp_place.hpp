@@ -1,4 +1,5 @@
-// A directory of a server that speaks SFTP as a Place. As durable as that server makes it.
+// Stores backups in a directory on an SFTP server, by implementing Place (the backup storage
+// interface). The durability of written files depends on that server.
 #pragma once
 
 #include <memory>
@@ -15,7 +16,7 @@ class Retries;
 
 class SftpPlace final : public Place {
  public:
-  // REQUIRES: the url is one.
+  // REQUIRES: the URL is a valid SFTP URL.
   explicit SftpPlace(const files::SftpPlace& place, Millis retry_for = PlaceOptions{}.retry_for);
   ~SftpPlace() override;
 
@@ -28,7 +29,7 @@ class SftpPlace final : public Place {
   Result<void> remove(const std::string& name) override;
 
  private:
-  // Runs a call of `sftp_` with retries, and returns the errors of a Place.
+  // Runs a call to `sftp_` with retries, and converts its errors to the codes that Place documents.
   template <class Call>
   auto ask(Call call);
   Result<void> put_once(const std::string& name, std::string_view content, const std::string& part);
@@ -36,8 +37,9 @@ class SftpPlace final : public Place {
   const std::string url_;
   files::Sftp sftp_;
   const std::unique_ptr<Retries> retries_;
-  std::set<std::string> made_;  // folders; only to be fast
-  // Parts of writes that failed while the server was unreachable. The next write removes them.
+  std::set<std::string> made_;  // A cache of folders that are known to exist.
+  // Temporary files of writes that failed while the server was unreachable. The next successful
+  // write removes them.
   std::vector<std::string> abandoned_parts_;
 };
 

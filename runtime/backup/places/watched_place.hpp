@@ -1,5 +1,5 @@
-// Lets another thread see that a call to a repository does not return, as on a hard NFS mount whose
-// server is down.
+// Lets another thread detect that a call to backup storage hangs, for example on a hard NFS mount
+// whose server is down.
 #pragma once
 
 #include <atomic>
@@ -12,14 +12,17 @@
 
 namespace mainstay::backup {
 
-// Watches the calls of one worker thread. All its functions are for the watching thread.
+// Watches the storage calls of one worker thread. Only the watching thread may call the member
+// functions.
 class CallWatch {
  public:
-  // Returns a place for the worker that passes every call on to `place`.
+  // A function that wraps `place` for the worker thread. The wrapper forwards each call, and
+  // records its start and end.
   using Wrap = std::function<std::unique_ptr<Place>(std::unique_ptr<Place> place)>;
   Wrap wrapper() const;
 
-  // For how long the current call has been seen to run; zero between calls. Call it regularly.
+  // Returns how long the current call has been running, or zero between calls. The time counts from
+  // the first waiting() that observed the call, so call this function regularly.
   Millis waiting(MonotonicTime now);
 
  private:

@@ -15,7 +15,8 @@ namespace mainstay::backup {
 
 namespace {
 
-// An upgrade of the saved cluster would take the new nodes to its releases.
+// Removes the plan of an upgrade that was running in the original cluster. Otherwise the restored
+// nodes would continue that upgrade.
 std::vector<record::Action> forget_upgrade(const record::StateReader& view) {
   if (!record::find_value(view, upgrade::rows, upgrade::plan_key)) return {};
   return {record::remove_action(upgrade::rows, upgrade::plan_key)};
@@ -28,7 +29,8 @@ std::vector<record::Action> rest_everything(const record::StateReader& view, Def
   const auto add = [&all](std::vector<record::Action> more) {
     std::move(more.begin(), more.end(), std::back_inserter(all));
   };
-  // The records may be from before the first adapter or service ran.
+  // The records may predate the first adapter or service, so the collections may have to be
+  // declared.
   const auto provide = [&view, &add](const std::string& name, const std::string& declaration) {
     if (!view.find_collection(name)) add(record::declare_rows(name, declaration).actions);
   };

@@ -1,5 +1,7 @@
-// What a restored cluster leaves alone until somebody takes over: whoever had the records before
-// may still run, and counterparts may know more than the records do.
+// Builds the final changes that a restore makes to the restored records. Most of them pause
+// adapters and services until an operator resumes the cluster. The pause is needed because the
+// original cluster may still be running, and external systems may have newer data than the restored
+// records.
 #pragma once
 
 #include <set>
@@ -17,25 +19,30 @@ struct DefinedNames {
   std::set<std::string> adapters, services;
 };
 
-// Adapters and services rest, those of the records and those of `defined`, and all adapters are in
-// doubt (runtime/integration/hub/doubt.hpp).
+// Returns the actions that pause all adapters and services, both those in the records and those in
+// `defined`. The actions also start the verification after a restore for every adapter
+// (runtime/integration/hub/doubt.hpp).
 std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined);
-// The same for a plan of format 1, as in release 0.6.0: a kind that never ran is left out.
+// Like rest_everything(), but for a restore plan of format 1, which must behave as in release
+// 0.6.0. It skips the adapters if no adapter ever ran, and likewise the services.
 std::vector<record::Action> rest_known_kinds(const record::StateReader& view, DefinedNames defined);
 
-// Notes in the rows of the backup services that the records are those of `source` at `restored`,
-// and that its archive ended at `offered`.
+// Returns the actions that record the origin of the data in the rows of the backup services. The
+// records come from cluster `source` in the state `restored`, and the archive of that cluster ended
+// at `offered`.
 std::vector<record::Action> note_restore_point(const record::StateReader& view, ClusterId source,
                                                const record::Counters& restored,
                                                const Position& offered);
-// What those rows tell of the origin of the cluster `own`.
+// Reads the origin of the cluster `own` from the rows of the backup services.
 Ancestry ancestry_in(const record::StateReader& view, ClusterId own);
 
-// A new region pauses nothing, because its peer stays the primary. It only forgets the peer's
-// upgrade and backups, so that it does not pass for the peer's successor in a shared repository.
+// Returns the actions for a cluster that is restored to join a peer as a second region. They pause
+// nothing, because the peer stays the primary. They only remove the peer's upgrade plan and backup
+// state, so that the region is not mistaken for the peer's successor in a shared repository.
 std::vector<record::Action> forget_peer_state(const record::StateReader& view);
 
-// The adapters and services of `on_host` that rest_everything(view, planned) does not know.
+// Returns the adapters and services in `on_host` that rest_everything(view, planned) does not
+// pause.
 std::vector<std::string> left_running(const record::StateReader& view, DefinedNames planned,
                                       const DefinedNames& on_host);
 

@@ -10,7 +10,7 @@ namespace mainstay::backup {
 
 namespace {
 
-// The operator's machine need not be synchronized as well as the nodes are.
+// The clock of the operator's machine may be less accurate than the clocks of the nodes.
 constexpr std::chrono::minutes operator_clock_error_max{5};
 
 std::uint64_t unix_millis_of(WallTime time) {
@@ -18,7 +18,8 @@ std::uint64_t unix_millis_of(WallTime time) {
   return static_cast<std::uint64_t>(std::max<Millis::rep>(millis, 0));
 }
 
-// An entry of the segment cannot really be later than what follows it, nor later than the present.
+// Returns the latest time at which an entry of the segment can have been written. An entry cannot
+// be later than the entries that follow it, nor later than the current time.
 WallTime latest_possible(const Archive& archive, const SegmentName& name, const Moment& moment) {
   WallTime latest = name.end.at;
   for (const SegmentName& one : archive.segments)
@@ -36,8 +37,8 @@ consensus::Index last_entry_by(const Archive& archive, WallTime at) {
       if (one.end.at <= at &&
           std::tie(one.end.term, one.end.entry) > std::tie(last.term, last.entry))
         last = one.end;
-  // The end of a disk's log that a later leader replaced proves nothing about that leader's
-  // entries.
+  // A segment may end with uncommitted entries that a later leader replaced. Its time says nothing
+  // about the entries of that leader.
   for (const SegmentName& one : archive.segments)
     if (one.end.term > last.term && one.end.entry <= last.entry) last.entry = one.end.entry - 1;
   return last.entry;

@@ -1,5 +1,6 @@
-// Finds a time in the archived log, whose times go back where the cluster recovered from wrong
-// clocks. A time that cannot be placed reliably is refused. Pure.
+// Finds the position of a wall-clock time in the archived log. Timestamps in the log go backwards
+// where the cluster recovered from wrong clocks. A time that cannot be located reliably is
+// rejected. The functions do no I/O.
 #pragma once
 
 #include "runtime/backup/restore/rebuild_plan.hpp"
@@ -7,20 +8,21 @@
 
 namespace mainstay::backup {
 
-// The last entry that the names of the segments show to be no later than `at`, or 0. All entries
-// before it are earlier too, whatever their timestamps say.
+// Returns the last entry that is no later than `at` according to the segment file names, or 0 if
+// there is none. All entries before it also count as earlier, regardless of their timestamps.
 consensus::Index last_entry_by(const Archive& archive, WallTime at);
 
-// The position of the first entry of the segment that is later than `*moment.at`, or the number of
-// entries if none is. The search starts at position `from`, before which the time was `before`.
-// Errors: conflict (that entry's timestamp is not reliable), corrupt, wrong_version.
+// Returns the position of the first entry in `segment` that is later than `*moment.at`, or the
+// number of entries if there is none. The search starts at position `from`. `before` is the cluster
+// time just before that position. Errors: conflict (the timestamp of the found entry is not
+// reliable), corrupt, wrong_version.
 Result<std::size_t> first_entry_after(const Archive& archive, const Segment& segment,
                                       std::size_t from, WallTime before, const Moment& moment);
 
-// Errors: conflict (`at` lies in a period whose timestamps are not reliable).
+// Fails with `conflict` if `at` lies in a period whose timestamps are not reliable.
 Result<void> check_time_is_certain(const record::TimeState& state, WallTime at);
 
-// The error for a time that cannot be placed.
+// Returns the error for a time that cannot be located in the log.
 Failure time_is_uncertain(WallTime at);
 
 }  // namespace mainstay::backup

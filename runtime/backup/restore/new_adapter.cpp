@@ -12,7 +12,8 @@ namespace mainstay::backup {
 
 namespace {
 
-// An operator who has resumed a backup service by name has put the cluster into operation, too.
+// Returns true if the restore paused a service and the cluster has not been resumed. Resuming a
+// single backup service by name also counts as resuming the cluster.
 bool awaits_resume(const record::StateReader& view) {
   bool rests = false, is_saved = false;
   record::scan_rows(view, placement::services.placed, "",

@@ -1,4 +1,5 @@
-// Keeps an adapter that the restore could not see from starting before `restore resume`. Pure.
+// Keeps an adapter that was unknown at the time of a restore from starting before `restore resume`.
+// The function does no I/O.
 #pragma once
 
 #include <optional>

@@ -18,31 +18,35 @@ namespace mainstay::backup {
 struct RestorePlan {
   ClusterId new_cluster;
   std::set<std::uint64_t> nodes;
-  std::string cluster;  // whose backups are restored
+  std::string cluster;  // The cluster whose backups are restored.
+  // The name of the backup that the restore starts from.
   std::string set;
-  // The restore point: one of these three. `at` is in UTC.
+  // Exactly one of `entry`, `at` and `before` gives the restore point. `at` is a time in UTC, and
+  // `before` is an idempotency key.
   std::uint64_t entry = 0;
   std::string at, before;
   std::uint64_t history = 0;
-  std::uint64_t archive_end = 0;  // the last entry of the files that lead to the restore point
-  bool is_latest = false;         // The user asked for writes up to that entry or beyond it.
-  std::string loss;               // that was accepted
+  std::uint64_t archive_end = 0;  // The last log entry in the files that lead to the restore point.
+  bool is_latest = false;         // The user asked for all writes up to `archive_end` or beyond.
+  std::string loss;               // A description of the data loss that the user accepted.
   DefinedNames defined;
-  std::string region;        // that the new cluster joins as; empty for an independent cluster
-  Position offered = {};     // where the archive ended when the plan was written
+  // The region name under which the new cluster joins its peer. Empty for an independent cluster.
+  std::string region;
+  Position offered = {};     // The end of the archive at the time when the plan was written.
   std::uint64_t format = 2;  // Format 1 must give the same state as in release 0.6.0.
 };
 
 json::Value to_json(const RestorePlan& plan);
-// Empty if a required field is missing.
+// Parses a plan. Returns nullopt if a required field is missing or the format is unknown.
 std::optional<RestorePlan> restore_plan_in(const json::Value& document);
 
-// Errors: precondition_failed: the restore has a loss, and it is not the one that the plan
-// accepted.
+// Fails with `precondition_failed` if the restore would lose data, and `loss` differs from the loss
+// that the plan accepted.
 Result<void> check_loss_is_planned(const RestorePlan& plan, const std::string& loss);
-// Errors: conflict: the planned cluster has already run and written backups.
+// Fails with `conflict` if the cluster that the plan creates has already run and written backups.
 Result<void> check_plan_is_unused(Place& repository, const RestorePlan& plan);
-// The file in the repository that records the restore of the node with the lowest ID.
+// Returns the name of the repository file which records that the node with the lowest ID was
+// restored with this plan.
 std::string plan_marker(const RestorePlan& plan);
 
 }  // namespace mainstay::backup

@@ -22,13 +22,15 @@ namespace {
 constexpr std::size_t operations_table = 3;
 static_assert(table_names[operations_table] == "operations");
 
-// A file that another one may stand in for. That includes a file for other keys.
+// Returns true for errors that concern a single file, so that another file may be used instead.
+// This includes a file that was encrypted for other keys.
 bool is_damaged_file(Errc code) {
   return code == Errc::corrupt || code == Errc::unauthorized || code == Errc::not_found ||
          code == Errc::too_large || code == Errc::io_error;
 }
 
-// The writes of a batch are operations of their own: KEY/0, KEY/1 …
+// Returns true if `id` is the idempotency key `operation` or the key of one of its parts. The
+// writes of a batch have their own keys: KEY/0, KEY/1 and so on.
 bool is_part_of(std::string_view id, std::string_view operation) {
   if (!id.starts_with(operation)) return false;
   const std::string_view rest = id.substr(operation.size());
@@ -36,7 +38,8 @@ bool is_part_of(std::string_view id, std::string_view operation) {
                           rest.find_first_not_of("0123456789", 1) == std::string_view::npos);
 }
 
-// A write of the other region keeps its idempotency key when it is merged.
+// Returns true if the command merges the operation from the other region. A merged write keeps its
+// idempotency key.
 bool merges_operation(const record::Command& command, const std::string& operation) {
   if (command.kind != record::CommandKind::region) return false;
   const auto page = record::page_of(command);
@@ -45,10 +48,13 @@ bool merges_operation(const record::Command& command, const std::string& operati
          });
 }
 
-// Whether one of its commands belongs to the operation, or has it as a step.
+// Returns true if a command in the entry belongs to the operation, or has the operation as one of
+// its steps.
 Result<bool> asks_for(const Entry& entry, const std::string& operation) {
   if (entry.kind != consensus::EntryKind::batch) return false;
-  // A page is split over several actions, and a split can fall inside the key.
+  // A quick text search rules out most entries without decoding them. Entries with writes from the
+  // other region are always decoded, because their page of writes is split over several actions,
+  // and a split can fall inside the key.
   const std::string_view payload = entry.payload.view();
   if (payload.find(operation.substr(0, operation.rfind('/'))) == std::string_view::npos &&
       payload.find(record::system_collection::regions) == std::string_view::npos)
@@ -62,7 +68,8 @@ Result<bool> asks_for(const Entry& entry, const std::string& operation) {
   return false;
 }
 
-// Whether the last write among the segment's first `count` entries is later than the records.
+// Returns true if the last write among the segment's first `count` entries is later than the last
+// write in the state that `counters` describes.
 bool lacks_write(const record::Counters& counters, const Segment& segment, std::size_t count) {
   while (count > 0 && segment.entries[count - 1].kind != consensus::EntryKind::batch) --count;
   if (count == 0) return false;
@@ -107,7 +114,8 @@ Result<Rebuild> Rebuild::prepare(Place& place, std::vector<SecretKey> keys,
     rebuild.moment_.entry = found - 1;
   }
   TRY(rebuild.choose());
-  // If the newest backup is for other keys, the end of the log is too. A dry run must show that.
+  // If the newest backup is encrypted for other keys, the end of the log is too. Drop the
+  // unreadable segments here, so that a dry run shows the real restore point.
   while (rebuild.damage_ && rebuild.damage_->code == Errc::unauthorized && !rebuild.moment_.at &&
          !rebuild.moment_.entry) {
     const std::vector<SegmentName>& segments = rebuild.plan_.segments;
@@ -131,20 +139,23 @@ void Rebuild::tell_progress(const char* what, std::uint64_t done, std::uint64_t 
   if (watcher_.progress) watcher_.progress(what, done, goal);
 }
 
-// --- what to read ---
+// --- Choosing the files to read ---
 
-// A day of one-second files takes a while to list, so the days around the wanted moment come first,
-// the older ones before the newer ones.
+// Sorts `days_` into the order in which the days will be listed. Listing a day is slow, because it
+// can have one file per second. The days around the restore point therefore come first, then the
+// older days, and then the newer days.
 Result<void> Rebuild::list_days() {
   TRY_ASSIGN(days_, list_log_days(*place_, cluster_));
   WallTime until = moment_.at.value_or(WallTime::max());
   for (const SetName& set : archive_.sets)
     if (moment_.entry && set.entry >= *moment_.entry) until = std::min(until, set.taken_at);
   auto newer = std::upper_bound(days_.begin(), days_.end(), log_day_of(until));
-  if (newer != days_.end()) ++newer;  // where the log is first behind that moment
+  // The first entry after the restore point may be in the next day.
+  if (newer != days_.end()) ++newer;
   std::reverse(newer, days_.end());
   std::rotate(days_.begin(), newer, days_.end());
-  // The next day alone can mislead: wrong clocks may have dated earlier entries into it.
+  // List two days, because wrong clocks may have put earlier entries into the day after the restore
+  // point.
   for (int i = 0; i < 2 && moment_.at && !days_.empty() && days_.back() >= log_day_of(until); ++i)
     TRY(list_next_day());
   return {};
@@ -158,6 +169,8 @@ Result<void> Rebuild::list_next_day() {
   return {};
 }
 
+// Lists one more day at a time, until the listed files give a plan without a gap or no days are
+// left.
 Result<Plan> Rebuild::plan_anew() {
   while (true) {
     auto plan = make_plan(archive_, moment_);
@@ -169,6 +182,8 @@ Result<Plan> Rebuild::plan_anew() {
   }
 }
 
+// Makes a plan and opens its backup. It plans again if that backup is damaged or is later than the
+// requested time.
 Result<void> Rebuild::choose() {
   while (true) {
     auto plan = plan_anew();
@@ -188,7 +203,8 @@ Result<void> Rebuild::choose() {
       if (ends_with_rescue(*place_, plan_))
         plan_.end.at = std::min(plan_.end.at, last_write_of(set_->manifest().counters));
       if (!moment_.at || last_write_of(set_->manifest().counters) <= *moment_.at) return {};
-      if (plan_.set.entry <= last_entry_by(archive_, *moment_.at)) return {};  // it was misdated
+      // The backup has a wrong timestamp. The log shows that it is early enough.
+      if (plan_.set.entry <= last_entry_by(archive_, *moment_.at)) return {};
       moment_.later = plan_.set.entry;
     } else {
       tell_damage(set.error());
@@ -198,7 +214,7 @@ Result<void> Rebuild::choose() {
 }
 
 Result<Index> Rebuild::find_operation() {
-  Index before = UINT64_MAX;  // the entries from here on do not have it
+  Index before = UINT64_MAX;  // The entries from this index on do not contain the operation.
   while (!days_.empty()) {
     const std::size_t known = archive_.segments.size();
     TRY(list_next_day());
@@ -241,7 +257,7 @@ Result<std::optional<Index>> Rebuild::find_operation_in(std::vector<SegmentName>
   return std::optional<Index>{};
 }
 
-// --- reading it ---
+// --- Reading the files ---
 
 Result<Rebuilt> Rebuild::run(const Begin& begin) {
   while (true) {
@@ -273,7 +289,8 @@ Result<bool> Rebuild::read_rows(store::RowImport& import) {
     if (!row && is_damaged_file(row.error().code)) return refused(row.error());
     if (!row) return Failure{row.error()};
     if (!*row) break;
-    // What was found in the log is a repetition.
+    // This backup already contains the operation, so the entry found in the log is a retry. An
+    // older backup is needed.
     if (!moment_.before.empty() && (*row)->table == operations_table &&
         is_part_of((*row)->key, moment_.before)) {
       drop(plan_.set);
@@ -328,7 +345,8 @@ Result<bool> Rebuild::apply(store::RowImport& import, const Segment& segment) {
   const consensus::Term term = from == 0 ? segment.term_before : segment.entries[from - 1].term;
   if (counters_.applied_index == plan_.set.entry &&
       (term != counters_.applied_term || lacks_write(counters_, segment, from))) {
-    // The end of a disk's log that no majority had, or a disk that was rolled back.
+    // The backup does not match the log. It came from a disk that ended with uncommitted entries,
+    // or from a disk that was rolled back.
     drop(plan_.set);
     return false;
   }

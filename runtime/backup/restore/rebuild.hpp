@@ -1,5 +1,6 @@
-// Brings records to any moment that a repository holds: from a set, through the log behind it. What
-// is damaged is gone around where something else leads there too. One thread.
+// Rebuilds the records as of any restore point in a repository. It loads a backup (called a set in
+// the code) and replays the archived log after it. If a file is damaged, it uses other files that
+// lead to the same point. Only one thread may use a Rebuild.
 #pragma once
 
 #include <functional>
@@ -14,66 +15,70 @@
 
 namespace mainstay::backup {
 
-// What somebody who waits is told meanwhile; may be empty.
+// Callbacks that report on a running rebuild. Each callback may be empty.
 struct Watcher {
-  // `done` of `goal` things, "rows" or "log entries"; goal 0: not known.
+  // Reports that `done` of `goal` items are processed. `what` is "rows" or "log entries". A `goal`
+  // of 0 means that the total is unknown.
   std::function<void(const char* what, std::uint64_t done, std::uint64_t goal)> progress;
-  // A file that cannot be used, and why.
+  // Reports a file that cannot be used, and the reason.
   std::function<void(const Error&)> damaged;
 };
 
 struct Rebuilt {
-  std::unique_ptr<store::RowImport> import;  // to be finished
-  record::Counters counters;                 // of the moment
-  std::optional<Hole> hole;                  // why it is not a later one, though more was written
+  std::unique_ptr<store::RowImport> import;  // The caller must finish this import.
+  record::Counters counters;                 // The counters at the restore point.
+  std::optional<Hole> hole;  // A gap in the log that kept the rebuild from reaching later writes.
 };
 
-// When the last of these records was written, by the cluster's time.
+// Returns the cluster time of the last write in the state that `counters` describes.
 WallTime last_write_of(const record::Counters& counters);
-// Errors: wrong_version: this program does not know rows of that form.
+// Fails with `wrong_version` if this program cannot read the data format of the backup.
 Result<void> check_data_format(const Manifest& manifest);
 
 class Rebuild {
  public:
-  // `place` must outlive this. `sets`: the ones that may be used, all of one cluster. Errors:
-  // not_found: nothing leads to that moment; corrupt: what did is damaged; unauthorized,
-  // wrong_version; as Place::list().
+  // Chooses the files to read. `place` must outlive the Rebuild. `sets` are the backups that may be
+  // used, and must all belong to one cluster.
+  // Errors: not_found (no files lead to the restore point), corrupt (the files that lead there are
+  // damaged), unauthorized, wrong_version, and the errors of Place::list().
   static Result<Rebuild> prepare(Place& place, std::vector<SecretKey> keys,
                                  std::vector<SetName> sets, Moment moment, Watcher watcher = {});
 
-  // What run() will read, unless it meets damage.
+  // Returns the files that run() will read, unless it finds some of them damaged.
   const Plan& plan() const { return plan_; }
   const Manifest& manifest() const { return set_->manifest(); }
 
-  // Makes the import that the rows go into; again when a set turns out to be damaged, after the
-  // first one has gone.
+  // Creates the import that receives the rows. If a backup turns out to be damaged, run() destroys
+  // the import and calls this function again.
   using Begin = std::function<Result<std::unique_ptr<store::RowImport>>()>;
-  // Once. Errors: as prepare(); those of the import.
+  // Performs the rebuild. Call it only once. The errors are those of prepare() and of the import.
   Result<Rebuilt> run(const Begin& begin);
 
  private:
   Rebuild(Place& place, std::vector<SecretKey> keys, std::vector<SetName> sets, Moment moment,
           Watcher watcher);
 
-  // --- what to read ---
+  // --- Choosing the files to read ---
   Result<void> list_days();
   Result<void> list_next_day();
   Result<Plan> plan_anew();
   Result<void> choose();
-  // The last entry that has a command of the operation.
+  // Returns the last log entry with a command of the operation that `moment_.before` names.
   Result<consensus::Index> find_operation();
   Result<std::optional<consensus::Index>> find_operation_in(std::vector<SegmentName> segments,
                                                             consensus::Index& before);
 
-  // --- reading it; false: it did not lead on, and is out of the archive ---
+  // These functions read the chosen files. They return false if a file was unusable and has been
+  // dropped from `archive_`. The rebuild must then start again.
   Result<bool> read_rows(store::RowImport& import);
   Result<bool> replay(store::RowImport& import);
   Result<bool> apply(store::RowImport& import, const Segment& segment);
-  // How many of the entries are wanted, when those before `from` are.
+  // Returns how many entries of the segment lie at or before the restore point. The first `from`
+  // entries are assumed to do so.
   Result<std::size_t> count_wanted(const Segment& segment, std::size_t from) const;
 
   void drop(const SetName& set) { std::erase(archive_.sets, set); }
-  // The backup holds data that a restore without it may lack.
+  // Drops a damaged backup, and records it as lost because a restore without it may lack data.
   void lose(const SetName& set) {
     drop(set);
     archive_.lost_sets.push_back(set);
@@ -91,15 +96,16 @@ class Rebuild {
   Watcher watcher_;
 
   ClusterId cluster_;
-  Archive archive_;  // without what was dropped
+  Archive archive_;  // The known files, except those that were dropped.
   std::vector<std::string>
-      days_;                     // of the log, whose segments are not listed yet; the next is last
-  std::optional<Error> damage_;  // the first that was met
+      // The days of the log whose segments are not listed yet. The last element is listed next.
+      days_;
+  std::optional<Error> damage_;  // The first damage that was found.
 
   Plan plan_;
   std::optional<SetReader> set_;
-  record::Counters counters_;  // as far as it has come
-  bool ended_ = false;         // at the wanted moment, within a segment
+  record::Counters counters_;  // The counters of the state rebuilt so far.
+  bool ended_ = false;         // Whether replay reached the restore point inside a segment.
 };
 
 }  // namespace mainstay::backup

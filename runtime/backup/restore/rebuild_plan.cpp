@@ -39,8 +39,9 @@ class Planner {
       std::erase_if(*sets, [this](const SetName& set) { return is_superseded(set); });
   }
 
-  // The end of a disk's log that no majority had, and another leader wrote over: a later term had
-  // begun when the archive came this far.
+  // Returns true if the backup ends with uncommitted entries that another leader overwrote. This
+  // shows in the archive as a later term at or before the backup's entry, or as a different term at
+  // that entry.
   bool is_superseded(const SetName& set) const {
     return std::any_of(segments_.begin(), segments_.end(), [&set](const SegmentName& one) {
       return (one.end.entry <= set.entry && one.end.term > set.term) ||
@@ -48,7 +49,7 @@ class Planner {
     });
   }
 
-  // As far as the log goes on from a set.
+  // Returns the point up to which the log continues from the backup without a gap.
   LogPoint reach(const SetName& set) const {
     for (const Stretch& one : stretches_)
       if (one.first <= set.entry + 1 && set.entry < one.end.entry) return one.end;
@@ -58,7 +59,7 @@ class Planner {
   Result<Plan> plan(const Moment& moment) const;
 
  private:
-  // The first entry that is known to be later than the wanted time.
+  // Returns the first entry that is known to be later than the requested time.
   Index first_later(const Moment& moment) const {
     const Index earlier = last_entry_by({{}, segments_, lost_}, *moment.at);
     Index first = moment.later.value_or(no_end);
@@ -69,7 +70,9 @@ class Planner {
     return first;
   }
 
-  // The first entry behind that point which is archived, or in a set, or would follow what is lost.
+  // Returns the index at which the data continues after a gap that starts at `point`. This is the
+  // first later entry that is archived, is in a backup, or directly follows a lost file. Returns
+  // nullopt if nothing is known after `point`.
   std::optional<Index> next_known(const LogPoint& point) const {
     Index next = no_end;
     for (const Stretch& one : stretches_)
@@ -90,7 +93,8 @@ class Planner {
   std::vector<Stretch> stretches_;
 };
 
-// Of several disks the one that would win an election counts; of several sets on one line the last.
+// Prefers the backup that leads to the most up-to-date log, compared by term and then by index as
+// in a Raft election. Among backups that lead to the same log end, it prefers the latest.
 Result<Plan> Planner::plan(const Moment& moment) const {
   const Index to = moment.at ? first_later(moment) : moment.entry.value_or(no_end);
   const auto is_before = [&](const SetName& set) {
@@ -127,7 +131,8 @@ Result<Plan> Planner::plan(const Moment& moment) const {
   return plan;
 }
 
-// Removes the files of other histories. Where a file of `term` begins, earlier terms have ended.
+// Returns the archive without the files of histories other than the one that ends in `term`. In
+// that history, the earlier terms end where the first file of `term` begins.
 Archive history_of(Archive archive, consensus::Term term) {
   Index begin = no_end;
   for (const SegmentName& one : archive.segments)
@@ -230,7 +235,7 @@ std::vector<SegmentName> fewest(const std::vector<SegmentName>& segments, Index 
     } else if (one == segments.end()) {
       break;
     } else {
-      behind = one->first - 1;  // over a hole
+      behind = one->first - 1;  // Skip a gap in the log.
     }
   }
   return chosen;

@@ -1,5 +1,6 @@
-// Which files of a repository lead to a moment: a set, and the log behind it. Pure; judges by names
-// alone, so no key is needed.
+// Chooses the repository files that lead to a restore point: one backup (called a set in the code)
+// and the log segments after it. The functions do no I/O. They use only the file names, so they
+// need no decryption key.
 #pragma once
 
 #include <optional>
@@ -11,86 +12,92 @@
 
 namespace mainstay::backup {
 
-// Of one cluster.
+// The backups and log segments that a repository holds for one cluster.
 struct Archive {
   std::vector<SetName> sets;
-  std::vector<SegmentName> segments;  // in any order
-  // What there was, too, and cannot be used: so it is known that the log goes on there.
+  std::vector<SegmentName> segments;  // In any order.
+  // Files that once existed but cannot be used. They still show how far the log went.
   std::vector<SegmentName> lost = {};
   std::vector<SetName> lost_sets = {};
   // The last entry that two clusters with this ID have in common, if the catalogue records a fork.
   std::optional<consensus::Index> fork = {};
 };
-void sort(std::vector<SegmentName>& segments);  // by their first entries
+void sort(std::vector<SegmentName>& segments);  // Sorts the segments by their first entries.
 
-// What is wanted, one of them. Nothing: as far as the archive goes.
+// The requested restore point. At most one of `at`, `entry` and `before` is given. If none is
+// given, the restore goes to the end of the archive.
 struct Moment {
-  std::optional<WallTime> at;             // by the cluster's time; what was written then is in it
-  std::optional<consensus::Index> entry;  // that one is in it
-  // The moment before this operation was carried out: its id (Idempotency-Key). Not for
-  // make_plan(): names do not tell it.
+  std::optional<WallTime> at;  // A cluster time. Writes made at exactly this time are included.
+  std::optional<consensus::Index> entry;  // The last log entry to include.
+  // The idempotency key of an operation. The restore stops just before that operation. make_plan()
+  // ignores this field, because file names do not show operations.
   std::string before;
 
-  // Beside `at`: this entry and what follows are known to be later. Names tell a set's entry, and
-  // when it was taken, but not the time of that entry.
+  // Used with `at`: the first entry that is known to be later than `at`. The name of a backup shows
+  // its entry and when the backup was taken, but not the time of that entry.
   std::optional<consensus::Index> later = {};
-  // In a forked archive: the last term of the history to follow.
+  // Selects one history of a forked archive by the last term of that history.
   std::optional<consensus::Term> history = {};
-  // Beside `at`: the present. An entry with a later timestamp cannot be placed.
+  // Used with `at`: the current time. An entry with a later timestamp has an unreliable time.
   std::optional<WallTime> now = {};
 };
 
-// The archive goes on, but not where it ended.
+// A gap in the archived log.
 struct Hole {
-  LogPoint until;             // everything up to here is there
-  consensus::Index next = 0;  // the first entry behind it that is there, or is in a set
-  // "the log is missing between entry 12 and entry 40; until 2026-… everything is there"
+  LogPoint until;             // The log is complete up to this point.
+  consensus::Index next = 0;  // The first entry after the gap that is archived or in a backup.
+  // Returns a message that describes the gap and gives the last time that can be restored.
   std::string text() const;
 
   bool operator==(const Hole&) const = default;
 };
 
-// A set, and the segments that go on from there.
+// A backup, and the log segments to replay after it.
 struct Plan {
   SetName set;
-  std::vector<SegmentName> segments;  // each begins where the one before ends, or earlier
-  // Where they end by their names: at the wanted moment, or behind it within the last one.
+  std::vector<SegmentName> segments;  // In log order, without gaps. They may overlap.
+  // The end of the files according to their names. The restore point is at this point, or before it
+  // within the last segment.
   LogPoint end;
-  std::optional<Hole> hole;  // only without a wanted moment: why they end there
+  // The gap at which the plan ends. Set only if no restore point was given.
+  std::optional<Hole> hole;
 };
 
 // Two clusters with the same ID, such as a host and its copy, have archived different logs.
 struct Fork {
-  consensus::Index common = 0;      // they agree up to this entry
-  std::vector<LogPoint> histories;  // the end of each history that the archive holds
+  consensus::Index common = 0;      // The last entry that both logs share.
+  std::vector<LogPoint> histories;  // The end of each history that the archive holds.
   std::string text() const;
 };
-// Within one history, terms never decrease. `points`: more entries that the files are known to
-// hold.
+// Detects a fork from the rule that terms never decrease within one history. `points` are
+// additional entries that the files are known to hold.
 std::optional<Fork> find_fork(const Archive& archive, const std::vector<LogPoint>& points = {});
 
-// Errors: conflict: the moment is after a fork, and Moment::history is empty; not_found: nothing
-// leads to that moment; what does is named. The set of a plan for a time
-// may turn out to be later: then with Moment::later once more.
+// Chooses the files for a restore to `moment`. If the restore point is a time, the chosen backup
+// may turn out to be later than that time. The caller then sets Moment::later and calls again.
+// Fails with `conflict` if the restore point is after a fork and Moment::history is empty. Fails
+// with `not_found` if no files lead to the restore point. The message then says which points are
+// available.
 Result<Plan> make_plan(const Archive& archive, const Moment& moment);
 
-// The fewest segments that have every entry behind `behind` and up to `to` that any has, in order.
-// `segments`: in the order of their first entries.
+// Returns, in log order, the fewest segments that cover all available entries after the index
+// `behind` and up to `to`. `segments` must be sorted by first entry.
 std::vector<SegmentName> fewest(const std::vector<SegmentName>& segments, consensus::Index behind,
                                 consensus::Index to);
 
-// A part of the log without a hole.
+// A contiguous range of the archived log.
 struct Stretch {
   consensus::Index first = 0;
   LogPoint end;
 
   bool operator==(const Stretch&) const = default;
 };
-// In order; what overlaps or touches is one. `segments`: in the order of their first entries.
+// Merges overlapping and adjacent segments into ranges, in log order. `segments` must be sorted by
+// first entry.
 std::vector<Stretch> stretches_of(const std::vector<SegmentName>& segments);
 
-// As far as the log goes on from each set of the archive: any moment from the set until there can
-// be rebuilt.
+// Returns, for each backup in the archive, the point up to which the log continues without a gap.
+// Any restore point between the backup and that point can be rebuilt.
 std::vector<LogPoint> reach_of_sets(const Archive& archive);
 
 }  // namespace mainstay::backup

@@ -20,15 +20,17 @@ using consensus::Index;
 
 namespace {
 
-// Pages are not full, and the log takes some, too.
+// The estimated disk space per byte of row data. It allows for partly filled pages and for the log.
 constexpr std::uint64_t bytes_for_one = 2;
 
-// Nothing that goes wrong with the copy may end the node.
+// Handles a fatal error of the scratch store by throwing, because a failure of the copy must not
+// stop the node.
 [[noreturn]] void give_up(const Error& error) {
   throw std::runtime_error{to_string(error)};
 }
 
-// Also what one that was interrupted has left there.
+// Deletes the scratch directory on destruction. It also deletes it on construction, because an
+// interrupted drill may have left files there.
 class Scratch {
  public:
   explicit Scratch(const sys::Path& path) : path_{path} { clear(); }
@@ -86,15 +88,16 @@ Result<std::vector<SetName>> Rehearsal::current_sets() const {
 
 Result<Rehearsed> Rehearsal::along(const Plan& plan) {
   std::vector<SetName> sets = sets_;
-  // Those behind the moment lead to the state hash, too, but past the moment.
+  // Exclude later backups. They would reach the same state hash, but would skip the restore point.
   std::erase_if(sets, [&plan](const SetName& set) { return set.entry > plan.set.entry; });
   Moment moment;
   moment.entry = plan.end.entry;
   return rebuild(std::move(sets), std::move(moment));
 }
 
-// The end of a file that a restore reads, since the state hash is known there, somewhere between a
-// set and the next one: so only a part of the log has to be listed.
+// Chooses a random backup, and then a random restore point between it and the next backup, so that
+// only a part of the log has to be listed. The point is the last entry of a file, because the state
+// hash is known there.
 Result<Index> Rehearsal::draw(const std::vector<SetName>& sets) const {
   const std::size_t which = parts_.random->between(0, sets.size() - 1);
   const SetName& from = sets[which];
@@ -105,7 +108,7 @@ Result<Index> Rehearsal::draw(const std::vector<SetName>& sets) const {
     if (day < log_day_of(from.taken_at)) continue;
     TRY_ASSIGN(const auto more, list_segments(*parts_.place, parts_.cluster, day));
     archive.segments.insert(archive.segments.end(), more.begin(), more.end());
-    // A file that ends behind the next set may begin before it.
+    // One more day is listed, because a file that ends after the next backup may begin before it.
     if (next != nullptr && day > log_day_of(next->taken_at)) break;
   }
   sort(archive.segments);

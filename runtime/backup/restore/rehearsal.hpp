@@ -1,5 +1,6 @@
-// Restores the cluster from its repository into a scratch directory, as people would after a
-// disaster, and throws it away: what was proven is what counts. One thread.
+// Tests a backup by restoring the cluster from its repository into a scratch directory, as an
+// operator would after a disaster. The restored copy is then deleted, and only the result is kept.
+// Only one thread may use a Rehearsal.
 #pragma once
 
 #include <chrono>
@@ -17,12 +18,12 @@
 namespace mainstay::backup {
 
 struct Rehearsed {
-  std::string set;            // that it began with
-  record::Counters counters;  // of the moment
-  std::string damage;         // what is missing or had to be gone around; "": nothing
+  std::string set;            // The backup that the restore started from.
+  record::Counters counters;  // The counters at the restore point.
+  std::string damage;         // Describes a missing or damaged file. Empty if there was none.
 };
 
-// For people and evidence.
+// Returns the result as JSON, for display and for drill reports.
 json::Value figures_of(const Rehearsed& done, std::chrono::duration<double> took);
 
 class Rehearsal {
@@ -31,21 +32,24 @@ class Rehearsal {
     Place* place = nullptr;
     std::vector<SecretKey> keys;
     ClusterId cluster;
-    sys::Path scratch;                  // what it writes there is removed
-    std::uint64_t left_free_bytes = 0;  // for the node itself
+    sys::Path scratch;                  // The working directory. It is deleted after each restore.
+    std::uint64_t left_free_bytes = 0;  // Disk space that must stay free for the node itself.
     Random* random = nullptr;
-    Watcher watcher;  // its progress() may give up by throwing
+    Watcher watcher;  // Its progress() callback may cancel the restore by throwing.
   };
-  // Errors: not_found: there is no finished backup; those of the place.
+  // Lists the backups. Fails with `not_found` if there is no completed backup, or with an error of
+  // the backup storage.
   static Result<Rehearsal> prepare(Parts parts);
 
-  // Every row and entry is read, applied and held against the state hashes that the nodes had.
-  // Errors: not_found, corrupt, unauthorized: it cannot be restored, and why; storage_full: no room
-  // here; those of the place.
+  // Restores the newest state. Every row and log entry is read and applied, and the result is
+  // compared with the state hashes that the nodes recorded.
+  // Errors: not_found, corrupt or unauthorized (the state cannot be restored), storage_full (the
+  // scratch directory has too little space), and the errors of the backup storage.
   Result<Rehearsed> newest() { return rebuild(sets_, {}); }
-  // A moment drawn from all that can be restored.
+  // Restores a randomly chosen restore point.
   Result<Rehearsed> any();
-  // What leads to a moment, up to the first state hash behind it.
+  // Restores the files of `plan`. It continues past the plan's restore point to the next state
+  // hash.
   Result<Rehearsed> along(const Plan& plan);
 
  private:
@@ -56,7 +60,7 @@ class Rehearsal {
   Result<void> check_room(const Manifest& manifest) const;
 
   Parts parts_;
-  std::vector<SetName> sets_;  // newest first
+  std::vector<SetName> sets_;  // Sorted with the newest backup first.
 };
 
 }  // namespace mainstay::backup

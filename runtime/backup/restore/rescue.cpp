@@ -14,24 +14,27 @@ namespace mainstay::backup {
 
 namespace {
 
-// The name of a backup has whole seconds, which may come from another node's clock.
+// The time in a backup's name is in whole seconds, and may come from another node's clock.
 constexpr Millis backup_time_tolerance{2'000};
 
-// A place in the repository's history.
+// A point in the repository's history that is known from a file name.
 struct Landmark {
   LogPoint point;
-  // The time is that of the last write up to the entry. Otherwise it is that of a backup.
+  // True if `point.at` is the time of the last write up to the entry. False if it is the time at
+  // which a backup was taken.
   bool is_exact = true;
 
   WallTime latest_write() const { return is_exact ? point.at : point.at + backup_time_tolerance; }
 };
 
-// In the order of their entries. A backup counts only where the log does not reach.
+// Returns the landmarks, sorted by entry. A backup is included only if it is beyond the end of the
+// archived log.
 std::vector<Landmark> landmarks_of(const Archive& history) {
   std::vector<Landmark> landmarks;
   consensus::Index log_end = 0;
   for (const SegmentName& segment : history.segments) {
-    // An archiver that starts from a backup takes that backup's time as a lower limit.
+    // An archiver that starts from a backup uses the backup's time as a lower bound for the times
+    // in segment names. A segment with such a time is not exact.
     const bool is_exact = std::ranges::count(history.sets, segment.end.at, &SetName::taken_at) == 0;
     landmarks.push_back({segment.end, is_exact});
     log_end = std::max(log_end, segment.end.entry);
@@ -42,14 +45,15 @@ std::vector<Landmark> landmarks_of(const Archive& history) {
   return landmarks;
 }
 
-// While the cluster time stands still, many writes share one time, which then identifies none.
+// Returns true if an earlier landmark has the same time as `point`. While the cluster time stands
+// still, many writes share one timestamp, so the timestamp does not identify a write.
 bool time_stood_still(const std::vector<Landmark>& landmarks, const LogPoint& point) {
   return std::ranges::any_of(landmarks, [&point](const Landmark& one) {
     return one.point.entry < point.entry && one.point.at == point.at;
   });
 }
 
-// The disk's log has reached the landmark.
+// Compares the disk with a landmark. The disk's log must reach at least to the landmark's entry.
 Result<Continuity::Kind> compare_at(const Landmark& landmark, bool time_is_unique,
                                     const RescuedDisk& disk) {
   using Kind = Continuity::Kind;
@@ -70,14 +74,17 @@ Result<Continuity::Kind> compare_at(const Landmark& landmark, bool time_is_uniqu
   return time_is_unique && disk.has_commit_at(point.at) ? Kind::proven : Kind::unproven;
 }
 
-// The disk's log ends before the landmark, so it cannot have a later term or a later write.
+// Checks a landmark that lies beyond the end of the disk's log. Returns true if the disk has a
+// later term or a later write than the landmark, which is impossible within one history.
 bool overtakes(const Landmark& landmark, const RescuedDisk& disk) {
   if (disk.counters.applied_term != landmark.point.term)
     return disk.counters.applied_term > landmark.point.term;
   return landmark.is_exact && last_write_of(disk.counters) > landmark.point.at;
 }
 
-// A backup service reports progress only in a repository whose log matches its own.
+// Returns the last entry that the disk's backup services archived in the repository with the given
+// IDs. This is reliable, because a backup service records progress only if the repository's log
+// matches its own.
 consensus::Index last_entry_archived_in(const std::vector<std::string>& ids,
                                         const store::RowExport& rows) {
   consensus::Index archived = 0;
@@ -98,7 +105,8 @@ consensus::Index last_entry_archived_in(const std::vector<std::string>& ids,
 Result<Archive> read_committed_history(Place& place, ClusterId cluster) {
   Archive history;
   TRY_ASSIGN(history.segments, list_segments(place, cluster));
-  // The last file may be missing. Its receipt has the same name.
+  // The last segment file may be missing. The head marker that was written for it still gives its
+  // name.
   TRY_ASSIGN(const auto head, read_head(place, cluster));
   if (head) history.segments.push_back(*head);
   TRY_ASSIGN(const SetListing listing, list_sets_of(place, cluster));

@@ -1,10 +1,12 @@
-// Proves that the disk of a stopped node continues the history in a repository. A restore prefers a
-// rescue to older backups and to the archived log. If the node was started from an old disk image,
-// its rescue would therefore hide the writes that the image lacked.
+// Checks that the disk of a stopped node continues the history in a repository. The check precedes
+// a rescue, which is a backup taken from such a disk. A restore prefers a rescue to older backups
+// and to the archived log. If the node was started from an old disk image, its rescue would
+// therefore hide the writes that the image lacked.
 //
-// A rescue has no private key, so the proof rests on names. The name of a log file has the number
-// and the term of its last entry, and the millisecond of its last write. A disk that has a write
-// with that time has that write. All functions can fail with the errors of Place.
+// A rescue runs without the private key, so the check uses only file names. The name of a log file
+// has the index and the term of its last entry, and the time of its last write in milliseconds. If
+// the disk has a write with that time, it is taken to be the same write. All functions can fail
+// with the errors of the backup storage (`Place`).
 #pragma once
 
 #include <functional>
@@ -19,8 +21,9 @@
 namespace mainstay::backup {
 
 struct RescuedDisk {
-  record::Counters counters;  // as of the last entry of its log
-  // The last entry that its own backup services have archived in this repository, or 0.
+  record::Counters counters;  // The counters as of the last entry in the disk's log.
+  // The last entry that the disk records as archived in this repository by its backup services, or
+  // 0.
   consensus::Index archived = 0;
   std::function<Result<std::optional<store::LoggedEntry>>(consensus::Index)> find_entry;
   std::function<bool(WallTime)> has_commit_at;
@@ -29,20 +32,22 @@ struct RescuedDisk {
 struct Continuity {
   enum class Kind : std::uint8_t {
     proven,    // A restore loses nothing through this rescue.
-    diverged,  // The disk has other entries than the repository.
+    diverged,  // The disk's entries differ from the repository's.
     unproven,  // The disk no longer has anything that could be compared.
   };
   Kind kind = Kind::proven;
-  LogPoint compared = {};  // the place in the repository's history that the disk was compared with
-  LogPoint end = {};       // the end of that history
+  LogPoint compared = {};  // The point in the repository's history that the disk was compared with.
+  LogPoint end = {};       // The end of the repository's history.
 };
 
-// What a repository holds of one cluster, without earlier rescues, whose ends may be uncommitted.
+// Lists the backups and log segments of a cluster. Earlier rescues are left out, because they may
+// end with uncommitted entries.
 Result<Archive> read_committed_history(Place& place, ClusterId cluster);
 
-// Errors: those of RescuedDisk::find_entry.
+// Compares the disk with the history. The errors are those of RescuedDisk::find_entry.
 Result<Continuity> check_continuity(const Archive& history, const RescuedDisk& disk);
-// The same for the data directory `data` of a stopped node, whose export is `rows`.
+// Runs check_continuity() for the data directory `data` of a stopped node. `rows` is the export of
+// that directory.
 Result<Continuity> compare_with_repository(Place& repository, const std::string& data,
                                            const store::RowExport& rows);
 

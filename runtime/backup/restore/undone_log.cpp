@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::size_t undone_operations_max = 200'000;
 
-// Finds the other region's writes that were made before the moment, but arrived after it.
+// Finds the other region's writes that were made before the restore point, but arrived after it.
 class LateArrivals {
  public:
   LateArrivals(const record::StateReader& restored, const Moment& moment)
@@ -33,7 +33,8 @@ class LateArrivals {
       until_ = restored.counters().stamp.millis;
   }
 
-  // The first entry after the restore point contains the operation.
+  // If the restore point is given as an operation, its time is taken from the first entry after the
+  // restore point, which contains that operation.
   void add_entry(const record::LogBatch& entry) {
     if (until_ == 0) until_ = entry.wall_millis;
   }
@@ -61,7 +62,8 @@ class LateArrivals {
 
   void report(UndoneLog& log) const {
     if (!pairing_.is_paired()) return;
-    // A primary normally lags a little behind its peer, but a standby lags behind the main work.
+    // A primary normally lags a little behind its peer, which needs no notice. On a standby any lag
+    // is reported, because its peer makes most of the writes.
     const std::uint64_t usual_lag = is_standby_ ? 0 : pairing_.times.lease_ms;
     if (count_ != 0)
       (was_delayed_ ? log.peer_loss : log.peer_notice) = fmt::format(
@@ -75,7 +77,9 @@ class LateArrivals {
   }
 
  private:
-  record::Pairing pairing_;  // Its position follows the pages, because the log may repeat them.
+  // Its position advances with each page, so that a page which the log repeats is counted only
+  // once.
+  record::Pairing pairing_;
   bool is_standby_;
   std::string operation_;
   std::uint64_t until_ = 0, count_ = 0, first_ = UINT64_MAX;

@@ -1,4 +1,5 @@
-// What the archived log shows after the restore point, as far as a restore cannot undo it.
+// Reads the archived log after the restore point, and collects the events that a restore cannot
+// undo, such as outbound operations and token revocations.
 #pragma once
 
 #include <map>
@@ -13,23 +14,29 @@
 namespace mainstay::backup {
 
 struct UndoneLog {
-  std::map<std::string, record::Action> operations;  // See hub/outbound/undone.hpp.
+  // The outbound operations after the restore point. See hub/outbound/undone.hpp.
+  std::map<std::string, record::Action> operations;
   std::set<std::string> tokens;  // The IDs of restored tokens that were revoked later.
+  // Whether text was erased after the restore point.
   bool has_erasure = false;
-  // A log has the other region's writes in the order of their arrival, so a restore can lack some
-  // that were made before its moment. These texts name them, and are empty if there are none.
-  std::string peer_loss;       // An outage had delayed the writes.
-  std::string peer_notice;     // They were only under way, or the log does not show them.
-  std::optional<Error> error;  // Why the rest is incomplete.
+  // A log holds the other region's writes in the order of their arrival. A restore can therefore
+  // lack writes that were made before the restore point. The next two messages describe such
+  // writes, and are empty if there are none.
+  std::string peer_loss;  // Set if an outage had delayed the writes.
+  // Set if the writes were only in transit, or the log does not show them.
+  std::string peer_notice;
+  std::optional<Error> error;  // If set, the other fields are incomplete for this reason.
 };
 
-// Reads the entries of `cluster` after the state `restored`, up to `last`, and then those of the
-// `successors` in their order. `moment` is the one that `restored` was asked for.
+// Reads the entries of `cluster` after the state `restored` and up to `last`, and then the entries
+// of each of the `successors` in order. `moment` is the restore point that was requested for
+// `restored`.
 UndoneLog read_undone_log(Place& place, const std::vector<SecretKey>& keys, ClusterId cluster,
                           const record::StateReader& restored, const Moment& moment,
                           consensus::Index last, const Clusters& successors);
 
-// Says that a backup has the other region's writes only up to `pairing.position_millis`.
+// Returns a message which says that the backup has the other region's writes only up to
+// `pairing.position_millis`.
 std::string unheard_peer_text(const record::Pairing& pairing);
 
 }  // namespace mainstay::backup
