@@ -14,8 +14,9 @@ namespace {
 
 constexpr Millis tick{20};
 
-// A running member knows best where it is. A wrong address would cut it off at its next connection,
-// and a wrong incarnation would cut it off at once.
+// Rejects an add_member request that contradicts the addresses or the incarnation that the running
+// member advertises. A wrong address would cut the member off at its next connection, and a wrong
+// incarnation would cut it off at once.
 Result<void> check_running_member(const consensus::Member& wanted, const consensus::Member& stored,
                                   const consensus::Member& running) {
   if (running.incarnation != stored.incarnation) return {};
@@ -75,7 +76,8 @@ void Admin::on_run_admin_request(RunAdminRequest& request) {
   if (request.request.kind == wire::AdminRequest::Kind::end_drain && node != node_)
     if (const auto good = check_can_end_drain(node); !good)
       return request.done(Failure{good.error()});
-  // The leader checks this too, but one of release 0.5.0 would end the link at such a request.
+  // The leader checks this too, but a leader of release 0.5.0 would close the link on such a
+  // request.
   if (request.request.kind == wire::AdminRequest::Kind::set_version)
     if (const auto good = replica::check_version(*view_->get(), request.request.version); !good)
       return request.done(Failure{good.error()});
@@ -140,6 +142,7 @@ void Admin::on_admin_tick() {
   pump();
 }
 
+// Sends the requests that are due, and keeps the timer running while any request is pending.
 void Admin::pump() {
   const auto view = view_->get();
   for (auto& [to, request] : requests_->due(kit::now_of(*this), view->status.leader)) {

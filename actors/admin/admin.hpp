@@ -1,5 +1,7 @@
-// The admin actor: a shell around AdminRequests. Asks the replica of the node that leads, or is to
-// drain. Restarts alone.
+// The admin actor handles administrative requests, such as membership changes and drains. It
+// forwards each request to the leader's replica, or for a drain to the replica of the affected
+// node. AdminRequests holds the retry logic. If this actor fails, it is restarted without affecting
+// other actors.
 #pragma once
 
 #include <functional>
@@ -17,7 +19,8 @@
 
 namespace mainstay::admin {
 
-// Where the admin actor's effects end. Set by the node; must not block.
+// The callbacks through which the admin actor sends messages. The node sets them, and they must not
+// block.
 struct Ports {
   std::function<void(replica::Administer)> replica;
   std::function<void(NodeId, Incarnation, wire::Body)> send;
@@ -25,7 +28,7 @@ struct Ports {
 
 class Admin final : public caf::event_based_actor {
  public:
-  // `self` is this node as it advertises itself.
+  // `self` holds this node's incarnation and the addresses that it advertises.
   Admin(caf::actor_config& config, NodeId node,
         std::shared_ptr<const replica::Published<replica::View>> view,
         std::shared_ptr<const Ports> ports, const consensus::Member& self = {});
@@ -47,7 +50,8 @@ class Admin final : public caf::event_based_actor {
   const std::shared_ptr<const replica::Published<replica::View>> view_;
   const std::shared_ptr<const Ports> ports_;
   std::optional<AdminRequests> requests_;
-  std::map<NodeId, consensus::Member> running_;  // This node and its linked peers, as advertised.
+  // This node and its connected peers, with the addresses that they advertise.
+  std::map<NodeId, consensus::Member> running_;
   std::set<NodeId> old_releases_;  // Peers that do not understand a request to end their drain.
   bool ticking_ = false;
 };

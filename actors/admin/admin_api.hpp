@@ -1,4 +1,5 @@
-// What the admin actor understands: membership, leadership and the list of live actors.
+// The messages of the admin actor, which handles membership, leadership, drain and cluster version
+// requests.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +15,15 @@
 
 namespace mainstay::admin {
 
-// Do this through whoever leads, before the deadline; `done` is called exactly once, with a
-// sentence for people.
+// Asks the admin actor to carry out `request` before the deadline. `done` is called exactly once,
+// with an error or a human-readable success message.
 struct RunAdminRequest {
-  wire::AdminRequest request;  // its id is set by the actor
+  wire::AdminRequest request;  // The actor assigns the request's ID.
   MonotonicTime deadline;
   std::function<void(Result<std::string>)> done;
 };
 
-// Timer: re-sends and deadlines while anything is under way.
+// A timer message that triggers retries and timeouts while any request is pending.
 struct AdminTick {};
 
 }  // namespace mainstay::admin

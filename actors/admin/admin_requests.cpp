@@ -7,14 +7,17 @@ namespace mainstay::admin {
 namespace {
 
 constexpr Millis pause_after_refusal{50};
+// A request without a response is sent again after this time.
 constexpr Millis silence{1000};
-// A new leader needs a moment to hear from every voter. Leaders of releases before 0.6.0 also
-// report a change that is still in progress as a conflict.
+// A conflict is retried for this long, because a newly elected leader needs a moment to contact
+// every voter. Leaders of releases before 0.6.0 also report a change that is still in progress as a
+// conflict.
 constexpr Millis conflict_retried_for{500};
 
 }  // namespace
 
-// Time may cure these: a leader is elected, another change ends.
+// Returns whether a rejection is temporary, for example during an election or another membership
+// change.
 bool AdminRequests::is_passing(const wire::AdminReply& reply, Waiting& waiting, MonotonicTime now) {
   using Kind = wire::AdminRequest::Kind;
   if (reply.refused != Errc::conflict) {

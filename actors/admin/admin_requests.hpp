@@ -1,7 +1,9 @@
-// Administrative requests under way: sent to the leader, or to the node that is to drain; again
-// after a change of leader, a refusal that time may cure, or silence, until their deadline. Every
-// such request may be repeated without harm: the answer is "done" for what holds already. Passive;
-// one thread.
+// Tracks pending administrative requests and decides when to send them. The class does no I/O and
+// is not thread-safe.
+//
+// A request goes to the leader, except that a drain request goes to the affected node. Until its
+// deadline, a request is sent again after a temporary rejection or a missing response, each time to
+// the current leader. Retries are safe, because a request for a state that already holds succeeds.
 #pragma once
 
 #include <cstdint>
@@ -20,20 +22,20 @@ namespace mainstay::admin {
 class AdminRequests {
  public:
   using Done = std::function<void(Result<std::string>)>;
-  // `first_id`: above every one used before.
+  // `first_id` must be higher than every request ID used before.
   explicit AdminRequests(std::uint64_t first_id) : next_id_{first_id} {}
-  // What is still under way is answered not_ready.
+  // Fails all pending requests with not_ready.
   ~AdminRequests();
   AdminRequests(const AdminRequests&) = delete;
   AdminRequests& operator=(const AdminRequests&) = delete;
 
-  // `success` is the result text, if it is not sentence_of(request).
+  // `success` is the message passed to `done` on success. The default is sentence_of(request).
   void add(wire::AdminRequest request, MonotonicTime deadline, Done done, std::string success = {});
   struct Due {
     NodeId to;
     wire::AdminRequest request;
   };
-  // What to send now. `leader`: none while nobody leads.
+  // Returns the requests to send at this time. `leader` is unset if no leader is known.
   std::vector<Due> due(MonotonicTime now, NodeId leader);
   void answered(const wire::AdminReply& reply, MonotonicTime now);
   void expire(MonotonicTime now);
@@ -59,7 +61,7 @@ class AdminRequests {
 // True if the request goes to the node that it names, and not to the leader.
 bool is_for_the_node(const wire::AdminRequest& request);
 
-// "node 4 was added as a learner" and the like.
+// Returns the success message for a request, such as "node 4 is a voter".
 std::string sentence_of(const wire::AdminRequest& request);
 
 }  // namespace mainstay::admin

@@ -21,7 +21,8 @@ void ReportBook::link_down(NodeId node) {
 
 void ReportBook::add(NodeId node, cluster::NodeReport report, MonotonicTime now) {
   std::deque<Entry>& recent = recent_[node];
-  // What changed during a long silence is not news.
+  // After a long gap, the old reports are dropped, so that changes during the gap do not appear to
+  // be recent.
   if (!recent.empty() && now - recent.back().received > cluster::report_age_max) recent.clear();
   recent.push_back({now, std::make_shared<const cluster::NodeReport>(std::move(report))});
   const auto is_earlier = [now](const Entry& entry) {

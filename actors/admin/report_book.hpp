@@ -1,4 +1,4 @@
-// Keeps the last few reports of each node. Passive; one thread.
+// Keeps the last few status reports of each node. The class does no I/O and is not thread-safe.
 #pragma once
 
 #include <deque>
@@ -13,7 +13,8 @@ namespace mainstay::admin {
 
 class ReportBook {
  public:
-  // Forgets the node's reports if it has restarted since it sent them.
+  // Records that the link to a node is up. If the node has restarted, its earlier reports are
+  // discarded.
   void link_up(NodeId node, BootId boot, const std::string& release, bool sends_reports);
   void link_down(NodeId node);
   void add(NodeId node, cluster::NodeReport report, MonotonicTime now);
@@ -27,7 +28,7 @@ class ReportBook {
   };
 
   cluster::NodeReports reports_;
-  std::map<NodeId, std::deque<Entry>> recent_;  // oldest first
+  std::map<NodeId, std::deque<Entry>> recent_;  // Each node's reports, oldest first.
 };
 
 }  // namespace mainstay::admin

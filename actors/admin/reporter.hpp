@@ -1,6 +1,7 @@
-// The reporter actor sends this node's report to its peers and publishes the reports of all nodes.
-// It runs in the thread pool, so the network thread only forwards bytes. Requests to the API read
-// what it has published, and cause no traffic between nodes. Restarts alone.
+// The reporter actor sends this node's status report to its peers and publishes the reports of all
+// nodes. It does not run on the network thread, so that thread only forwards the encoded bytes. API
+// requests read the published reports and cause no traffic between nodes. If this actor fails, it
+// is restarted without affecting other actors.
 #pragma once
 
 #include <functional>
@@ -19,15 +20,17 @@ namespace mainstay::admin {
 
 struct ReporterParts {
   NodeId node;
-  api::Backend* backend = nullptr;                 // It outlives the actor.
-  std::map<std::string, std::string> supervisors;  // as in cluster::NodeReport
+  api::Backend* backend = nullptr;  // Must outlive the actor.
+  // Maps each actor's name to the name of its supervisor.
+  std::map<std::string, std::string> supervisors;
   std::function<std::vector<cluster::Branch>()> branches;
-  std::function<void(NodeId, wire::Body)> send;  // It must not block.
+  std::function<void(NodeId, wire::Body)> send;  // Must not block.
   std::shared_ptr<replica::Published<cluster::NodeReports>> reports;
-  // Optional: they supply and take cluster::NodeReport::history.
+  // Optional callbacks for the metric history in cluster::NodeReport::history. The first supplies
+  // this node's history, and the second receives a peer's.
   std::function<std::string()> own_history;
   std::function<void(NodeId, std::string_view)> take_history;
-  // Optional: it supplies cluster::NodeReport::alerts.
+  // An optional callback that supplies cluster::NodeReport::alerts.
   std::function<std::string()> own_alerts = {};
 };
 
@@ -38,7 +41,7 @@ class Reporter final : public caf::event_based_actor {
   caf::behavior make_behavior() override;
   const char* name() const override { return "reporter"; }
 
-  // Messages to itself.
+  // The timer message that the actor sends to itself.
   struct ReportTick {};
 
  private:

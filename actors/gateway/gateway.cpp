@@ -15,12 +15,14 @@ namespace {
 
 using Gathering = Inbox::Gathering;
 
-// Replication to a node without clients may wait for a tick (runtime/replica/deferral.hpp). The
-// gateway announces its clients twice in the time for which they count.
+// Replication to a node without waiting clients may be deferred until the next tick
+// (runtime/replica/deferral.hpp). To prevent that, the gateway announces its clients twice within
+// the period for which an announcement is valid.
 constexpr replica::DeferralOptions deferral;
 constexpr std::uint32_t announce_ticks = deferral.client_ticks / 2;
 constexpr Millis announce_every{announce_ticks * limits::tick_ms};
-// No event announces the revision that the applier finds at its start.
+// The longest pause between checks for waiting requests. Polling is needed because the applier
+// sends no event for the revision that it loads at startup.
 constexpr Millis wait_tick_max{500};
 
 double seconds(MonotonicTime from, MonotonicTime to) {
@@ -31,7 +33,8 @@ Millis millis(MonotonicTime from, MonotonicTime to) {
   return std::chrono::duration_cast<Millis>(to - from);
 }
 
-// Above everything an earlier gateway of this boot has used: it counts by one, this by nanoseconds.
+// Returns a starting sequence number above any that an earlier gateway of this process has used.
+// Sequence numbers grow by one at a time, whereas the clock grows by one every nanosecond.
 std::uint64_t first_number(MonotonicTime now) {
   return static_cast<std::uint64_t>(now.time_since_epoch().count());
 }
@@ -90,15 +93,17 @@ caf::behavior Gateway::make_behavior() {
 }
 
 void Gateway::on_exit() {
-  if (gathering_ != Gathering::nothing) take_inbox();  // to be answered like the others
+  // Requests that sent no wake-up message must fail along with the pending requests.
+  if (gathering_ != Gathering::nothing) take_inbox();
   writes_.reset();
   reads_.reset();
   revisions_.reset();
   feeds_.reset();
 }
 
-// A LeaderChanged is lost while a restarted gateway is not in its place yet. The view is never
-// older than one that arrives: the replica publishes first.
+// Updates the leader from the replica's published view. This is needed because a LeaderChanged
+// message is lost if it is sent while the gateway restarts. The replica publishes its view before
+// it sends LeaderChanged, so the view is never older than such a message.
 void Gateway::look_who_leads() {
   const auto shown = view_->get();
   const consensus::Status& status = shown->status;
@@ -111,8 +116,9 @@ void Gateway::look_who_leads() {
   writes_->leader_changed(static_cast<bool>(leader_.leader), kit::now_of(*this));
 }
 
-// A node can hear of a leader before it has the membership entry that names the leader's
-// incarnation, as after a restore of all nodes. The leader drops what is sent to another one.
+// A node can learn of a leader before it has the membership entry with the leader's incarnation,
+// for example after a restore of all nodes. The leader drops messages that are addressed to another
+// incarnation, so the gateway corrects the incarnation as soon as that entry arrives.
 void Gateway::correct_leader_incarnation() {
   const auto shown = view_->get();
   if (shown->status.term != leader_.term) return;
@@ -134,7 +140,8 @@ void Gateway::take_inbox() {
   Inbox::Items items = inbox_->take();
   for (WriteRequest& request : items.writes) take(std::move(request));
   for (ReadRequest& request : items.reads) take(std::move(request));
-  // The shared state first: what was applied before a request came is told by no event after it.
+  // Update the waiters' revision from the shared state first. No later event reports a revision
+  // that was applied before these requests arrived.
   wake_waiters();
   for (RevisionRequest& request : items.revisions) take(std::move(request));
 }
@@ -188,8 +195,10 @@ void Gateway::take(RevisionRequest request) {
                   });
 }
 
-// A request for a read point tells both this replica and the leader. No read has the context 0.
-// A feed needs none while it is paced, or while changes are too rare to be deferred.
+// Announces that a reader is waiting on this node, so that replication to the node is not deferred.
+// On a follower, a request for a read point notifies both the local replica and the leader. It uses
+// the context 0, which no real read has. A change feed needs no announcement while feeds are paced,
+// or while changes are too rare to be deferred.
 void Gateway::announce_reader(bool is_feed) {
   const MonotonicTime now = kit::now_of(*this);
   const record::Revision newest = storage_->revision;
@@ -201,8 +210,9 @@ void Gateway::announce_reader(bool is_feed) {
   ports_->ask_read_point(replica::AskReadPoint{0});
 }
 
-// A feed that is behind the last revision that feeds were woken for never waits, so pacing does not
-// slow down a reader that catches up.
+// Completes the session reads whose revision has been applied. Change feeds are woken only as often
+// as `feed_pace_` allows. A feed that lags behind the revision of the last wake-up never waits, so
+// pacing does not slow down a reader that is catching up.
 void Gateway::wake_waiters() {
   const record::Revision newest = storage_->revision;
   const MonotonicTime now = kit::now_of(*this);
@@ -213,9 +223,10 @@ void Gateway::wake_waiters() {
   feeds_->expire(now);
 }
 
+// Sends all write batches and read point requests that are ready, and restarts the timers.
 void Gateway::pump() {
   const MonotonicTime now = kit::now_of(*this);
-  // What the applier found when it started is told by no event.
+  // The applier sends no event for the index that it loads at startup.
   reads_->applied(storage_->applied, now);
   if (may_gather() < gathering_) take_inbox();
   writes_->release(now);
@@ -231,8 +242,10 @@ void Gateway::pump() {
   keep_ticking();
 }
 
-// While a read point is asked for, reads could only wait for the next round, and writes would
-// mostly wait for those before them. They are taken when the answer comes, or with the next tick.
+// Returns the requests that may stay in the inbox without waking the gateway. While a read point
+// request is in flight, further reads must wait for the next round anyway. Further writes would
+// mostly wait for the pending writes. The gateway collects these requests when the response
+// arrives, or at the next tick.
 Gathering Gateway::may_gather() const {
   if (!reads_->is_asking()) return Gathering::nothing;
   return writes_->waiting() > 0 ? Gathering::reads_and_writes : Gathering::reads;
@@ -310,7 +323,8 @@ void Gateway::on_wait_tick() {
   keep_ticking();
 }
 
-// Unless the feeds are paced, only a deadline needs this timer.
+// Schedules the next WaitTick. While feeds are paced, it fires at every `wait_tick`. Otherwise it
+// fires at the next deadline, or after `wait_tick_max` at the latest.
 void Gateway::await_wait_tick() {
   if (revisions_->waiting() + feeds_->waiting() == 0) return;
   const MonotonicTime now = kit::now_of(*this);
@@ -324,7 +338,7 @@ void Gateway::await_wait_tick() {
   set_alarm(due, caf::make_message(WaitTick{}));
 }
 
-// An idle gateway has no timer.
+// Keeps the timers running while requests are pending. An idle gateway has no timer.
 void Gateway::keep_ticking() {
   await_wait_tick();
   const bool idle =

@@ -1,7 +1,9 @@
-// The gateway actor: requests from the HTTP threads meet the replica here, on the network thread. A
-// shell around WriteQueues, ReadBatcher and RevisionWaiters. Restarts alone: the requests it
-// held are answered outcome_unknown (writes) or not_ready (the others), those still in the inbox
-// wait for the next one.
+// The gateway actor passes client requests from the HTTP threads to the replica. It runs on the
+// network thread. The logic is in WriteQueues, ReadBatcher and RevisionWaiters.
+//
+// If the gateway fails, it is restarted without affecting other actors. Its pending writes then
+// fail with outcome_unknown, and its other pending requests fail with not_ready. Requests that are
+// still in the inbox wait for the restarted gateway.
 #pragma once
 
 #include <functional>
@@ -22,11 +24,12 @@
 
 namespace mainstay::gateway {
 
-// Where the gateway's effects end. Set by the node; must not block.
+// The callbacks through which the gateway sends messages. The node sets them, and they must not
+// block.
 struct Ports {
-  std::function<void(replica::ProposeBatch)> propose;         // to this node's replica
-  std::function<void(replica::AskReadPoint)> ask_read_point;  // to this node's replica
-  std::function<void(NodeId, Incarnation, wire::Body)> send;  // to a peer
+  std::function<void(replica::ProposeBatch)> propose;         // Sends to this node's replica.
+  std::function<void(replica::AskReadPoint)> ask_read_point;  // Sends to this node's replica.
+  std::function<void(NodeId, Incarnation, wire::Body)> send;  // Sends to a peer.
   std::function<void(replica::ExpectOutcomes)> expect_outcomes = [](replica::ExpectOutcomes) {};
 };
 
@@ -34,7 +37,7 @@ struct GatewayOptions {
   NodeId node;
   BootId boot;
   Millis tick{10};
-  Millis wait_tick{20};  // how late a wait for a revision may end
+  Millis wait_tick{20};  // A wait for a revision may time out up to this much too late.
 };
 
 class Gateway final : public kit::NetworkActor {
@@ -84,17 +87,22 @@ class Gateway final : public kit::NetworkActor {
   const std::shared_ptr<const Ports> ports_;
   std::optional<requests::WriteQueues> writes_;
   std::optional<requests::ReadBatcher> reads_;
-  std::optional<requests::RevisionWaiters> revisions_;  // session reads
+  std::optional<requests::RevisionWaiters> revisions_;  // Session reads that wait for a revision.
+  // Change feed requests that wait for a revision.
   std::optional<requests::RevisionWaiters> feeds_;
   requests::FeedPace feed_pace_;
   metrics::Ledger ledger_;
   replica::LeaderChanged leader_;
-  Inbox::Gathering gathering_ = Inbox::Gathering::nothing;  // as the inbox was told
+  // The mode last passed to Inbox::gather().
+  Inbox::Gathering gathering_ = Inbox::Gathering::nothing;
   bool ticking_ = false;
-  MonotonicTime wait_tick_due_ = MonotonicTime::max();  // The maximum: no timer runs.
-  // When the replica must next hear that clients wait here.
+  // The maximum value means that no timer is running.
+  MonotonicTime wait_tick_due_ = MonotonicTime::max();
+  // The earliest times at which to notify the replica again that writers or readers are waiting on
+  // this node.
   MonotonicTime announce_writer_from_{}, announce_reader_from_{};
-  record::Revision announced_revision_ = 0;  // when a reader was last announced
+  // The revision at the time of the last notification about readers.
+  record::Revision announced_revision_ = 0;
   std::uint64_t rounds_ = 0;
   std::uint64_t repeated_ = 0;
 };

@@ -1,5 +1,5 @@
-// What the gateway understands. Requests come from the HTTP threads through its Inbox; the wake-up
-// message carries nothing.
+// The gateway's messages and request types. HTTP threads put requests into the Inbox, and the actor
+// message that wakes the gateway carries no data.
 #pragma once
 
 #include <array>
@@ -22,43 +22,47 @@
 
 namespace mainstay::gateway {
 
-// To the gateway: there is something new in the inbox.
+// Notifies the gateway that its inbox has requests.
 struct InboxFilled {};
-// Timer: while any request waits.
+// A timer message that repeats while a write or a linearizable read is pending.
 struct GatewayTick {};
-// Timer: while anybody waits for a revision.
+// A timer message that repeats while a request waits for a revision.
 struct WaitTick {};
-// To the gateway: the node stops; feeds are to go on elsewhere.
+// Makes the gateway end all waiting change feeds because the node is draining or stopping. Their
+// clients must continue on another node.
 struct EndFeeds {};
 
 struct WriteRequest {
   record::Command command;
-  std::size_t weight = 0;  // that Admission counted in
+  std::size_t weight = 0;  // The number of bytes that was passed to Admission::enter().
   MonotonicTime added;
   MonotonicTime deadline;
   std::function<void(Result<record::Outcome>)> done;
   requests::WriteClass write_class = requests::WriteClass::hosted;
 };
+// The wait that precedes a linearizable read.
 struct ReadRequest {
   MonotonicTime added;
   MonotonicTime deadline;
   std::function<void(Result<void>)> done;
 };
-// Until this node shows a revision above `after`.
+// Waits until this node has applied a revision above `after`.
 struct RevisionRequest {
   record::Revision after = 0;
-  // Of a feed: at the deadline, the newest revision is the answer. Else of a read that needs it.
+  // True for a change feed, which receives the newest revision at the deadline. False for a session
+  // read, which fails at the deadline.
   bool feed = false;
   MonotonicTime added;
   MonotonicTime deadline;
   std::function<void(Result<record::Revision>)> done;
 };
 
-// How much waits in the gateway: counted in when a request is admitted, out when it is answered.
-// Thread-safe.
+// Counts and limits the requests that are pending in the gateway. A request counts from its
+// admission until its response. Thread-safe.
 class Admission {
  public:
-  // False: at the bound; refuse the request now.
+  // Admits a request. Returns false if a limit would be exceeded, and the caller must then reject
+  // the request.
   bool enter(std::size_t bytes) {
     const auto requests = requests_.fetch_add(1) + 1;
     const auto total = bytes_.fetch_add(bytes) + bytes;
@@ -71,7 +75,8 @@ class Admission {
     requests_.fetch_sub(1);
     bytes_.fetch_sub(bytes);
   }
-  // The same for feeds, which are no requests: a node may stop while they wait.
+  // Works like enter() for a change feed. Feeds are counted separately, because a node may stop
+  // while feeds are waiting.
   bool enter_feed() {
     if (feeds_.fetch_add(1) < limits::gateway_feeds_max) return true;
     leave_feed();
@@ -79,7 +84,8 @@ class Admission {
   }
   void leave_feed() { feeds_.fetch_sub(1); }
   std::size_t feeds() const { return feeds_.load(); }
-  // While the gateway paces the feeds, it decides when they learn of new revisions.
+  // While feeds are paced, a feed must wait for the gateway to wake it, even if a newer revision
+  // already exists.
   void pace_feeds(bool is_paced) { are_feeds_paced_.store(is_paced, std::memory_order_relaxed); }
   bool are_feeds_paced() const { return are_feeds_paced_.load(std::memory_order_relaxed); }
   // The gateway publishes which of its write queues are full.
@@ -101,9 +107,9 @@ class Admission {
   std::array<std::atomic<bool>, requests::write_classes> full_{};
 };
 
-// Where foreign threads leave requests for the gateway: one wake-up message for all that came since
-// it last looked. Thread-safe. Outlives every gateway actor, so that requests that come during a
-// restart wait for the next one.
+// The queue in which other threads leave requests for the gateway. One wake-up message covers all
+// requests that arrive before the next take(). The inbox outlives each gateway actor, so requests
+// that arrive during a restart wait for the restarted gateway. Thread-safe.
 class Inbox {
  public:
   struct Items {
@@ -114,10 +120,11 @@ class Inbox {
     bool empty() const { return writes.empty() && reads.empty() && revisions.empty(); }
   };
 
-  // `wake` sends InboxFilled to the gateway that runs now.
+  // `wake` must send InboxFilled to the current gateway actor.
   explicit Inbox(std::function<void()> wake) : wake_{std::move(wake)} {}
 
-  // What wakes nobody, because the gateway comes for it by itself.
+  // Selects the requests for which push() sends no wake-up message, because the gateway will soon
+  // collect them anyway.
   enum class Gathering : std::uint8_t { nothing, reads, reads_and_writes };
 
   void push(WriteRequest request) {
@@ -143,7 +150,7 @@ class Inbox {
     gathering_ = Gathering::nothing;
     return taken;
   }
-  // Until the next take().
+  // Sets the Gathering mode until the next take().
   void gather(Gathering what) {
     const std::lock_guard lock{mutex_};
     gathering_ = what;

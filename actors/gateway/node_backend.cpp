@@ -23,11 +23,13 @@ namespace mainstay::gateway {
 namespace {
 
 constexpr Millis leader_contact_max{500};
-constexpr Millis view_age_max{5000};  // the replica publishes every 50 ms
-// A slow node still applies something in this time.
+constexpr Millis view_age_max{5000};  // The replica normally publishes its view every 50 ms.
+// The liveness check fails after this long without progress. Even a slow node applies an entry
+// within this time.
 constexpr Millis apply_stall_max{60'000};
-// What waits is bounded by its bytes; checks that take long count as if they were large, so that
-// the apply step never has more than about half a second of them before it.
+// Admission limits pending writes by their size in bytes. Each step of schema validation counts as
+// this many extra bytes, so that the applier never has more than about half a second of validation
+// queued.
 constexpr std::size_t bytes_per_step = 2;
 static_assert(bytes_per_step * record::schema_steps_max < limits::gateway_buffer_bytes_max);
 
@@ -60,7 +62,7 @@ api::MemberView member_view(const consensus::Member& member, const replica::View
   return out;
 }
 
-// What the link to it says.
+// Copies the release, protocol version and clock offset from the link to this member.
 void add_link(api::MemberView& member, const peer_link::LinkStatus& links) {
   for (const peer_link::LinkReport& link : links.links) {
     if (link.node != member.id) continue;
@@ -88,7 +90,8 @@ api::Check formed_check(const NodeState& state) {
 
 api::Check catch_up_check(const replica::View& view, consensus::Index applied,
                           const std::string& snapshot_problem) {
-  if (!view.status.leader) return {"applied", true, ""};  // the check "leader" fails
+  // The separate check "leader" reports this case.
+  if (!view.status.leader) return {"applied", true, ""};
   const replica::Participation& own = view.participation;
   if (!own.caught_up && own.leader_commit == 0)
     return {"applied", false, "the leader has not reported its commit index yet"};
@@ -107,13 +110,16 @@ requests::WriteClass class_of(api::WriteSize size) {
 // A transaction with more actions is bulk work, however few bytes it has.
 constexpr std::size_t small_actions_max = 32;
 
-// The last eighth of the gateway's memory is kept for reads and for the other classes of writes.
+// The last eighth of the gateway's capacity is reserved for reads and for writes other than bulk
+// writes.
 bool has_room_for_bulk(const Admission& admission) {
   return admission.requests() < limits::gateway_requests_max / 8 * 7 &&
          admission.bytes() < limits::gateway_buffer_bytes_max / 8 * 7;
 }
 
-// Clients cannot write to these collections, except through the routes for administration.
+// Returns whether a command belongs in the queue for control writes. These are fences, region
+// commands that need no space, and writes to the system and hub collections. Clients can write to
+// those collections only through the administrative routes.
 bool is_control(const record::Command& command) {
   if (command.kind == record::CommandKind::region) return !record::needs_space(command);
   if (command.actions.empty()) return command.kind == record::CommandKind::fence;
@@ -169,7 +175,8 @@ void NodeBackend::submit_as(requests::WriteClass sender, record::Command command
   enqueue(sender, std::move(command), forecast->steps, deadline, std::move(done));
 }
 
-// What is to be refused, submit() refuses.
+// The non-blocking fast path for small writes. It never rejects a command. It returns false
+// instead, and the caller then uses the normal path, which reports any error.
 bool NodeBackend::submit_briefly(record::Command& command, MonotonicTime deadline,
                                  std::function<void(Result<record::Outcome>)>& done) {
   const record::Applied applied{
@@ -181,7 +188,7 @@ bool NodeBackend::submit_briefly(record::Command& command, MonotonicTime deadlin
   return true;
 }
 
-// `steps`: of its forecast.
+// `steps` is the estimated number of schema validation steps for the command.
 void NodeBackend::enqueue(requests::WriteClass sender, record::Command command, std::size_t steps,
                           MonotonicTime deadline,
                           std::function<void(Result<record::Outcome>)> done) {
@@ -269,7 +276,9 @@ record::Revision NodeBackend::revision() {
 cluster::Standing NodeBackend::standing() {
   const auto view = parts_.view->get();
   apply_stall(
-      *view);  // The service host calls this on every tick, so no probe has to be the first.
+      // Starts the stall timer. The service host calls standing() on every tick, so the timer does
+      // not depend on health probes.
+      *view);
   cluster::Standing out;
   out.started = parts_.state->formed && view->leader_contact != MonotonicTime{};
   out.draining = parts_.state->draining;
@@ -279,7 +288,8 @@ cluster::Standing NodeBackend::standing() {
   out.cluster_version = parts_.storage->version;
   out.clock_difference_ms = view->clock.difference_ms;
   out.active.push_back(out.self);
-  // A member whose applier has stalled reports that it drains. It cannot say so in the records.
+  // Draining members do not count as active. A member with a stalled applier also reports itself as
+  // draining to the leader, because it cannot store its state in the records.
   for (const consensus::MemberStatus& member : view->status.members)
     if (member.id != out.self && member.recently_active && !member.draining)
       out.active.push_back(member.id);
@@ -290,7 +300,8 @@ void NodeBackend::administer(api::AdminCommand command, MonotonicTime deadline,
                              std::function<void(Result<std::string>)> done) {
   if (auto allowed = may_serve(); !allowed) return done(Failure{std::move(allowed).error()});
   if (command.kind == api::AdminCommand::Kind::set_version) {
-    // A request for the current version is not forwarded, because it passes all checks below.
+    // A request for the current version succeeds here and is not forwarded, because none of the
+    // checks below would stop it.
     if (command.version == parts_.storage->version)
       return done(fmt::format("the cluster has version {}", command.version));
     if (auto allowed = check_stored_settings(command.version); !allowed)
@@ -369,7 +380,7 @@ api::ClusterView NodeBackend::cluster() {
   out.term = view->status.term;
   out.clock = view->clock;
   out.applied = parts_.storage->applied;
-  // The applier is ahead of what the replica published last.
+  // The applier may be ahead of the commit index that the replica last published.
   out.commit = std::max(view->status.commit, out.applied);
   out.apply_lag = out.commit - out.applied;
   out.behind_leader = behind_leader(*view, out.applied);
@@ -455,7 +466,8 @@ std::vector<api::Check> NodeBackend::readiness() {
   if (const auto problem = parts_.state->snapshot_problem.get();
       !checks.back().ok && view->participation.needs_snapshot && !problem->empty())
     checks.push_back({"snapshot", false, *problem});
-  // A learner counts for no quorum, so whoever restarts nodes must not count on it.
+  // A learner does not count towards a quorum. It reports not ready, so that a rolling restart does
+  // not rely on it.
   if (view->member && !view->status.membership.is_voter(parts_.node))
     checks.push_back({"voter", false, "this node is a learner and has not become a voter yet"});
   const bool suspect = parts_.storage->suspect;
@@ -468,7 +480,8 @@ std::vector<api::Check> NodeBackend::readiness() {
                               : ""});
   checks.push_back(
       {"serving", !parts_.state->draining, parts_.state->draining ? "the node is draining" : ""});
-  // Until then, a command that names a service or an adapter would be answered with not_found.
+  // Until the registration is complete, a command that names a service or an adapter would fail
+  // with not_found.
   if (parts_.state->announcing_services || parts_.state->announcing_adapters)
     checks.push_back(
         {"announced", false,
@@ -520,14 +533,17 @@ void NodeBackend::metrics(MonotonicTime deadline, std::function<void(Result<std:
   parts_.metrics_text(deadline, std::move(done));
 }
 
-// Unique: the boot id is drawn at random at every start, the number counts up.
+// The ID is unique, because the boot ID is chosen at random at every start and the counter only
+// increases.
 std::string NodeBackend::make_operation_id() {
-  // The last part is drawn: nobody who has seen one id can name the next and fence it.
+  // The last part is random. Otherwise a client that has seen one ID could predict the next ID and
+  // block that operation with a fence command.
   return fmt::format("~{}-{:x}-{:x}-{:016x}", parts_.node.value, parts_.boot.value,
                      next_operation_.fetch_add(1), sys::system_random().next());
 }
 
-// A node that keeps lost writes still checks tokens, so that it can show its status and metrics.
+// A node that is quarantined because it holds writes that the cluster has lost may still read
+// access tokens. It needs them to serve its status and metrics.
 Result<void> NodeBackend::may_look_up(const std::string& collection) const {
   if (collection == record::system_collection::tokens && !parts_.view->get()->lost_writes.empty())
     return {};

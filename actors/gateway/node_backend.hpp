@@ -1,8 +1,10 @@
-// The node as the HTTP API, the adapters and services see it (runtime/api/backend.hpp):
-// thread-safe, never blocks. Writes and reads go to the gateway through its inbox, administration
-// and metrics to their actors; the cluster view is read from what the replica and the storage
-// publish. Every write passes submit_as(), which keeps out of the log what would hold up the apply
-// step.
+// The node's implementation of runtime/api/backend.hpp, which the HTTP API, the adapters and the
+// services use. It is thread-safe and never blocks.
+//
+// Writes and reads go to the gateway through its inbox. Administrative and metrics requests go to
+// their own actors. The cluster view is built from the state that the replica and the storage
+// actors publish. Before a write is queued, the backend estimates its cost and rejects a command
+// that would stall the applier.
 #pragma once
 
 #include <atomic>
@@ -25,17 +27,19 @@
 
 namespace mainstay::gateway {
 
-// What the node tells the backend about itself.
+// The state that the node shares with the backend.
 struct NodeState {
-  std::atomic<bool> formed{false};  // the node belongs to a cluster: requests wait for its replica
-  std::atomic<bool> draining{false};  // no new requests
-  // when the API's certificate ends, Unix time in seconds; 0: none
+  // True once the node belongs to a cluster. Requests are then queued for its replica.
+  std::atomic<bool> formed{false};
+  std::atomic<bool> draining{false};  // True while the node is draining or stopping.
+  // The expiry time of the API's certificate as Unix time in seconds, or 0 if there is no
+  // certificate.
   std::atomic<std::int64_t> api_certificate_expires{0};
-  // Set from the node's start until it has told the cluster which services or adapters it has.
+  // True from the node's start until it has registered its services or adapters with the cluster.
   std::atomic<bool> announcing_services{false}, announcing_adapters{false};
   // When the node's supervisor last handled a message.
   std::atomic<MonotonicTime> supervised{MonotonicTime{}};
-  // What a node that was restored with a plan is waiting for, or "".
+  // A message that names the nodes that this node waits for after a restore with a plan, or "".
   replica::Published<std::string> restore_wait;
   // Why the last snapshot did not fit on the disk, or "".
   replica::Published<std::string> snapshot_problem;
@@ -50,14 +54,14 @@ struct BackendParts {
   std::shared_ptr<const replica::Published<replica::View>> view;
   std::shared_ptr<const storage::SharedState> storage;
   std::shared_ptr<const replica::Published<metrics::Overview>> overview;
-  // The services of this node, as they do.
+  // The states of this node's services, as published by the service host.
   std::shared_ptr<const replica::Published<std::vector<kit::ChildStatus>>> services;
   std::shared_ptr<const replica::Published<cluster::NodeReports>> reports;
   std::string release;
   record::RecordForms forms = record::known_forms();
-  store::NodeStore* store = nullptr;        // outlives the backend
-  metrics::NodeMetrics* metrics = nullptr;  // outlives the backend
-  const sys::Clock* clock = nullptr;        // outlives the backend
+  store::NodeStore* store = nullptr;        // Must outlive the backend.
+  metrics::NodeMetrics* metrics = nullptr;  // Must outlive the backend.
+  const sys::Clock* clock = nullptr;        // Must outlive the backend.
   std::function<void(api::AdminCommand, MonotonicTime, std::function<void(Result<std::string>)>)>
       administer;
   std::function<void(MonotonicTime, std::function<void(Result<std::string>)>)> metrics_text;
@@ -105,17 +109,18 @@ class NodeBackend final : public api::Backend {
 
  private:
   Result<void> may_serve() const;
-  // Whether the retention window and the pairing allow this cluster version.
+  // Fails if the retention window, the region pairing or the stored mail of durable actors prevents
+  // a change to this cluster version.
   Result<void> check_stored_settings(record::ClusterVersion to);
   void measure();
   void measure_readiness();
-  // node_zones.cpp
+  // Defined in node_zones.cpp.
   void add_zones(api::ClusterView& view, const peer_link::LinkStatus& links);
   void measure_zones();
-  // node_regions.cpp
+  // Defined in node_regions.cpp.
   void measure_region();
-  // How long committed entries have waited while none was applied, counted from the first call
-  // that saw them wait.
+  // Returns how long the applier has made no progress although committed entries are waiting. The
+  // time counts from the first call that observed the stall.
   Millis apply_stall(const replica::View& view);
   Result<void> may_look_up(const std::string& collection) const;
   void submit_as(requests::WriteClass sender, record::Command command, MonotonicTime deadline,
@@ -127,15 +132,15 @@ class NodeBackend final : public api::Backend {
   const BackendParts parts_;
   record::CostGuard costs_;
   std::atomic<std::uint64_t> next_operation_{1};
-  std::mutex overload_mutex_;  // guards the next
+  std::mutex overload_mutex_;  // Guards `overload_`.
   requests::OverloadSpell overload_;
-  std::mutex stall_mutex_;  // guards the next two
+  std::mutex stall_mutex_;  // Guards `stalled_since_` and `stalled_at_`.
   std::optional<MonotonicTime> stalled_since_;
-  std::uint64_t stalled_at_ = 0;  // the applied index at that time
-  std::mutex zones_mutex_;        // guards the next
+  std::uint64_t stalled_at_ = 0;  // The applied index when the stall began.
+  std::mutex zones_mutex_;        // Guards `measured_zones_`.
   std::vector<std::string> measured_zones_;
-  std::mutex region_mutex_;    // guards the next
-  std::string measured_peer_;  // the label of the region metrics that exist, or empty
+  std::mutex region_mutex_;    // Guards `measured_peer_`.
+  std::string measured_peer_;  // The peer label of the existing region metrics, or empty.
 };
 
 }  // namespace mainstay::gateway

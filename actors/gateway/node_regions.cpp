@@ -1,5 +1,6 @@
-// The metrics of a pair of regions. They are read from the records for each scrape, so that every
-// node has them, also while the service `region` does not run.
+// The part of NodeBackend that updates the metrics of a pair of regions. The values are read from
+// the records at each scrape. Every node therefore has them, even while the service `region` is not
+// running.
 #include <optional>
 #include <utility>
 #include <vector>
@@ -43,7 +44,8 @@ std::vector<RegionGauge> gauges_of(const region::Status& status) {
   };
 }
 
-// A cluster that was never paired does not pay for a view.
+// Looks up the pairing row first, so that a cluster that was never paired avoids the cost of
+// opening a read view.
 region::Status region_status_of(api::Backend& cluster, std::uint64_t now_millis) {
   const auto row = cluster.look_up(record::system_collection::regions, record::pairing_key);
   if (!row || !row->record) return {};

@@ -1,5 +1,5 @@
-// Bounds for what is queued or under way (promise P9). Without actors and threads: whoever owns one
-// counts with it.
+// Two helpers that limit the amount of queued or in-flight work (guarantee P9 in
+// docs/guarantees.md). They are plain data structures and are not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -12,9 +12,10 @@
 
 namespace mainstay::kit {
 
-// A budget of units (bytes, requests) under way. `take` refuses beyond the limit. congested() has a
-// hysteresis: it becomes true when a take is refused or the limit is reached, and false again when
-// use has fallen to `resume`; so that a sender at the edge does not flap.
+// A budget for in-flight units, such as bytes or requests. take() fails beyond the limit.
+//
+// congested() has hysteresis, so that it does not flap for a sender near the limit. It becomes true
+// when take() fails or the limit is reached. It becomes false when usage has fallen to `resume`.
 class Credit {
  public:
   // REQUIRES: resume <= limit.
@@ -22,8 +23,9 @@ class Credit {
     ASSERT(resume <= limit);
   }
 
-  // True: `units` are counted and must be given back. One take larger than the limit is granted
-  // when nothing else is under way, so that an oversize item passes alone instead of never.
+  // Reserves `units` and returns true, after which the caller must return them with give(). A
+  // request larger than the limit succeeds if nothing else is in flight, because it could otherwise
+  // never succeed.
   bool take(std::size_t units) {
     if (used_ != 0 && used_ + units > limit_) {
       congested_ = true;
@@ -41,7 +43,7 @@ class Credit {
     if (used_ <= resume_) congested_ = false;
   }
 
-  // All that was under way is gone (the link broke).
+  // Releases all reserved units, for example after the link has broken.
   void reset() { used_ = 0, congested_ = false; }
 
   bool congested() const { return congested_; }
@@ -64,7 +66,7 @@ class BoundedQueue {
   BoundedQueue(std::size_t items_max, std::size_t units_max)
       : items_max_{items_max}, units_max_{units_max} {}
 
-  // False: full, nothing was queued.
+  // Returns false and queues nothing if the item would exceed a limit.
   bool push(T item, std::size_t units) {
     if (items_.size() >= items_max_ || units_ + units > units_max_) return false;
     units_ += units;

@@ -1,4 +1,5 @@
-// Time as actors see it. An actor takes time only from its own clock, which tests advance by hand.
+// The current time for actors. An actor reads only its own clock, so that tests can advance time
+// manually.
 #pragma once
 
 #include <caf/actor_clock.hpp>

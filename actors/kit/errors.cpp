@@ -12,9 +12,10 @@ namespace mainstay::kit {
 
 namespace {
 
-constexpr std::size_t thread_name_max = 15;  // pthread_setname_np(3)
+constexpr std::size_t thread_name_max = 15;  // The limit of pthread_setname_np(3).
 
-// They are said by somebody who has failed already.
+// Calls `last_words` and logs any exception from it. The callback may well throw, because its actor
+// has already failed.
 void say(const std::function<void()>& last_words, const std::string& who) {
   if (!last_words) return;
   try {

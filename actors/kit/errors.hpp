@@ -1,5 +1,5 @@
-// What an actor may not swallow in silence: exceptions of its handlers and messages that it does
-// not know go to the log.
+// Error handling that all actors share. It logs exceptions from handlers and messages of unknown
+// type, and it creates and classifies exit reasons.
 #pragma once
 
 #include <functional>
@@ -9,25 +9,30 @@
 
 namespace mainstay::kit {
 
-// Call first in make_behavior(). `who` is the component of the log lines. An exception ends the
-// actor with its text as the reason (CAF can not keep the actor alive then); an unknown message is
-// answered with sec::unexpected_message. A thread that the actor has to itself gets its name, for
-// top and perf. `last_words`: called first after an exception, for evidence; or none.
+// Installs the actor's error handlers. Call it first in make_behavior().
+//
+// - An exception is logged and terminates the actor, with its text as the exit reason. CAF cannot
+//   keep an actor alive after an exception.
+// - A message of unknown type is logged and rejected with sec::unexpected_message.
+//
+// `who` names the actor in the log. If the actor has its own thread, `who` also becomes the thread
+// name that top and perf show. The optional `last_words` is called first after an exception, to
+// save diagnostic data.
 void route_errors(caf::scheduled_actor& self, std::string who,
                   std::function<void()> last_words = {});
 
-// Text of an exit reason, down reason or request error.
+// Returns the text of an exit reason, a down reason or a request error.
 std::string text_of(const caf::error& reason);
 
-// A reason for quit() that carries a text.
+// Returns an exit reason for quit() that carries `text`.
 caf::error failure(std::string text);
 
-// A reason with which a supervised actor asks for a restart that does not count against its budget.
-// The actor itself must make sure that it does not restart in a tight loop.
+// Returns an exit reason that asks the supervisor for a restart without counting it against the
+// actor's restart limit. The actor itself must make sure that it does not restart in a tight loop.
 caf::error restart_request(std::string text);
 bool is_restart_request(const caf::error& reason);
 
-// True for reasons that mean "ended as intended": none, normal, user_shutdown.
+// Returns true for an intended exit, whose reason is empty, normal or user_shutdown.
 bool is_normal(const caf::error& reason);
 
 }  // namespace mainstay::kit

@@ -19,8 +19,8 @@ NetworkActor::NetworkActor(caf::actor_config& config)
     : caf::event_based_actor{config},
       network_{system().has_middleman() ? &system().middleman().backend() : nullptr} {}
 
-// Whoever sends would otherwise decide where the receiver goes on: its own thread, or a
-// scheduler's.
+// Always schedules the actor on the network thread. By default, CAF would resume it on the sender's
+// thread or on a scheduler thread.
 void NetworkActor::enqueue(caf::mailbox_element_ptr message, caf::execution_unit* from) {
   caf::event_based_actor::enqueue(std::move(message), network_ != nullptr ? network_ : from);
 }
@@ -29,7 +29,8 @@ void NetworkActor::launch(caf::execution_unit* spawner, bool lazy, bool hide) {
   caf::event_based_actor::launch(network_ != nullptr ? network_ : spawner, lazy, hide);
 }
 
-// The network thread hands everything that is not its own kind to the scheduler.
+// The actor declares itself an io_actor, because the network loop passes other actors on to the
+// scheduler.
 caf::resumable::subtype_t NetworkActor::subtype() const {
   return network_ != nullptr ? io_actor : caf::event_based_actor::subtype();
 }
@@ -42,7 +43,8 @@ void NetworkActor::remind(Millis after, caf::message message) {
   start_timer(now_of(*this) + after, std::move(message));
 }
 
-// In this order, the loop moves its wake-up to the new alarm even if that one is later.
+// The previous timer is cancelled first, so that the loop moves its wake-up to the next alarm even
+// if that alarm is later.
 void NetworkActor::set_alarm(MonotonicTime due, caf::message message) {
   if (const auto previous = alarm_.lock()) previous->cancel();
   alarm_ = start_timer(due, std::move(message));

@@ -1,12 +1,13 @@
-// An actor on CAF's network thread, the one that frames come in on and go out from. What such
-// actors tell each other and BASP waits for no other thread: no wake-up between the socket, the
-// link, the replica and the gateway.
+// The base class for actors that run on CAF's network thread, which sends and receives all frames.
+// Messages between these actors and BASP (CAF's network protocol) need no thread switch. A frame
+// therefore passes from the socket through the link and the replica to the gateway without waking
+// another thread.
 //
-// Such an actor must never block and does little at a time: whatever it does, frames and the other
-// actors of this thread wait for it. Where there is no network (one node alone, tests on virtual
-// time) it runs on the scheduler's threads like any other.
+// Such an actor must never block and must keep its handlers short, because it delays all frames and
+// all other actors on this thread. Without a network (a single node, or a test with virtual time),
+// it runs on the scheduler's threads like any other actor.
 //
-// Source: caf::io::abstract_broker of CAF 0.17.6 goes to this thread in the same way.
+// The technique is taken from caf::io::abstract_broker in CAF 0.17.6.
 #pragma once
 
 #include <memory>
@@ -27,19 +28,20 @@ class NetworkActor : public caf::event_based_actor {
   subtype_t subtype() const override;
 
  protected:
-  // As delayed_send() to itself. On the network thread that thread keeps the time, so that no other
-  // one is woken, and the reminder does not keep the actor alive.
+  // Sends `message` to this actor after a delay, like delayed_send(). If there is a network thread,
+  // the timer runs on it. No other thread is then woken, and the timer does not keep the actor
+  // alive.
   void remind(Millis after, caf::message message);
-  // As remind(), but at a time of the actor's clock, and instead of the previous alarm. That one
-  // may still arrive.
+  // Works like remind(), but fires at the time `due` of the actor's clock and replaces the previous
+  // alarm. The message of the previous alarm may still arrive.
   void set_alarm(MonotonicTime due, caf::message message);
 
  private:
   struct Timer;
   std::shared_ptr<Timer> start_timer(MonotonicTime due, caf::message message);
 
-  caf::execution_unit* const network_;  // null: there is none
-  std::weak_ptr<Timer> alarm_;          // The network loop owns it.
+  caf::execution_unit* const network_;  // Null if there is no network thread.
+  std::weak_ptr<Timer> alarm_;          // The network loop owns the timer.
 };
 
 }  // namespace mainstay::kit

@@ -19,11 +19,11 @@ namespace {
 
 namespace network = caf::io::network;
 
-// Enough for a frame's way from the broker to the replica and its answer's way back. Actors that
-// keep each other busy hold up the sockets no longer than this.
+// This many rounds let a frame travel from the broker to the replica, and its response travel back.
+// The limit keeps actors that message each other continuously from starving the sockets.
 constexpr int rounds_per_turn_max = 12;
 
-// The middleman lets go of it when the system ends.
+// Stops the loop when it is destroyed. The middleman destroys it when the actor system shuts down.
 class LoopKeeper final : public network::multiplexer::supervisor {
  public:
   explicit LoopKeeper(NetworkLoop& loop) : loop_{loop} {}
@@ -48,7 +48,7 @@ NetworkLoop::NetworkLoop(caf::actor_system* system)
       context_{std::make_unique<boost::asio::io_context>(1)},
       messages_max_{caf::get_or(system->config(), "scheduler.max-throughput", std::size_t{1})} {}
 
-// What ends here may hold sockets, so the context goes last.
+// The pending jobs may own sockets, so the I/O context is destroyed after them.
 NetworkLoop::~NetworkLoop() {
   while (!waiting_.empty())
     for (caf::resumable* job : std::exchange(waiting_, {}))
@@ -91,7 +91,7 @@ void NetworkLoop::turn() {
   if (!waiting_.empty() || !at_end_.empty()) want_turn(std::move(guard));
 }
 
-// False: there were none.
+// Runs each waiting job once. Returns false if there was no job.
 bool NetworkLoop::run_jobs() {
   running_.clear();
   {
@@ -112,8 +112,9 @@ network::multiplexer::supervisor_ptr NetworkLoop::make_supervisor() {
   return std::make_unique<LoopKeeper>(*this);
 }
 
-// Until the keeper's job stops it, not until nothing is left to do: a turn that is due may not be
-// posted yet, and the broker ends in it.
+// The work guard keeps the loop running until LoopKeeper stops it, even if there is no work.
+// Otherwise the loop could exit just before a due turn is posted, and the broker needs that turn to
+// shut down.
 void NetworkLoop::run() {
   const auto work = boost::asio::make_work_guard(*context_);
   context_->run();
@@ -127,7 +128,7 @@ bool NetworkLoop::try_run_once() {
   return context_->poll_one() > 0;
 }
 
-// --- what it does not do ---
+// --- unsupported operations ---
 
 caf::io::scribe_ptr NetworkLoop::new_scribe(network::native_socket) {
   return nullptr;

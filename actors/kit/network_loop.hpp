@@ -1,8 +1,11 @@
-// The event loop of the network thread, which CAF's middleman takes for its multiplexer. It runs
-// BASP's broker and the NetworkActors in turns: all that can run does, also what becomes runnable
-// through it, and only then what they want to send leaves, together.
+// The event loop of the network thread, which CAF's middleman uses as its multiplexer.
 //
-// It makes no connections: they come authenticated from actors/peer_link.
+// The loop runs the NetworkActors and the broker of BASP (CAF's network protocol) in turns. A turn
+// runs every runnable actor, including the actors that become runnable during the turn. Their
+// output is then sent together at the end of the turn.
+//
+// The loop opens no connections. actors/peer_link supplies connections that are already
+// authenticated.
 #pragma once
 
 #include <functional>
@@ -23,15 +26,16 @@ class NetworkLoop final : public caf::io::network::multiplexer {
   explicit NetworkLoop(caf::actor_system* system);
   ~NetworkLoop() override;
 
-  // REQUIRES: it was configured by ActorSystemConfig, with networking.
+  // REQUIRES: `system` was configured by ActorSystemConfig with networking enabled.
   static NetworkLoop& of(caf::actor_system& system);
 
-  // For sockets whose handlers are to run on the network thread.
+  // Returns the context for sockets whose handlers must run on the network thread.
   boost::asio::io_context& context() { return *context_; }
-  // Runs `work` when the actors that can run have run. On the network thread only.
+  // Runs `work` at the end of the turn, after the runnable actors. Call it only on the network
+  // thread.
   void at_end_of_turn(std::function<void()> work);
 
-  // Any thread.
+  // May be called from any thread.
   void exec_later(caf::resumable* job) override;
 
   supervisor_ptr make_supervisor() override;
@@ -39,7 +43,7 @@ class NetworkLoop final : public caf::io::network::multiplexer {
   void run_once() override;
   bool try_run_once() override;
 
-  // These answer "unsupported", or with nothing.
+  // The loop does not support these functions. They return an error or null.
   caf::io::scribe_ptr new_scribe(caf::io::network::native_socket) override;
   caf::expected<caf::io::scribe_ptr> new_tcp_scribe(const std::string&, std::uint16_t) override;
   caf::io::doorman_ptr new_doorman(caf::io::network::native_socket) override;
@@ -58,13 +62,13 @@ class NetworkLoop final : public caf::io::network::multiplexer {
   bool run_jobs();
 
   std::unique_ptr<boost::asio::io_context> context_;
-  const std::size_t messages_max_;  // of one actor at a time
+  const std::size_t messages_max_;  // The most messages that an actor handles before it yields.
   std::vector<caf::resumable*> running_;
   std::vector<std::function<void()>> at_end_;
 
-  std::mutex mutex_;                      // guards what follows
-  std::vector<caf::resumable*> waiting_;  // each holds a reference
-  bool turn_due_ = false;                 // or under way
+  std::mutex mutex_;                      // Guards `waiting_` and `turn_due_`.
+  std::vector<caf::resumable*> waiting_;  // Each entry holds a reference count on its job.
+  bool turn_due_ = false;                 // True while a turn is scheduled or running.
 };
 
 }  // namespace mainstay::kit

@@ -13,7 +13,7 @@ bool TickPace::wake(MonotonicTime now, bool previous_handled, Tick& tick) {
   const MonotonicTime due = next_;
   const auto passed = static_cast<std::uint32_t>((now - due) / period_) + 1;
   owed_ += passed;
-  next_ += period_ * passed;  // the grid stays fixed: lateness never adds up
+  next_ += period_ * passed;  // The schedule stays fixed, so delays do not accumulate.
   if (!previous_handled) return false;
   tick.periods = std::exchange(owed_, 0);
   tick.due = due;

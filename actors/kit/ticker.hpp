@@ -1,5 +1,5 @@
-// An even pulse for an actor, from a plain thread that nothing else can hold up: no scheduler, no
-// mailbox, no other actor. The node itself uses only Tick and TickPace.
+// Sends periodic ticks to an actor from a dedicated thread, so that no scheduler, mailbox or other
+// actor can delay them. The node itself does not use the Ticker class, only Tick and TickPace.
 #pragma once
 
 #include <condition_variable>
@@ -16,25 +16,28 @@
 
 namespace mainstay::kit {
 
-// `periods` is how many periods passed since the previous tick that was sent: 1 normally, more when
-// the receiver had not yet handled the previous one (ticks never pile up in a mailbox) or when the
-// thread itself was held up. The receiver counts its timers by `periods`.
+// One tick. `periods` is the number of periods since the previous tick was sent, and the receiver
+// advances its timers by that number. It is normally 1. It is higher if the sending thread was
+// delayed, or if ticks were skipped because the receiver had not yet handled the previous tick.
+// Ticks therefore never pile up in a mailbox.
 struct Tick {
   std::uint32_t periods = 1;
-  MonotonicTime due{};  // when it should have been sent
-  Micros lateness{0};   // how much later than `due` it was sent
-  std::shared_ptr<const void>
-      in_flight;  // lives until the receiver has handled and dropped the tick
+  MonotonicTime due{};  // The time at which the tick should have been sent.
+  Micros lateness{0};   // How long after `due` the tick was sent.
+  // A token that lives until the receiver has destroyed the tick. The sender detects through it
+  // that the tick was handled.
+  std::shared_ptr<const void> in_flight;
 };
 
-// The pace, without the thread: tested alone. Times do not decrease.
+// Computes when ticks are due. It has no thread, so that it can be tested alone. The times passed
+// to it must not decrease.
 class TickPace {
  public:
   TickPace(Millis period, MonotonicTime start) : period_{period}, next_{start + period} {}
 
   MonotonicTime next_due() const { return next_; }
-  // Called at or after next_due(). `previous_handled`: the last sent tick was dropped by its
-  // receiver. True: send `tick` now.
+  // Returns true and fills `tick` if a tick must be sent. Call it at or after next_due().
+  // `previous_handled` means that the receiver has handled the last tick.
   bool wake(MonotonicTime now, bool previous_handled, Tick& tick);
 
  private:
@@ -53,8 +56,8 @@ class Ticker {
 
   struct Lateness {
     std::uint64_t ticks = 0;
-    std::uint64_t skipped = 0;  // periods without a tick of their own
-    Micros worst{0};            // since the last call of take_lateness
+    std::uint64_t skipped = 0;  // The number of periods for which no separate tick was sent.
+    Micros worst{0};            // The greatest lateness since the last call of take_lateness().
   };
   Lateness take_lateness();
 
@@ -65,8 +68,8 @@ class Ticker {
   const Millis period_;
   std::mutex mutex_;
   std::condition_variable stop_signal_;
-  bool stopping_ = false;  // guarded by mutex_
-  Lateness lateness_;      // guarded by mutex_
+  bool stopping_ = false;  // Guarded by `mutex_`.
+  Lateness lateness_;      // Guarded by `mutex_`.
   std::thread thread_;
 };
 

@@ -19,7 +19,7 @@ struct Job {
 
 class JobActor final : public caf::event_based_actor {
  public:
-  // `find` returns nothing until the owner of the node has started the job.
+  // A Find function returns the job to run, or nothing until the node's owner has supplied the job.
   using Find = std::function<std::optional<Job>()>;
   JobActor(caf::actor_config& config, std::string name, Find find);
 

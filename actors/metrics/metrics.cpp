@@ -14,7 +14,8 @@ namespace {
 constexpr Millis tick{1000};
 constexpr Millis answer_max{900};
 
-// What a counter that others keep has gained; a restarted actor counts from zero again.
+// Returns the increase of a counter that another actor keeps. If the counter has decreased, that
+// actor has restarted and counted from zero again.
 double grown(std::uint64_t before, std::uint64_t now) {
   return static_cast<double>(now >= before ? now - before : now);
 }
@@ -64,7 +65,8 @@ void MetricsActor::on_metrics_tick() {
   measure();
 }
 
-// A write that does not end is seen while it lasts.
+// Records the slowest log write since the last tick. A write that is still running counts too, so
+// that a hanging write becomes visible.
 void MetricsActor::take_write_time() {
   const std::int64_t began = sources_.storage->log_write_began;
   const std::int64_t ended = sources_.storage->log_write_slowest_ns.exchange(0);

@@ -1,6 +1,9 @@
-// The metrics actor: turns the instruments into text, and once a second asks the others for what
-// they do not write themselves: links, refused strangers, restarts. The same goes into the overview
-// that the cluster view shows. Restarts alone; the instruments live on.
+// The metrics actor renders the node's metrics as text. Once a second, it also polls other actors
+// for the values that they do not record themselves, such as link states, rejected connections and
+// restarts. It publishes these values in the Overview for the cluster view too.
+//
+// If the actor fails, it is restarted without affecting other actors, and the metrics keep their
+// values.
 #pragma once
 
 #include <functional>
@@ -24,9 +27,9 @@ struct MetricsSources {
   std::function<caf::actor()> links;
   std::function<std::vector<caf::actor>()> supervisors;
   std::shared_ptr<storage::SharedState> storage;
-  std::shared_ptr<replica::Published<Overview>> overview;  // where this actor shows it
-  std::function<void(NodeMetrics&)>
-      daemon;  // sets what the process around the node counts, or none
+  std::shared_ptr<replica::Published<Overview>> overview;  // The actor publishes its Overview here.
+  // An optional callback that updates the metrics that the daemon keeps outside the node.
+  std::function<void(NodeMetrics&)> daemon;
 };
 
 class MetricsActor final : public caf::event_based_actor {
@@ -50,9 +53,10 @@ class MetricsActor final : public caf::event_based_actor {
   const MetricsSources sources_;
   const MonotonicTime started_;
   std::array<std::uint64_t, peer_link::refusals> refused_{};
-  std::set<std::string> peers_;  // whose links are shown
+  std::set<std::string> peers_;  // The peers for which link metrics exist.
   std::map<std::string, std::uint64_t> restarts_;
-  std::map<std::size_t, std::vector<kit::ChildStatus>> children_;  // by supervisor
+  // The key is the supervisor's index.
+  std::map<std::size_t, std::vector<kit::ChildStatus>> children_;
   Overview overview_;
 };
 

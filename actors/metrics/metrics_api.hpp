@@ -1,4 +1,4 @@
-// What the metrics actor understands.
+// The messages of the metrics actor, and the Overview that it publishes.
 #pragma once
 
 #include <functional>
@@ -14,19 +14,21 @@
 
 namespace mainstay::metrics {
 
-// All instruments of the node in Prometheus' text format; `done` is called exactly once, soon.
+// Requests all of the node's metrics in the Prometheus text format. `done` is called exactly once,
+// without waiting for other actors.
 struct GetMetricsText {
   std::function<void(Result<std::string>)> done;
 };
 
-// What the others last told, for the cluster view: a new value every second.
+// The latest status of the links and actors, for the cluster view. The metrics actor refreshes it
+// every second.
 struct Overview {
   peer_link::LinkStatus links;
-  std::vector<kit::ChildStatus> actors;  // in the order of their start
-  double fsync_ms = 0;                   // slowest durable write of the log in the last second
+  std::vector<kit::ChildStatus> actors;  // The node's actors, in start order.
+  double fsync_ms = 0;  // The duration of the slowest durable log write in the last second.
 };
 
-// Timer: once a second, what is only looked at, not told.
+// A timer message. It makes the metrics actor poll its sources once a second.
 struct MetricsTick {};
 
 }  // namespace mainstay::metrics

@@ -1,8 +1,12 @@
-// The inside of a node: the table of its actors, a row each, and what they share. Supervisors,
-// threads, what comes from other nodes, and the slots that ports end in follow from the table: a
-// new actor is a new row. Private to actors/node.
-//   children.cpp   the two supervisors, and what the actors are started with
-//   wiring.cpp     the ports, each of which ends in a slot; the backend; administration
+// The implementation of Node, which is private to actors/node. It consists of a table with one Row
+// per actor, and the state that the actors share.
+//
+// The table determines each actor's supervisor, its thread and the frames that it receives from
+// other nodes. To add an actor, add a row. Each row also has a Slot that holds the actor's current
+// handle. Actors send to each other through callbacks (ports) that refer to these slots.
+//
+//   children.cpp   the two supervisors and the actors' start options
+//   wiring.cpp     the ports, the backend and administrative requests
 #pragma once
 
 #include <atomic>
@@ -40,15 +44,14 @@ struct Node::Impl {
   std::vector<consensus::Member> listed() const;
   bool has_links() const { return !parts.config->tls_certificate.empty(); }
 
-  // --- what the actors are started with ---
-  // Does not own the flag: the node outlives its actors.
+  // The returned pointer does not own the flag. This is safe because the node outlives its actors.
   std::shared_ptr<const std::atomic<bool>> stopping_flag() const {
     return {std::shared_ptr<void>{}, &stopping};
   }
   peer_link::LinksConfig links_config() const;
   metrics::MetricsSources metrics_sources();
   admin::ReporterParts reporter_parts();
-  service_host::HostParts host_parts();  // what both have
+  service_host::HostParts host_parts();  // Returns the parts that both hosts have in common.
   service_host::HostParts adapter_host_parts();
   service_host::HostParts service_host_parts();
   storage::ApplierOptions applier_options() const;
@@ -69,7 +72,8 @@ struct Node::Impl {
 
   caf::actor_system& system;
   const NodeParts parts;
-  // For everything but the replica and the links, which compare the system clocks.
+  // The cluster time. All actors use it except the replica and the links, which need the system
+  // clock in order to compare it with other nodes.
   const std::shared_ptr<replica::ClusterClock> cluster_clock =
       std::make_shared<replica::ClusterClock>(*parts.clock);
   SeededRandom core_random;
@@ -159,7 +163,8 @@ struct Node::Impl {
                 parts.start_again, storage, parts.store, stopping_flag()});
           },
   });
-  // The last of this supervisor, so that they stop first: what they run uses the others.
+  // The two hosts start last under their supervisor, so that they stop first. Their adapters and
+  // services depend on the other actors.
   const Slot adapter_host = add({
       .name = "adapter_host",
       .own_thread = "This actor and its adapter workers need their own threads because they block "
@@ -258,8 +263,8 @@ struct Node::Impl {
           },
   });
 
-  // --- what they share ---
-  consensus::InitialState initial;  // as the log was before replication started
+  // --- state that the actors share ---
+  consensus::InitialState initial;  // The state of the log just before replication started.
   std::shared_ptr<gateway::NodeState> state = std::make_shared<gateway::NodeState>();
   std::shared_ptr<replica::Published<replica::View>> view =
       std::make_shared<replica::Published<replica::View>>();
@@ -283,11 +288,12 @@ struct Node::Impl {
   std::unique_ptr<gateway::NodeBackend> backend;
   replica::Published<std::vector<metrics::Job>> jobs;
   std::mutex supervisors_mutex;
-  caf::actor node_supervisor;  // guarded, as the next
+  caf::actor node_supervisor;  // `supervisors_mutex` guards both supervisor handles.
   caf::actor replication_supervisor;
   std::atomic<bool> stopping{false};
-  bool stopped = true;                   // all of them, in time
-  std::atomic<bool> left_behind{false};  // adapters or services, in a call that does not end
+  bool stopped = true;  // False if an actor did not stop in time.
+  // True if an adapter or service was abandoned in a call that did not return.
+  std::atomic<bool> left_behind{false};
 };
 
 }  // namespace mainstay::node

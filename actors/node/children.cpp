@@ -1,3 +1,5 @@
+// Builds the node's two supervisors and the start options of its actors. The table of actors is in
+// actors.hpp.
 #include <algorithm>
 #include <utility>
 
@@ -235,10 +237,12 @@ kit::SupervisorSpec Node::Impl::children_of(Supervisor supervisor) {
 Result<caf::actor> Node::Impl::start_child(const Row& row, kit::StartContext& context) {
   TRY_ASSIGN(caf::actor handle, row.start(Start{context, row.own_thread != nullptr}));
   row.slot.set(handle);
-  // What came while it was not in its place was told to nobody.
+  // A wake-up message is lost while the gateway's slot is empty, so the inbox may already hold
+  // requests.
   if (handle == gateway.get()) gateway.tell(gateway::InboxFilled{});
-  // Links forget an ended receiver by themselves and take the latest one, so that repeating all of
-  // it is right after any restart. The service host only needs to know which links are open.
+  // The links actor drops a subscriber that has stopped, and a later subscription replaces an
+  // earlier one. Repeating all subscriptions is therefore correct after any restart. The service
+  // host subscribes to no frames, because it only needs to know which links are open.
   for (const Row& each : rows)
     if (const caf::actor who = each.slot.get();
         who && (!each.frames.empty() || who == service_host.get()))
@@ -246,7 +250,8 @@ Result<caf::actor> Node::Impl::start_child(const Row& row, kit::StartContext& co
   return handle;
 }
 
-// Called by the steward, on its thread. A steward that was restarted tells it again.
+// Starts the replication supervisor. The bootstrap actor calls this on its own thread, and calls it
+// again after each of its restarts.
 void Node::Impl::start_replication(ClusterId cluster) {
   links.tell(peer_link::SetCluster{cluster});
   const std::lock_guard lock{supervisors_mutex};
@@ -258,7 +263,8 @@ void Node::Impl::start_replication(ClusterId cluster) {
   initial = parts.store->initial_state();
   storage->suspect =
       parts.store->met_damage() && log.membership_at(log.last_index()).value().voters().size() > 1;
-  storage->upgrading = parts.installation != nullptr;  // until it is known
+  // Assume an upgrade until the real state is known.
+  storage->upgrading = parts.installation != nullptr;
   storage->on_trial = storage->upgrading && parts.installation->on_trial();
   if (storage->suspect)
     log_warn("node",
@@ -270,8 +276,8 @@ void Node::Impl::start_replication(ClusterId cluster) {
   state->formed = true;
 }
 
-// A supervisor that gives up has done what it could: the process ends, and its service manager
-// decides.
+// Ends the process if the supervisor `actor` exits before the node is stopped. The supervisor has
+// then exhausted its restarts, and the process's service manager decides what happens next.
 void Node::Impl::watch(const caf::actor& actor) {
   actor->attach_functor([shared = storage, end = parts.end](const caf::error& reason) {
     if (!shared->stopping) end(exit_internal, "the node cannot continue: " + kit::text_of(reason));

@@ -17,7 +17,7 @@ Node::Node(caf::actor_system& system, NodeParts parts)
 
 Node::~Node() {
   stop(Millis{5000});
-  // The actors hold the ports, the ports slots, and these the actors.
+  // Break the reference cycle. Actors hold ports, ports hold slots, and slots hold actors.
   for (const Row& row : impl_->rows) row.slot.set({});
 }
 

@@ -1,5 +1,6 @@
-// A node: all of its actors (actors.hpp), under two supervisors. Owner: the daemon, which outlives
-// it with everything that NodeParts points to. Functions are for the owner's thread.
+// A Node starts and stops all actors of one cluster node (listed in actors.hpp) under two
+// supervisors. The daemon owns the Node, and everything that NodeParts points to must outlive it.
+// Unless noted otherwise, only the owner's thread may call its functions.
 #pragma once
 
 #include <functional>
@@ -25,10 +26,12 @@
 
 namespace mainstay::node {
 
-// Exit codes of a node that ends by itself; a service manager starts it again after both.
-inline constexpr int exit_internal = 70;  // an actor failed for good
-inline constexpr int exit_start_over =
-    75;  // its state differed from the majority's: it comes back as a new member
+// The exit codes of a node that terminates itself. The service manager restarts the process after
+// either code.
+inline constexpr int exit_internal = 70;  // An actor failed and could not be restarted.
+// The node's data has diverged from the majority. After the restart, the node rejoins as a new
+// member.
+inline constexpr int exit_start_over = 75;
 
 struct NodeParts {
   const config::Config* config = nullptr;
@@ -37,18 +40,24 @@ struct NodeParts {
   store::FatalHandler fatal = store::stop_process();
   metrics::NodeMetrics* metrics = nullptr;
   const sys::Clock* clock = nullptr;
-  Random* random = nullptr;                                        // thread-safe
-  std::function<void(int exit_code, const std::string& why)> end;  // must not return
-  integration::LookAtDefinitions adapters;   // that this node could run; empty: none
-  service_host::LookAtDefinitions services;  // the same of services
-  std::function<void()> drain, end_drain;    // somebody asked for it over the API
+  Random* random = nullptr;  // Must be thread-safe.
+  // Ends the process and must not return.
+  std::function<void(int exit_code, const std::string& why)> end;
+  // Returns the adapters that this node can run. May be empty.
+  integration::LookAtDefinitions adapters;
+  // Returns the services that this node can run. May be empty.
+  service_host::LookAtDefinitions services;
+  // Called when a drain, or its end, is requested through the API.
+  std::function<void()> drain, end_drain;
   // The crashes that adapters and services have caused. If null, crashes are not recorded.
   sys::CrashNotes* adapter_crashes = nullptr;
   sys::CrashNotes* service_crashes = nullptr;
-  // Other releases that the host has; null: none. Going on as the one that was chosen.
+  // `installation` gives access to the other releases on this host, and is null if there are none.
+  // `start_again` restarts the node with the selected release.
   upgrade::Installation* installation = nullptr;
   std::function<void()> start_again;
-  // Before metrics become text: sets what the process around the node counts. Any thread; or none.
+  // An optional callback that updates the daemon's own metrics before the metrics are rendered. It
+  // may be called from any thread.
   std::function<void(metrics::NodeMetrics&)> measure;
 };
 
@@ -59,42 +68,46 @@ class Node {
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
-  // Starts links and steward; the rest follows when the node belongs to a cluster. Errors:
-  // certificates, addresses.
+  // Starts the node supervisor and its actors. The replication actors start later, once the node
+  // belongs to a cluster. Fails if the TLS certificates cannot be loaded.
   Result<void> start();
-  // Gives work to the job actors of the same names. What the jobs use must live until stop().
+  // Passes each job to the job actor of the same name. Everything that the jobs use must stay valid
+  // until stop().
   void start_jobs(std::vector<metrics::Job> jobs);
 
-  // Where the node takes other nodes' connections; 0 without links.
+  // Returns the port on which the node accepts connections from other nodes, or 0 if it has no peer
+  // links.
   std::uint16_t peer_port() const;
 
   api::Backend& backend();
   api::CallActor actor_caller() const;
-  // Its wall time is the cluster time.
+  // Returns a clock whose wall time is the cluster time.
   const sys::Clock& clock() const;
 
-  // For the cluster view: when the API's certificate ends, Unix time in seconds; 0: none. Any
-  // thread.
+  // Sets the expiry time of the API's certificate for the cluster view and the metrics. The value
+  // is Unix time in seconds, or 0 if there is no certificate. Any thread may call this.
   void show_api_certificate(std::int64_t expires_unix);
-  // The function supplies cluster::NodeReport::alerts until stop(). It must not block.
+  // Registers the function that supplies cluster::NodeReport::alerts until stop(). The function
+  // must not block.
   void report_alerts(std::function<std::string()> status);
 
-  // The last inputs of the core, for the simulator; "" when no replica runs.
+  // Returns the recent inputs of the Raft core, for replay in the simulator. Returns "" if no
+  // replica is running.
   std::string dump_inputs();
 
-  // Readiness off, leadership away.
+  // Marks the node as not ready and hands leadership to another node.
   void begin_drain();
-  // It takes part again, as if nothing had been.
+  // Cancels the drain, so that the node becomes ready and may lead again.
   void end_drain();
-  // This node leads and another one could.
+  // Returns whether this node is the leader and there is another voter that could take over.
   bool leads() const;
-  // It does not, and nothing waits here any more.
+  // Returns whether leads() is false and no request is pending on this node.
   bool drained() const;
-  // Ends all actors, in reverse order of their start. False: one did not end in time, and the actor
-  // system would wait for it.
+  // Stops all actors, in the reverse of their start order within each supervisor. Returns false if
+  // an actor did not stop in time. Destroying the actor system would then block.
   bool stop(Millis within);
-  // After stop: all actors ended in time, apart from adapters and services that are still in a
-  // call.
+  // Call this after stop(). Returns whether all actors stopped in time, not counting adapters and
+  // services that are still in a call.
   bool actors_ended() const;
 
  private:

@@ -1,4 +1,4 @@
-// What a row of the table of actors is made of (actors.hpp).
+// The types that make up one row of the node's table of actors (actors.hpp).
 #pragma once
 
 #include <functional>
@@ -18,10 +18,12 @@
 
 namespace mainstay::node {
 
-// Where the handle of an actor is, so that a restarted one is found by those that speak to it.
-// Messages to an actor that does not run at the moment are lost, as over a network: every sender
-// repeats by its own rules. Thread-safe. Copies are the same slot: a port is one, and lives as long
-// as who tells something through it.
+// A shared, thread-safe holder for an actor's current handle. Senders use the slot instead of the
+// handle, so they still reach the actor after it has restarted. Copies refer to the same slot and
+// keep it alive, so a copy can serve as a send callback (a port).
+//
+// A message is lost if the actor is not running, as it could be on a network. Each sender is
+// responsible for its own retries.
 class Slot {
  public:
   void set(caf::actor handle) const {
@@ -43,22 +45,25 @@ class Slot {
 };
 
 enum class Supervisor : std::uint8_t {
-  node,         // from the start
-  replication,  // once the node belongs to a cluster; its start functions may read the log
+  node,  // Runs from the node's start.
+  // Runs once the node belongs to a cluster. Its actors may read the log when they start.
+  replication,
 };
-// The component of its log lines. Released: whoever filters them knows these names.
+// Returns the component name in the supervisor's log lines. These names are released and must not
+// change, because users filter logs by them.
 constexpr const char* component_of(Supervisor supervisor) {
   return supervisor == Supervisor::node ? "house" : "group";
 }
 
-// What a row starts its actor with.
+// The argument of a row's start function, which spawns the actor on the right thread.
 struct Start {
   kit::StartContext& context;
   bool own_thread;
 
   template <class Actor, class... Args>
   Result<caf::actor> spawn(Args&&... args) const {
-    // The scheduler's threads are left to the children of services, which may block them.
+    // An actor that is not on the network thread gets its own thread. The scheduler's threads are
+    // left to the child actors of services, which may block them.
     if (own_thread || !std::is_base_of_v<kit::NetworkActor, Actor>)
       return context.spawn<Actor, caf::detached>(std::forward<Args>(args)...);
     return context.spawn<Actor>(std::forward<Args>(args)...);
@@ -68,14 +73,18 @@ struct Start {
 struct Row {
   std::string name;
   Supervisor supervisor = Supervisor::node;
-  bool critical = false;  // its failure stops the process (promise P7); the others restart alone
-  bool optional = false;  // The node serves without it, so it backs off if it keeps failing.
-  // Why it has a thread of its own: what it does may block, or must not be held up by others. Null:
-  // it waits for nothing, but for reads of old log entries that a follower still needs. Then it is
-  // on the network's thread (kit::NetworkActor) if it can be.
+  // If true, a failure of the actor stops the process (guarantee P7 in docs/guarantees.md).
+  // Otherwise only this actor is restarted.
+  bool critical = false;
+  // If true, the node can serve without the actor, so repeated failures only delay its restarts.
+  bool optional = false;
+  // The reason why the actor needs its own thread, for example that it blocks or must not be
+  // delayed. Null if the actor never blocks, apart from reading old log entries for a follower.
+  // Such an actor runs on the network thread if it is a kit::NetworkActor.
   const char* own_thread = nullptr;
-  std::vector<peer_link::BodyKind> frames = {};  // that it takes from other nodes
-  bool needed = true;                            // with this configuration
+  // The kinds of frames that it receives from other nodes.
+  std::vector<peer_link::BodyKind> frames = {};
+  bool needed = true;  // False if this node's configuration does not use the actor.
   std::function<Result<caf::actor>(const Start&)> start = {};
   Slot slot = {};
 };

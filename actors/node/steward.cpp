@@ -19,7 +19,8 @@ void add_address(peer_link::Peer& peer, const std::string& address) {
     peer.other_addresses.push_back(address);
 }
 
-// A hello is as old as its link, so it may still list the incarnation that this node has replaced.
+// Updates this node's incarnation in the stored Hello messages of its peers. A Hello is sent only
+// when a link opens, so it may still list the incarnation that this node has since replaced.
 void correct_hellos(std::map<NodeId, peer_link::PeerUp>& peers, NodeId self, Incarnation own) {
   for (auto& [node, peer] : peers)
     for (consensus::Member& member : peer.hello.membership.members)
@@ -126,8 +127,8 @@ void Steward::become_formed(ClusterId cluster, const consensus::Membership& init
   ports_->formed(cluster);
 }
 
-// Only what this node itself was formed with may be offered, and only while its log goes back that
-// far.
+// Prepares the formation offer. A node may offer only the initial membership with which it was
+// formed itself, and only while its log still starts at index 1.
 void Steward::remember_offer() {
   const store::LogStore& log = store_.log();
   consensus::Membership initial = log.start_membership();
@@ -148,13 +149,14 @@ void Steward::join_if_due() {
     return;
   for (const auto& [node, peer] : up_) {
     if (!peer.cluster) continue;
-    // Without a membership of its own until the leader feeds it.
+    // The node starts with an empty membership and receives the real one from the leader.
     return become_formed(peer.cluster, consensus::Membership{}, "joining as a new member");
   }
 }
 
-// A data directory that returns after another one took its place still lists itself as a member,
-// but no leader talks to it. It keeps its data and asks to join, as an empty node does.
+// Sends join requests while this node is not a member. This includes an old data directory that
+// returns after another incarnation has replaced it. Such a node still lists itself as a member,
+// but no leader contacts it. It keeps its data and asks to join, as an empty node does.
 void Steward::ask_to_be_taken_in() {
   const auto view = view_->get();
   if (view->published == MonotonicTime{} || view->quarantined) return;
@@ -175,14 +177,17 @@ void Steward::ask_to_be_taken_in() {
 }
 
 bool Steward::is_replaced_in(const consensus::Membership& membership) const {
-  if (consensus::restored_fingerprint(membership) != 0) return false;  // only placeholders
+  // The incarnations in a restored membership are only placeholders.
+  if (consensus::restored_fingerprint(membership) != 0) return false;
   const consensus::Member* listed = membership.find(options_.self.id);
   return listed != nullptr && listed->incarnation != store_.identity().incarnation;
 }
 
-// The members, once there are any that include this node. While it knows no leader among them, it
-// may have missed who came since: then also the configured nodes, and the members that others know.
-// A node may have moved, so every address that is known for it is tried.
+// Updates the set of peers to connect to. Normally these are the current members.
+//
+// If this node is not a member or knows no leader among the members, its membership may be out of
+// date. It then also connects to the configured nodes and to the members that its peers list. Every
+// known address of a peer is tried, because the peer may have moved.
 void Steward::keep_links() {
   const auto view = view_->get();
   const consensus::Membership& membership = view->status.membership;
@@ -206,8 +211,9 @@ void Steward::keep_links() {
   ports_->set_peers(std::move(peers));
 }
 
-// A member has moved if it advertises a new address and this node's configuration agrees. One wrong
-// configuration file therefore changes nothing, except in a cluster of one node.
+// Returns the member with updated addresses if it has moved. A member has moved if it advertises
+// another address and this node's configuration agrees. One wrong configuration file therefore
+// changes nothing, except in a cluster of one node.
 std::optional<consensus::Member> Steward::moved(const consensus::Member& stored, bool alone) const {
   consensus::Member next = stored;
   const auto peer = up_.find(stored.id);
@@ -266,7 +272,8 @@ void Steward::on_quarantined(const replica::Quarantined& event) {
     return log_lost_writes(event.evidence);
   }
   if (const auto marked = store_.mark_for_start_over(event.evidence); !marked) {
-    // Unmarked, it would come back with the same data and vote: it stays as it is, out of service.
+    // Without the mark, the node would restart with the same diverged data and vote. It therefore
+    // keeps running in quarantine.
     log_error("steward",
               "this node stays in quarantine and serves no requests. It cannot start to rebuild "
               "its data from the other nodes, because it cannot write to its data directory: {}",

@@ -1,10 +1,13 @@
-// The steward actor: brings this node into its cluster and keeps the list of links right. While the
-// node is empty it forms a cluster with the listed peers, adopts a peer's offer, or joins a cluster
-// that exists already (runtime/consensus/formation.hpp); while the node is not in the membership it
-// asks to be taken in; a node found to differ from the majority is sent to start over, unless it
-// holds writes that the others have lost. It also has the new addresses of a moved node stored.
-// Nodes that were restored from one plan wait for each other here (steward_restored.cpp).
-// Detached: forming blocks on the disk.
+// The bootstrap actor brings this node into its cluster and keeps the list of peer links up to
+// date. It has its own thread, because forming a cluster blocks on the disk.
+//
+// - An empty node forms a cluster with the configured peers, accepts a peer's formation offer, or
+//   joins an existing cluster (runtime/consensus/formation.hpp).
+// - A node that is not in the membership asks to be added.
+// - A node that has diverged from the majority restarts and rebuilds its data, unless it holds
+//   writes that the other nodes have lost.
+// - If a member has moved, the actor asks the leader to store the member's current addresses.
+// - Nodes that were restored from the same plan wait for each other (steward_restored.cpp).
 #pragma once
 
 #include <functional>
@@ -27,26 +30,30 @@
 
 namespace mainstay::node {
 
-// Timer.
+// The actor's periodic timer message.
 struct StewardTick {};
 
 struct StewardOptions {
-  consensus::Member self;                 // addresses as advertised
-  std::vector<consensus::Member> listed;  // as configured; empty: a single node
+  consensus::Member self;                 // This node, with the addresses that it advertises.
+  std::vector<consensus::Member> listed;  // The configured peers. Empty for a single node.
   Millis tick{250};
-  Millis offer_wait{
-      2000};  // how long an empty node that met a formed one waits for an offer before it joins
+  // How long an empty node waits for a formation offer after it has met a node of an existing
+  // cluster. After this time it joins as a new member.
+  Millis offer_wait{2000};
 };
 
-// Where the steward's effects end. Set by the node; must not block.
+// The callbacks through which the bootstrap actor acts. The node sets them, and they must not
+// block.
 struct StewardPorts {
   std::function<void(NodeId, wire::Body)> send;
   std::function<void(peer_link::SetPeers)> set_peers;
   std::function<void(admin::RunAdminRequest)> administer;
-  std::function<void(ClusterId)> formed;  // the node belongs to this cluster: start the replica
-  std::function<void(const std::string& evidence)>
-      restart;  // end the process so that it starts over
-  // What this node waits for after a restore with a plan. May be empty.
+  // Reports that the node belongs to this cluster, so that the replica can start.
+  std::function<void(ClusterId)> formed;
+  // Ends the process, so that the node rebuilds its data after the restart.
+  std::function<void(const std::string& evidence)> restart;
+  // An optional callback that publishes which nodes this node waits for after a restore with a
+  // plan.
   std::function<void(const std::string&)> show_restore_wait = nullptr;
 };
 
@@ -78,7 +85,7 @@ class Steward final : public caf::event_based_actor {
   std::optional<consensus::Member> moved(const consensus::Member& stored, bool alone) const;
   void store_new_addresses();
   void log_lost_writes(const std::string& evidence) const;
-  // steward_restored.cpp
+  // Defined in steward_restored.cpp.
   bool begin_restored();
   void announce_restored(const peer_link::PeerUp& peer);
   void report_missing_restored();
@@ -92,17 +99,22 @@ class Steward final : public caf::event_based_actor {
   const std::shared_ptr<const replica::Published<replica::View>> view_;
   const std::shared_ptr<const StewardPorts> ports_;
   consensus::Formation formation_;
-  std::optional<wire::FormationOffer>
-      offer_;  // what a formed node repeats to listed nodes that are still empty
-  std::optional<consensus::RestoredFormation> restored_;  // while this node waits for the others
-  std::uint64_t fingerprint_ = 0;        // of the restore that this node's log starts with, or 0
-  consensus::Index restored_entry_ = 0;  // the last entry of that restore
-  std::set<NodeId> mismatched_;          // nodes that were restored differently
+  // The offer that this node, once it has a cluster, keeps sending to founding members that are
+  // still empty.
+  std::optional<wire::FormationOffer> offer_;
+  // Set while this node waits for the other restored nodes.
+  std::optional<consensus::RestoredFormation> restored_;
+  // The fingerprint of the restore that this node's log starts with, or 0.
+  std::uint64_t fingerprint_ = 0;
+  consensus::Index restored_entry_ = 0;  // The index of the last restored entry.
+  std::set<NodeId> mismatched_;          // The nodes whose restored data differs from this node's.
   MonotonicTime next_restored_log_{};
   std::map<NodeId, peer_link::PeerUp> up_;
+  // When this node, while still empty, first met a node that has a cluster.
   std::optional<MonotonicTime> met_formed_;
   bool logged_replaced_ = false;
-  std::map<NodeId, MonotonicTime> address_requests_;  // The deadline of the last one for each node.
+  // For each node, the deadline of the last request to store its addresses.
+  std::map<NodeId, MonotonicTime> address_requests_;
 };
 
 }  // namespace mainstay::node

@@ -1,10 +1,13 @@
-// The steward's part in a restore of all nodes (runtime/consensus/restored_formation.hpp).
+// The part of the bootstrap actor that forms the cluster after a restore of all nodes
+// (runtime/consensus/restored_formation.hpp).
 //
-// Nodes of one cluster have no other use for FormationOffer, and older releases ignore it there.
-// Its fields have these meanings here:
+// It reuses the FormationOffer frame. Nodes that already share a cluster have no other use for that
+// frame, and older releases ignore it in this case. Its fields have these meanings here:
 //
-//   cluster   {0, the sender's fingerprint}. The fingerprint is 0 if its log has moved on.
-//   initial   only the sender: it waits for the others. Empty: the cluster has formed.
+//   cluster   {0, the fingerprint of the sender's restore}. The fingerprint is 0 if the
+//             sender's log no longer starts at the restore.
+//   initial   Lists only the sender while it waits for the other nodes. It is empty once
+//             the cluster has formed.
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "actors/node/steward.hpp"
@@ -22,7 +25,7 @@ wire::FormationOffer restored_frame(std::uint64_t fingerprint, consensus::Member
 
 }  // namespace
 
-// Returns whether the node must wait.
+// Returns true if this node was just restored and must wait for the other restored nodes.
 bool Steward::begin_restored() {
   const store::LogStore& log = store_.log();
   consensus::Membership start = log.start_membership();
@@ -65,7 +68,8 @@ void Steward::on_restored_frame(NodeId from, const wire::FormationOffer& frame) 
   const bool waits = waiting.size() == 1 && waiting.front().id == from;
   if (frame.cluster.words[0] != 0 || (!waits && !waiting.empty())) return;
   if (!restored_) {
-    // A node without entries of its own has no proof that the cluster has formed.
+    // Confirm that the cluster has formed only if the log has an entry after the restore, which
+    // proves it.
     if (waits && view_->get()->status.last > restored_entry_)
       ports_->send(from, restored_frame(fingerprint_));
     return;

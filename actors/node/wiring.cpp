@@ -1,3 +1,5 @@
+// Connects the node's actors to each other, and builds the backend through which the API reaches
+// them. The table of actors is in actors.hpp.
 #include <utility>
 
 #include "actors/node/actors.hpp"
@@ -31,7 +33,8 @@ Node::Impl::Impl(caf::actor_system& actor_system, NodeParts node_parts)
   make_backend();
 }
 
-// Every port ends in a slot: nobody holds another actor's handle.
+// Sets the callbacks (ports) through which actors send to each other. Each port sends to a Slot
+// instead of a fixed handle, so it keeps working after the receiver restarts.
 void Node::Impl::wire_up() {
   const auto send_frame = [to = links](NodeId node, Incarnation incarnation, wire::Body body) {
     to.tell(peer_link::SendFrame{node, incarnation, first_group, std::move(body)});

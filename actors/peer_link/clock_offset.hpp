@@ -1,4 +1,5 @@
-// How far a peer's wall clock is from this node's, estimated from the times it reports. Pure.
+// Estimates the offset between a peer's wall clock and this node's, from the times that the peer
+// reports.
 #pragma once
 
 #include <algorithm>
@@ -8,16 +9,16 @@
 
 namespace mainstay::peer_link {
 
-// A report arrives some time after it was sent, so that every sample is too small by that time, the
-// largest of the last few the least so. Few: a clock that was set back is noticed when the samples
-// from before are gone.
+// Each sample underestimates the offset by the report's transit time, so the largest recent sample
+// is the best estimate. Only a few samples are kept, because a clock that was set back is noticed
+// only after the older samples have been replaced.
 class ClockOffset {
  public:
   void report(std::uint64_t peer_millis, std::uint64_t own_millis) {
     samples_[count_++ % samples_.size()] =
         static_cast<std::int64_t>(peer_millis) - static_cast<std::int64_t>(own_millis);
   }
-  // 0 before the first report.
+  // Returns the peer's time minus this node's time, or 0 before the first report.
   std::int64_t millis() const {
     if (count_ == 0) return 0;
     return *std::max_element(

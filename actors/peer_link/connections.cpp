@@ -1,5 +1,6 @@
-// The part of Links that makes and ends connections: dialling, the hand-over to CAF's BASP, and
-// what follows when one is gone.
+// The part of the Links actor that opens and closes connections. It dials peers, hands
+// authenticated connections to BASP (CAF's network protocol), and cleans up after a connection has
+// closed.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -17,14 +18,16 @@ namespace mainstay::peer_link {
 
 namespace {
 
-// What CAF adds to a frame: its header, the type name, the forwarding stack.
+// The allowance for the BASP header, the type name and the forwarding stack that CAF adds to a
+// frame.
 constexpr std::size_t basp_overhead_bytes_max = 64 * limits::kib;
 constexpr Millis join_ms_max{2'000};
 constexpr std::chrono::seconds refusals_logged_every{10};
 // A live peer sends a heartbeat at least every 500 ms (kit::SystemOptions).
 constexpr Millis alive_within{1'500};
 
-// The key under which the broker publishes Links; any number, the same on both sides.
+// The port number under which the BASP broker publishes the Links actor. It is only a lookup key,
+// so any number works if both sides use it.
 constexpr std::uint16_t basp_port = 1;
 
 }  // namespace
@@ -53,7 +56,8 @@ void Links::on_connection_ready(const ConnectionReady& ready) {
   Connection& connection = *ready.connection;
   Link* link = find(connection.peer);
   const bool dialled = connection.role == tls::Role::dialler;
-  // One direction only: two nodes that dial each other at once would cut each other's connection.
+  // Only one node of each pair may dial. If both dialled at once, each would close the other's
+  // connection.
   if (link == nullptr || dials(connection.peer) != dialled)
     return refuse(Refusal::wrong_node,
                   connection.remote + ": node " + to_string(connection.peer) +
@@ -68,8 +72,8 @@ void Links::on_connection_ready(const ConnectionReady& ready) {
                       " is already connected from " + remote_address_of(link->socket.get()) +
                       ". If this repeats, two hosts use the same node ID, for example because a "
                       "virtual machine was cloned. Stop the copy");
-  // The peer dials again because the connection is dead for it. BASP would take the new one for a
-  // double while it knows the old one.
+  // The peer has dialled again, so it considers the old connection dead. The second connection is
+  // opened only after the old one has closed, because BASP would otherwise drop it as a duplicate.
   link->next = ready.connection;
   end_connection(*link, "the peer replaced this connection with a new connection");
 }
@@ -95,6 +99,7 @@ void Links::on_connection_closed(const ConnectionClosed& closed) {
   }
 }
 
+// Closes the connection identified by `token` if its handshake has not completed by the deadline.
 void Links::end_of_patience(NodeId node, std::uint64_t token) {
   Link* link = find(node);
   if (link != nullptr && link->token == token && link->report.state == LinkState::joining)
@@ -169,7 +174,8 @@ void Links::join_as_dialler(Link& link, caf::io::scribe_ptr scribe) {
           });
 }
 
-// Cuts the connection; the rest follows when its scribe is gone (ConnectionClosed).
+// Shuts the socket down. The cleanup follows in on_connection_closed(), once CAF has released the
+// connection's scribe (its I/O object).
 void Links::end_connection(Link& link, const std::string& why) {
   if (!link.is_open()) return;
   set_down(link, why);
@@ -199,8 +205,8 @@ void Links::set_down(Link& link, const std::string& why) {
   link.gateway = nullptr;
 }
 
-// The majority may now depend on a node that is back already, and that would not be tried again for
-// seconds.
+// Redials all disconnected peers at once after a link was lost. The quorum may depend on a node
+// that is reachable again, and backoff could otherwise delay the next attempt for seconds.
 void Links::dial_the_others(const Link& lost) {
   for (auto& [node, link] : links_) {
     if (link.get() == &lost || !dials(node) || link->is_open()) continue;
@@ -213,7 +219,7 @@ void Links::refuse(Refusal reason, const std::string& text) {
   const auto at = static_cast<std::size_t>(reason);
   ++refused_[at];
   const MonotonicTime now = kit::now_of(*this);
-  // Strangers must not be able to fill the log.
+  // Logging is rate-limited, so that unauthorized clients cannot fill the log.
   if (refused_[at] > 1 && now - refused_logged_[at] < refusals_logged_every) return;
   refused_logged_[at] = now;
   log_warn(component,

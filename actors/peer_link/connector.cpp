@@ -120,7 +120,7 @@ void Connector::run() {
   attempts_.clear();
 }
 
-// Until a socket is ready, a deadline passes or another thread wakes this one.
+// Blocks until a socket is ready, a deadline passes or another thread calls wake().
 void Connector::wait() {
   const bool accepts = sys::monotonic_now() >= accept_again_;
   std::vector<::pollfd> polled{{wakeup_.get(), POLLIN, 0},
@@ -166,8 +166,8 @@ void Connector::accept_waiting() {
   for (std::size_t taken = 0; taken < limits_.handshakes_max; ++taken) {
     UniqueFd socket = accept_one(listener_.get());
     if (!socket) {
-      // Out of file descriptors, most likely: the listener stays ready, and polling it at once
-      // again would only burn the processor.
+      // The process has most likely run out of file descriptors. The listener stays readable in
+      // that case, so polling it again at once would be a busy loop.
       if (errno != EAGAIN) accept_again_ = sys::monotonic_now() + accept_pause;
       return;
     }

@@ -1,8 +1,10 @@
-// Makes connections: accepts and dials TCP, does the TLS handshake with a deadline, and hands over
-// what is authenticated. All of it on one thread of its own that waits in poll(): a silent, slow or
-// hostile counterpart costs a slot until its deadline, and nobody's time. Names are looked up on a
-// second thread, because the name service can block: it holds up other dials to names, nothing
-// else.
+// Establishes authenticated connections to peers. The Connector accepts and dials TCP connections,
+// performs the TLS handshake with a deadline, and hands over each connection that succeeds.
+//
+// All sockets are handled by one dedicated thread that waits in poll(). A silent, slow or hostile
+// remote end therefore occupies a handshake slot until its deadline, but blocks nothing else. Host
+// names are resolved on a second thread, because DNS lookups can block. A slow lookup delays only
+// other dials to host names.
 #pragma once
 
 #include <cstdint>
@@ -23,28 +25,30 @@ namespace mainstay::peer_link {
 // An authenticated connection to `peer`.
 struct Connection {
   UniqueFd socket;
-  std::unique_ptr<tls::Stream> stream;  // over `socket`: goes first
+  std::unique_ptr<tls::Stream> stream;  // Uses `socket`, so it must be destroyed first.
   tls::Role role = tls::Role::listener;
   NodeId peer;
-  std::uint64_t token = 0;  // tells this connection from every other; known to its two ends only
+  std::uint64_t token = 0;  // Identifies this connection. Only its two ends know the value.
   std::string remote;
 
   ~Connection() { stream.reset(); }
 };
 
-// Called on the connector's thread; must not block.
+// The Connector's callbacks. They normally run on its thread and must not block.
 struct ConnectorEvents {
   std::function<void(std::shared_ptr<Connection>)> established;
   std::function<void(NodeId, std::string)> dial_failed;
-  // Also for a dialled connection, beside dial_failed.
+  // Reports a rejected handshake. For a dialled connection, `dial_failed` is called as well.
   std::function<void(Refusal, std::string)> refused;
-  // The time of set_alarm() has come.
+  // Called when the time passed to set_alarm() is reached.
   std::function<void()> alarm;
 };
 
 struct ConnectorLimits {
-  Millis handshake_ms{3'000};       // TCP connect and TLS handshake together, for each address
-  std::size_t handshakes_max = 64;  // accepted and unfinished; beyond, the oldest is dropped
+  // The time for the TCP connect and the TLS handshake together, for each address.
+  Millis handshake_ms{3'000};
+  // The most unfinished inbound handshakes. Beyond this number, the oldest is dropped.
+  std::size_t handshakes_max = 64;
 };
 
 class Resolver;
@@ -54,31 +58,34 @@ class Connector {
   // Starts the threads.
   Connector(UniqueFd listener, std::shared_ptr<tls::ContextSource> contexts, ConnectorLimits limits,
             ConnectorEvents events);
-  // Closes what is unfinished; no event comes afterwards.
+  // Closes all unfinished connections. No callback runs afterwards.
   ~Connector();
   Connector(const Connector&) = delete;
   Connector& operator=(const Connector&) = delete;
 
-  // Ends in exactly one of `established` and `dial_failed`. Any thread.
+  // Starts to connect to a node. Exactly one of `established` and `dial_failed` is called as a
+  // result. Any thread may call this.
   void dial(NodeId node, const std::string& address);
-  // The same with addresses that are known, tried in this order.
+  // Works like the overload above, but tries already resolved addresses in the given order.
   void dial(NodeId node, std::vector<SocketAddress> addresses);
 
-  // Calls `alarm` once at this time, or at an earlier one that was set before. Any thread. (A timer
-  // in CAF's clock would keep Links alive after its end, until it is due.)
+  // Schedules one call of `alarm`. If an earlier alarm is pending, only that alarm fires. Any
+  // thread may call this. The Links actor uses this instead of a CAF timer, which would keep the
+  // stopped actor alive until the timer is due.
   void set_alarm(MonotonicTime at);
 
   std::uint16_t port() const { return port_; }
 
  private:
-  // A connection on its way.
+  // A connection whose TCP connect or TLS handshake is in progress.
   struct Attempt {
     UniqueFd socket;
     std::unique_ptr<tls::Stream> stream;
     tls::Role role = tls::Role::listener;
-    NodeId target;                    // dialled node
-    std::vector<SocketAddress> more;  // addresses not tried yet, last first
+    NodeId target;                    // The node being dialled.
+    std::vector<SocketAddress> more;  // The addresses not yet tried, in reverse order.
     bool connecting = false;
+    // The poll() events that the attempt waits for.
     short wanted = 0;
     MonotonicTime deadline{};
     ~Attempt() { stream.reset(); }
@@ -110,13 +117,15 @@ class Connector {
   const UniqueFd listener_;
   const UniqueFd wakeup_;
   const std::uint16_t port_;
-  MonotonicTime accept_again_{};  // the listener rests until then; connector thread only
-  Attempts attempts_;             // connector thread only
-  std::vector<bool> ready_;  // by position in attempts_: the socket is ready; connector thread only
+  // No connection is accepted before this time. Only the connector thread uses it.
+  MonotonicTime accept_again_{};
+  Attempts attempts_;  // Only the connector thread uses this list.
+  // For each entry of `attempts_`, whether its socket is ready. Only the connector thread uses it.
+  std::vector<bool> ready_;
   std::mutex mutex_;
-  std::vector<Dial> dials_;                     // guarded by mutex_
-  MonotonicTime alarm_ = MonotonicTime::max();  // guarded by mutex_
-  bool stopping_ = false;                       // guarded by mutex_
+  std::vector<Dial> dials_;                     // Guarded by `mutex_`.
+  MonotonicTime alarm_ = MonotonicTime::max();  // Guarded by `mutex_`.
+  bool stopping_ = false;                       // Guarded by `mutex_`.
   std::shared_ptr<Resolver> resolver_;
   std::thread thread_;
 };

@@ -11,7 +11,8 @@ namespace mainstay::adapters::postgres {
 
 namespace {
 
-// A message's version is "<version column>.<hash>", or the hash alone.
+// Returns the row's edit counter as decimal digits, or "" if it has none. A message's version is
+// "<version column>.<hash>", or the hash alone.
 std::string edit_count(const OutboxRow& row) {
   const std::size_t dot = row.message.version.find('.');
   const std::string count = dot == std::string::npos ? "" : row.message.version.substr(0, dot);
@@ -32,7 +33,8 @@ std::vector<OutboxRow> in_order_of_events(std::vector<OutboxRow> page,
   const std::size_t page_size = page.size();
   std::vector<OutboxRow> rows = std::move(page);
   std::move(later.begin(), later.end(), std::back_inserter(rows));
-  // For each table and ordering key, the places of the rows that are not yet ordered, by id.
+  // For each table and ordering key, this maps the id of every row that is not yet ordered to the
+  // row's index in `rows`.
   std::map<std::pair<std::uint64_t, std::string>, std::multimap<std::int64_t, std::size_t>> waiting;
   for (std::size_t i = 0; i < rows.size(); ++i)
     if (!rows[i].message.subject.empty())

@@ -1,8 +1,9 @@
-// How far the outbox tables of a counterpart have been read. Pure.
+// The position up to which the adapter has read the outbox tables of an external system.
 //
 // Rows are read in the order (transaction, id, table). The transaction comes first because ids are
-// given out before transactions commit: a row with a smaller id may appear later, but never one of
-// a transaction below the oldest one still running.
+// assigned before transactions commit, so a row with a smaller id may become visible later. In
+// contrast, no further row can appear for a transaction that is older than the oldest running
+// transaction.
 #pragma once
 
 #include <compare>
@@ -15,15 +16,16 @@
 namespace mainstay::adapters::postgres {
 
 struct OutboxPosition {
-  std::uint64_t transaction = 0;  // xid8
+  std::uint64_t transaction = 0;  // A 64-bit PostgreSQL transaction ID (xid8).
   std::int64_t id = 0;
-  std::uint64_t table = 0;  // its place in the settings, from 0
+  std::uint64_t table = 0;  // The table's zero-based index in the settings.
 
   auto operator<=>(const OutboxPosition&) const = default;
 };
 
-// "" is the beginning. Errors: invalid_argument.
+// Parses "transaction:id:table". An empty text means the position before the first row. Errors:
+// invalid_argument.
 Result<OutboxPosition> parse_position(std::string_view text);
-std::string to_string(const OutboxPosition& position);  // "734:12:0"
+std::string to_string(const OutboxPosition& position);  // For example, "734:12:0".
 
 }  // namespace mainstay::adapters::postgres

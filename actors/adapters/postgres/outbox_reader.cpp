@@ -17,11 +17,14 @@ namespace mainstay::adapters::postgres {
 
 namespace {
 
-constexpr std::size_t consumed_rows_max = 1000;  // of one statement
+// The most rows that one statement marks or deletes.
+constexpr std::size_t consumed_rows_max = 1000;
 constexpr std::size_t recent_rows_max = 32;
 constexpr Millis unread_report_every{60'000};
 
-// System identifier and timeline. Managed services may withhold these functions.
+// SQL expressions that return the server's system identifier and timeline. Managed database
+// services may forbid these functions, so each later variant returns "-" (unknown) for more of the
+// values.
 constexpr std::array history_columns{
     "(select system_identifier::text from pg_control_system()), case when pg_is_in_recovery() then "
     "'-' else left(pg_walfile_name(pg_current_wal_lsn()), 8) end",
@@ -31,7 +34,8 @@ std::string text_in(const Table::Row& row, std::size_t column) {
   return row.at(column).value_or("");
 }
 
-// The columns from `first` on are the message ID, the version, the subject and the body.
+// Builds a message from a result row. Starting at `first`, the columns are the message ID, the
+// version, the ordering key (`subject`) and the body.
 integration::RawMessage message_in(const Table::Row& row, std::size_t first,
                                    const OutboxTable& outbox) {
   integration::RawMessage message{.id = text_in(row, first),
@@ -49,7 +53,8 @@ std::string checksum_of(const std::vector<OutboxTable>& outboxes) {
   return std::to_string(sum);
 }
 
-// Rows of different partitions can have the same position.
+// Returns a key that identifies a row. The position alone is not enough, because rows in different
+// partitions of a table can have the same position.
 std::pair<OutboxPosition, std::string> identity_of(const OutboxRow& row) {
   return {row.at, row.message.id + "@" + row.message.version};
 }
@@ -62,6 +67,8 @@ std::string recent_entry(const OutboxPosition& at, const std::string& hash) {
   return fmt::format("{:08x},", crc32c(to_string(at) + hash, 0));
 }
 
+// Appends a short hash of each of the last rows to `recent`, and drops the oldest hashes beyond
+// `recent_rows_max`.
 void remember(const std::vector<OutboxRow>& rows, std::string& recent) {
   for (std::size_t i = rows.size() - std::min(rows.size(), recent_rows_max); i < rows.size(); ++i) {
     const std::string entry = recent_entry(rows[i].at, hash_of_row(rows[i]));
@@ -70,8 +77,9 @@ void remember(const std::vector<OutboxRow>& rows, std::string& recent) {
   }
 }
 
-// A position as one table sees it. Of the tables after the position's own, only the rows before the
-// position's id are covered.
+// Converts a position across all tables into the last (transaction, id) that it covers in one
+// table. The table index breaks ties, so a table with a higher index has not yet been read at the
+// position's own id.
 OutboxPosition in_table(OutboxPosition position, std::size_t table) {
   if (table > position.table) position.id -= 1;
   return position;
@@ -92,12 +100,13 @@ Result<Table> OutboxReader::query(const Statement& statement) {
   return *std::move(answer);
 }
 
+// Runs a query that returns a single boolean.
 Result<bool> OutboxReader::holds(const Statement& statement) {
   TRY_ASSIGN(const Table table, query(statement));
   return text_in(table.rows.at(0), 0) == "t";
 }
 
-// --- the history of the database ---
+// --- detecting a restore or failover of the database ---
 
 Result<OutboxReader::Server> OutboxReader::server() {
   const Answer answer = connection_.run(
@@ -132,6 +141,8 @@ Failure OutboxReader::history_changed(const std::string& why) const {
                           why, name_));
 }
 
+// Fails if the database was restored, replaced or failed over in such a way that reading on from
+// `position` could skip rows.
 Result<void> OutboxReader::check_history(const ReadPosition& position, const Server& now) {
   const History& saved = position.history;
   if (position.has_history() && has_changed(saved.system, now.history.system))
@@ -159,10 +170,10 @@ Result<void> OutboxReader::check_history(const ReadPosition& position, const Ser
   return {};
 }
 
-// Whether no row is at or below the position without having been read.
+// Returns true if every row at or below the position is known to have been read.
 Result<bool> OutboxReader::skips_no_row(const ReadPosition& position) {
-  // If the last row that was read is still there, its transaction committed before the histories
-  // parted. Every transaction of the new history then has a higher ID.
+  // If the last row that was read still exists, its transaction committed before the restore or
+  // failover point. Every transaction after that point then has a higher ID.
   TRY_ASSIGN(const std::vector<std::string> hashes, hashes_at(position.at));
   if (std::find(hashes.begin(), hashes.end(), position.last_row) != hashes.end()) return true;
   for (std::size_t i = 0; i < settings_.outboxes.size(); ++i) {
@@ -174,7 +185,9 @@ Result<bool> OutboxReader::skips_no_row(const ReadPosition& position) {
   return true;
 }
 
-// The same argument holds for the newest row that is left at or below the position.
+// Returns whether the newest remaining row at or below the position is one of the rows that were
+// read recently. If it is, all transactions after the restore or failover have higher IDs than that
+// row.
 Result<bool> OutboxReader::newest_row_was_read(const ReadPosition& position) {
   if (position.recent_rows.empty()) return false;
   OutboxPosition newest;
@@ -211,8 +224,9 @@ Result<std::vector<std::string>> OutboxReader::hashes_at(const OutboxPosition& a
   return hashes;
 }
 
-// A dump keeps the transaction IDs of the old server. Such rows would wait unseen until the new
-// server reaches their IDs.
+// Fails if a table has rows with transaction IDs that this server has not assigned yet. A restore
+// from a dump causes this, because it keeps the IDs of the old server. Such rows would stay unread
+// until this server reached their IDs.
 Result<void> OutboxReader::check_foreign_rows() {
   for (const OutboxTable& outbox : settings_.outboxes) {
     const std::string foreign =
@@ -259,7 +273,8 @@ Result<std::vector<OutboxRow>> OutboxReader::rows_after(const std::vector<Outbox
     }
     if (subjects.empty()) continue;
     OutboxPosition after = in_table(page.back().at, i);
-    // The rest of the page's only transaction has higher ids.
+    // If the page holds a single transaction, its remaining rows have higher ids and can be
+    // skipped.
     if (page.front().at.transaction == after.transaction) after.id = INT64_MAX;
     TRY_ASSIGN(std::vector<OutboxRow> rows,
                rows_of(read_overtaken(settings_.outboxes[i], i, after, highest, subjects)));
@@ -300,7 +315,8 @@ Result<integration::Page> OutboxReader::fetch(const std::string& position,
   TRY_ASSIGN(ReadPosition next, parse_read_position(position));
   if (position != returned_) delivered_early_.clear();
   TRY_ASSIGN(const Server now, server());
-  // The stop is saved in the position, so that it lasts when the transaction IDs catch up.
+  // The server's transaction IDs have gone backwards. The position records this, so that reading
+  // stays stopped even after the IDs catch up again.
   if (next.has_history() && !next.stopped && !now.is_standby && now.horizon < next.at.transaction) {
     next.stopped = true;
     return integration::Page{{}, to_string(next), true};
@@ -318,7 +334,8 @@ Result<integration::Page> OutboxReader::fetch(const std::string& position,
   if (now.history.timeline != "-" || next.history.timeline.empty())
     next.history.timeline = now.history.timeline;
   TRY_ASSIGN(integration::Page page, read(next, now, messages_max));
-  // Only after the read: it ignores a lost connection, and a new one may reach another server.
+  // This must come after read(). report_unread() ignores a lost connection, and a read after a
+  // reconnect could reach a server other than the one checked above.
   report_unread(next);
   returned_ = page.position = to_string(next);
   if (!page.messages.empty()) return page;
@@ -327,8 +344,8 @@ Result<integration::Page> OutboxReader::fetch(const std::string& position,
   return page;
 }
 
-// A transaction that is forgotten holds back everything behind it: nothing is lost, but people
-// must know whose it is.
+// Logs a warning that names the owner of a long-running transaction. Such a transaction delays all
+// later rows. No row is lost, but an operator may have to end the transaction.
 void OutboxReader::report_late(std::uint64_t horizon) {
   const MonotonicTime now = sys::monotonic_now();
   if (now - last_late_report_ < settings_.late_after) return;
@@ -347,7 +364,7 @@ void OutboxReader::report_late(std::uint64_t horizon) {
            name_, horizon, text_in(row, 3), text_in(row, 0), text_in(row, 1), text_in(row, 2));
 }
 
-// Rows that no fetch will reach stay in their table. The log names each such table once.
+// Logs a warning, once per table, about unconsumed rows that no fetch will ever read.
 void OutboxReader::report_unread(const ReadPosition& position) {
   if (sys::monotonic_now() < next_unread_report_) return;
   next_unread_report_ = sys::monotonic_now() + unread_report_every;
@@ -371,7 +388,8 @@ Result<void> OutboxReader::acknowledge(const std::string& position) {
   if (settings_.consumed == Consumed::keep) return {};
   TRY_ASSIGN(const ReadPosition done, parse_read_position(position));
   if (done.unacknowledged_after == done.at || done.stopped || done.tables != tables_) return {};
-  // In another history, other rows have these transaction IDs. The next fetch reports the change.
+  // After a restore or failover, these transaction IDs may belong to rows that were never read, so
+  // nothing is consumed. The next fetch checks the change.
   TRY_ASSIGN(const Server now, server());
   if (has_changed(done.history.system, now.history.system) ||
       has_changed(done.history.timeline, now.history.timeline) ||

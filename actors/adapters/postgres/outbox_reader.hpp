@@ -1,4 +1,5 @@
-// Reads the outbox tables, and marks or deletes the rows that were read. One thread.
+// The inbound half of the PostgreSQL adapter. It reads the outbox tables, and marks or deletes the
+// rows that the hub has acknowledged. It is not thread-safe.
 #pragma once
 
 #include <optional>
@@ -13,10 +14,11 @@
 
 namespace mainstay::adapters::postgres {
 
-// The public functions are those of integration::Adapter.
+// fetch(), acknowledge() and backfill() implement the functions of the same names in
+// integration::Adapter.
 class OutboxReader {
  public:
-  // `settings` and `connection` must outlive it.
+  // `settings` and `connection` must outlive the reader.
   OutboxReader(std::string name, const PostgresSettings& settings, Connection& connection);
 
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max);
@@ -24,7 +26,8 @@ class OutboxReader {
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max);
 
-  // Names (ID@VERSION) the messages whose rows acknowledge() must leave unchanged.
+  // Sets the messages whose rows acknowledge() must neither mark nor delete. Each message is named
+  // as ID@VERSION.
   void keep(const std::set<std::string>& messages) { kept_ = messages; }
 
   // Whether the last fetch found rows that wait for an older transaction to end.
@@ -32,7 +35,7 @@ class OutboxReader {
 
  private:
   struct Server {
-    std::uint64_t horizon = 0;  // the oldest transaction that may still write rows
+    std::uint64_t horizon = 0;  // The ID of the oldest transaction that may still write rows.
     bool is_standby = false;
     History history;
   };
@@ -56,14 +59,19 @@ class OutboxReader {
   const std::string name_;
   const PostgresSettings& settings_;
   Connection& connection_;
-  const std::string tables_;       // as ReadPosition has it
-  std::size_t history_query_ = 0;  // the first one that the server has not rejected
+  // A checksum of the outbox table names, as stored in ReadPosition::tables.
+  const std::string tables_;
+  // The index of the first variant of the server identity query that the server has not rejected.
+  std::size_t history_query_ = 0;
   bool held_back_ = false;
   std::set<std::string> kept_;
+  // The last position up to which acknowledge() left no row to mark or delete.
   std::optional<OutboxPosition> acknowledged_;
-  // Rows that were delivered ahead of the position. This holds only if the next fetch continues at
-  // `returned_`. Otherwise they are delivered again, and the hub drops the duplicates.
+  // The rows after the read position that were already delivered to keep the order of events. The
+  // set is valid only if the next fetch continues at `returned_`. Otherwise these rows are
+  // delivered again, and the hub drops the duplicates.
   std::set<std::pair<OutboxPosition, std::string>> delivered_early_;
+  // The position that the last fetch returned.
   std::string returned_;
   MonotonicTime last_late_report_{};
   MonotonicTime next_unread_report_{};

@@ -21,8 +21,9 @@ namespace {
 using namespace integration;
 using sql::receipt_of;
 
-constexpr std::size_t observed_rows_max = 500;  // of one page
-// A row waits for an older transaction to end, of which no NOTIFY tells.
+constexpr std::size_t observed_rows_max = 500;  // The most rows in one page of observe().
+// The poll interval while rows wait for an older transaction to end. No NOTIFY announces the end of
+// that transaction.
 constexpr Millis horizon_poll{50};
 
 Failure failed(const SqlFailure& failure) {
@@ -44,6 +45,8 @@ Result<std::vector<SetupCheck>> check_tables(Connection& connection,
   return checks;
 }
 
+// An Effect is one outbound operation. The adapter delivers it by inserting a row into an inbox
+// table.
 class PostgresAdapter final : public Adapter,
                               public FindsKeys,
                               public ChecksSetup,
@@ -108,10 +111,10 @@ class PostgresAdapter final : public Adapter,
   Connection source_;
   Connection calls_;
   OutboxReader reader_;
-  std::uint64_t observed_pages_ = 0;  // of the open cursor
+  std::uint64_t observed_pages_ = 0;  // The number of pages read from the open cursor.
 };
 
-// --- in ---
+// --- inbound messages ---
 
 Result<Page> PostgresAdapter::fetch(const std::string& position, std::size_t messages_max) {
   if (settings_.outboxes.empty()) return Adapter::fetch(position, messages_max);
@@ -127,9 +130,10 @@ Result<bool> PostgresAdapter::wait_for_news(Millis longest) {
   return source_.wait_for_notification(longest);
 }
 
-// --- out ---
+// --- outbound operations ---
 
-// Asked each time: a column that was made narrower meanwhile would round again.
+// Queries the column types. They are not cached, because a column that has since been made narrower
+// would silently round values.
 tl::expected<ColumnTypes, SqlFailure> PostgresAdapter::types_of(const InboxTable& inbox) {
   ColumnTypes types;
   if (inbox.columns.empty()) return types;
@@ -146,7 +150,8 @@ EffectResult PostgresAdapter::apply(const Effect& effect) {
                                 "the adapter definition has no [[settings.inbox]] table that says "
                                 "where to write operations of type '" +
                                     effect.type + "'");
-  // The row that was in the way of the first attempt may just have been deleted.
+  // The conflicting row that blocked the first attempt may have been deleted just afterwards, so a
+  // second attempt can succeed.
   for (int attempt = 0; attempt < 2; ++attempt)
     if (auto result = try_insert(*inbox, effect)) return *std::move(result);
   return EffectResult::failed(
@@ -155,8 +160,9 @@ EffectResult PostgresAdapter::apply(const Effect& effect) {
           ". Check for a trigger that drops the row or moves it to another table");
 }
 
-// BEGIN, INSERT, COMMIT in three steps: only a COMMIT without an answer leaves doubt, and by then
-// the row stands in the unique index, where lookup() meets it.
+// Sends BEGIN, INSERT and COMMIT separately, so that the outcome is unknown only if COMMIT gets no
+// response. By then the row is in the unique index, where lookup() detects it. Returns nothing if
+// no row was inserted and no committed row has the key.
 std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
                                                         const Effect& effect) {
   if (calls_.in_transaction()) calls_.close();
@@ -183,11 +189,13 @@ std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
   return EffectResult::done(receipt_of(cell(inserted->rows.front(), 0), false));
 }
 
-// The message id is there already: it is ours, or somebody used our key for something else.
-// Returns nothing if no committed row has the key.
+// Handles an INSERT that found its key in use. If the existing row has the same content, the
+// operation is a duplicate and succeeds. Otherwise it is a conflict. Returns nothing if no
+// committed row has the key.
 std::optional<EffectResult> PostgresAdapter::taken(const InboxTable& inbox, const Effect& effect,
                                                    const ColumnTypes& types) {
-  // A row that a trigger has put into a child table in this transaction is no proof.
+  // Roll back first. Otherwise the query could find an uncommitted row that a trigger has put into
+  // a child table in this transaction.
   if (!calls_.run("rollback")) calls_.close();
   const Answer found = calls_.run(find_same(inbox, effect, types));
   if (!found)
@@ -204,15 +212,19 @@ Result<std::optional<json::Value>> PostgresAdapter::stored(const InboxTable& inb
                                                            const ColumnTypes& types) {
   const Answer found = calls_.run(find_same(inbox, effect, types));
   if (!found) return failed(found.error());
-  // Other content under our key is not ours: repeating the effect will say that it is a conflict.
+  // A row with this key but other content was not written by this operation. A retry of the
+  // operation will report the conflict.
   if (found->rows.empty() || cell(found->rows.front(), 1) != "t")
     return std::optional<json::Value>{};
   return std::optional<json::Value>{receipt_of(cell(found->rows.front(), 0), true)};
 }
 
-// That the key is not there now does not say that it will not be: the COMMIT of an earlier call may
-// lie unread in the server's socket. But its row is in the unique index, so an INSERT of the same
-// key, rolled back afterwards, waits for that transaction to end either way.
+// Returns the operation's receipt if its row exists.
+//
+// A missing key may still appear, because the COMMIT of an earlier call may be waiting unread in
+// the server's socket. That call's row is already in the unique index, however. A trial INSERT of
+// the same key therefore blocks until that transaction commits or aborts. The trial INSERT is then
+// rolled back.
 Result<std::optional<json::Value>> PostgresAdapter::lookup(const Effect& effect) {
   const InboxTable* inbox = table_of(settings_.inboxes, effect.type);
   if (inbox == nullptr)
@@ -229,7 +241,7 @@ Result<std::optional<json::Value>> PostgresAdapter::lookup(const Effect& effect)
   const Answer probe = calls_.run(insert(*inbox, effect, *types));
   if (const Answer ended = calls_.run("rollback"); !ended) calls_.close();
   if (probe) return probe->rows.empty() ? stored(*inbox, effect, *types) : std::move(found);
-  // What the table refuses cannot be in it.
+  // If the table rejects this row, no earlier call can have inserted it.
   if (verdict_of(probe.error(), Stage::before_commit) == Verdict::refused) return found;
   return failed(probe.error());
 }
@@ -249,10 +261,11 @@ Result<void> PostgresAdapter::probe() {
   return {};
 }
 
-// --- looking ---
+// --- reconciliation ---
 
-// All pages of one observation come from one snapshot, through a cursor that stays open between
-// them. It reads only, so it holds back no one.
+// Opens the cursor from which observe() reads. The cursor stays open between pages, so all pages
+// come from one snapshot. Its transaction is read-only and does not delay the reading of outbox
+// tables.
 Result<void> PostgresAdapter::open_cursor(const std::string& kind) {
   const auto query = std::find_if(settings_.observe.begin(), settings_.observe.end(),
                                   [&kind](const auto& row) { return row.first == kind; });

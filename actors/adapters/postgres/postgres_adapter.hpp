@@ -1,5 +1,6 @@
-// Reads and writes a counterpart through tables of a PostgreSQL database (a staging schema): outbox
-// tables that it fills and we read, inbox tables that we fill, and queries on what it holds.
+// The adapter that exchanges data with an external system through staging tables in a PostgreSQL
+// database. The adapter reads outbox tables that the external system fills, and it writes to inbox
+// tables. For reconciliation, it runs configured queries. See
 // docs/integration/adapters/postgres.md.
 #pragma once
 
@@ -9,7 +10,7 @@
 
 namespace mainstay::adapters {
 
-// Errors: invalid_argument. Does not connect yet.
+// Creates the adapter without connecting to the database. Errors: invalid_argument.
 Result<std::unique_ptr<integration::Adapter>> make_postgres_adapter(
     const integration::AdapterContext& context);
 

@@ -1,4 +1,4 @@
-// The [settings] of a postgres adapter: docs/integration/adapters/postgres.md. Plain values.
+// The parsed [settings] table of a PostgreSQL adapter. See docs/integration/adapters/postgres.md.
 #pragma once
 
 #include <string>
@@ -11,46 +11,54 @@
 
 namespace mainstay::adapters::postgres {
 
-// A table in which the counterpart leaves messages. Names are column names.
+// A table into which the external system writes messages for the hub. Except for `type` and
+// `table`, each field holds a column name.
 struct OutboxTable {
-  std::string type;  // of its messages
+  std::string type;  // The message type of the table's rows.
   std::string table;
   std::string id;
   std::string transaction;
-  std::string message;   // the sender's own name of a message
-  std::string version;   // counts the edits of a row; "": none
-  std::string subject;   // "": the message
-  std::string document;  // JSON; "*": the row itself
+  std::string message;  // The column with the sender's own message ID.
+  std::string version;  // The column that counts a row's edits. Empty if there is none.
+  // The column with the ordering key. If empty, the message ID is the ordering key.
+  std::string subject;
+  std::string document;  // The column with the JSON body. "*" uses the entire row.
   std::string created;
-  std::string consumed;  // when it was acknowledged; only with Consumed::mark
+  std::string consumed;  // The column for the time of acknowledgement. Only Consumed::mark uses it.
 };
 
-// A table into which messages are put.
+// A table into which the adapter inserts outbound operations. Except for `type` and `table`, the
+// fields hold column names.
 struct InboxTable {
-  std::string type;  // of the effects
+  std::string type;  // The type of the operations that go into this table.
   std::string table;
-  std::string message;                                       // takes the effect's key; unique
-  std::string subject;                                       // "": not stored
-  std::string document;                                      // "": not stored
-  std::string receipt;                                       // what the counterpart calls the row
-  std::vector<std::pair<std::string, std::string>> columns;  // column, pointer into the document
+  // The column for the operation's idempotency key. It must have a unique index.
+  std::string message;
+  std::string subject;   // The column for the ordering key. If empty, the key is not stored.
+  std::string document;  // The column for the JSON document. If empty, the document is not stored.
+  std::string receipt;   // The column with the external system's own ID of the row.
+  // Further columns, each with the JSON pointer to its value in the document.
+  std::vector<std::pair<std::string, std::string>> columns;
 };
 
+// Selects how the adapter treats an outbox row after the hub has acknowledged it.
 enum class Consumed { mark, erase, keep };
 
 struct PostgresSettings {
-  std::string connection;  // as libpq has it
-  std::string channel;     // NOTIFY tells of news; "": nothing does
+  std::string connection;  // A libpq connection string.
+  std::string channel;  // The NOTIFY channel that announces rows. If empty, the adapter only polls.
   Millis connect_timeout{};
   Millis statement_timeout{};
-  Millis late_after{};  // a transaction that holds readers back so long is reported
+  // The adapter logs a warning about a transaction that blocks reading for this long.
+  Millis late_after{};
   Consumed consumed = Consumed::mark;
   std::vector<OutboxTable> outboxes;
   std::vector<InboxTable> inboxes;
-  std::vector<std::pair<std::string, std::string>> observe;  // kind, query
+  // The reconciliation queries, as pairs of record kind and SQL text.
+  std::vector<std::pair<std::string, std::string>> observe;
 };
 
-// Errors: invalid_argument, naming the setting and what is expected.
+// Errors: invalid_argument, with a message that names the setting and the expected value.
 Result<PostgresSettings> read_settings(const integration::AdapterContext& context);
 
 }  // namespace mainstay::adapters::postgres

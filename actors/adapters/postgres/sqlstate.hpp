@@ -1,4 +1,5 @@
-// Released names of actors/adapters/sql/sqlstate.hpp, which the SQL adapters share.
+// Keeps the released postgres:: names of the declarations in actors/adapters/sql/sqlstate.hpp
+// working. Both SQL adapters share those declarations.
 #pragma once
 
 #include "actors/adapters/sql/sqlstate.hpp"

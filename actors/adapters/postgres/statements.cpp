@@ -17,15 +17,17 @@ using sql::value_at;
 // How many rows after a page are searched for rows that belong before it.
 constexpr std::size_t lookahead_rows_max = 50'000;
 
-// The JSON document of a row "o": a column of it, or itself without what is the outbox's own.
+// Returns the SQL expression for the JSON body of the row "o". The body is either one column, or
+// the entire row without its transaction, version and consumed columns.
 std::string body_of(const OutboxTable& outbox) {
   if (outbox.document != "*") return fmt::format("o.{}::text", quoted_name(outbox.document));
   return fmt::format("(to_jsonb(o) - '{{{},{},{}}}'::text[])::text", outbox.transaction,
                      outbox.version.empty() ? outbox.transaction : outbox.version, outbox.consumed);
 }
 
-// Tells the edits of a row apart even where the content returns to what it was, and two rows of
-// one message id where their contents differ.
+// Returns the SQL expression for a message's version. The edit counter distinguishes edits even if
+// the content returns to an earlier value. The hash distinguishes two rows that have the same
+// message ID but different content.
 std::string version_of(const OutboxTable& outbox) {
   std::string hash = fmt::format("left(md5({}), 16)", body_of(outbox));
   if (outbox.version.empty()) return hash;
@@ -39,7 +41,7 @@ std::string message_id_of(const OutboxTable& outbox) {
                      quoted_name(outbox.id));
 }
 
-// message, version, subject, body.
+// Returns the select list for the message ID, version, ordering key (`subject`) and body.
 std::string message_columns(const OutboxTable& outbox) {
   return fmt::format("{} as message, {} as version, {} as subject, {} as body",
                      message_id_of(outbox), version_of(outbox),
@@ -49,7 +51,8 @@ std::string message_columns(const OutboxTable& outbox) {
                      body_of(outbox));
 }
 
-// The unconsumed rows after ($1, $2) and up to ($3, $4).
+// Returns a condition that matches the unconsumed rows whose (transaction, id) is after ($1, $2)
+// and at most ($3, $4).
 std::string unconsumed_range(const OutboxTable& outbox, Consumed how) {
   return fmt::format(
       "{0}({1}, {2}::bigint) > ($1::xid8, $2::bigint) and ({1}, {2}::bigint) <= ($3::xid8, "
@@ -75,7 +78,8 @@ std::vector<std::optional<std::string>> range_values(const OutboxPosition& after
           std::to_string(last.transaction), std::to_string(last.id)};
 }
 
-// The columns that an effect fills besides its key, and their values.
+// A column that an outbound operation (Effect) fills in addition to its key, with the column's
+// value.
 struct Filled {
   std::string column;
   bool json = false;
@@ -144,7 +148,7 @@ Statement read_overtaken(const OutboxTable& outbox, std::size_t place, const Out
                          std::int64_t below, const std::set<std::string>& subjects) {
   json::Array names;
   for (const std::string& subject : subjects) names.push_back(json::Value::string(subject));
-  // The user may have the right to read only these columns.
+  // The columns are listed explicitly, because the database user may be allowed to read only these.
   std::set<std::string> columns;
   for (const std::string& name : {outbox.transaction, outbox.id, outbox.message, outbox.version,
                                   outbox.subject, outbox.document})
@@ -165,9 +169,9 @@ Statement consume(const OutboxTable& outbox, Consumed how, const OutboxPosition&
                   const OutboxPosition& last, std::size_t rows_max, const KeptMessages& kept) {
   const std::string table = quoted_name(outbox.table);
   auto values = range_values(after, last);
-  // A row that somebody is changing now is left: it will come again, or be consumed the next time.
-  // The conditions are repeated outside, so that the server can use an index there, too, and
-  // because rows of different partitions can have the same position.
+  // A row that another transaction has locked is skipped. That row is either delivered again as an
+  // edit, or consumed next time. The outer statement repeats the subquery's conditions so that it
+  // can use an index too, and because rows in different partitions can have the same position.
   const std::string rows = fmt::format(
       "{0} and ({1}, {2}) in (select {1}, {2} from {3} o where {0} order by {1}, {2} limit {4} for "
       "update skip locked)",

@@ -1,4 +1,4 @@
-// The SQL that the adapter sends, made from its settings. Pure.
+// Builds the SQL statements of the PostgreSQL adapter from its settings. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -14,63 +14,77 @@
 
 namespace mainstay::adapters::postgres {
 
-// ID@VERSION of the messages whose rows must stay unconsumed. Statements ignore those rows.
+// The messages, named as ID@VERSION, whose rows must not be marked or deleted. A statement that is
+// given this set ignores their rows.
 using KeptMessages = std::set<std::string>;
 
-// A statement and the values of its $1, $2…; nothing is NULL.
+// An SQL statement and the values of its parameters $1, $2 and so on. An empty optional is sent as
+// NULL.
 struct Statement {
   std::string sql;
   std::vector<std::optional<std::string>> values;
 };
 
-std::string quoted_name(std::string_view name);  // wms_out.moves -> "wms_out"."moves"
+// For example, wms_out.moves becomes "wms_out"."moves".
+std::string quoted_name(std::string_view name);
 
-// Rows behind `position` of transactions below `horizon`, in order. Columns: table's place,
-// transaction, id, message, version, subject, body. Rows with the same transaction and id stay on
-// one page, which may then exceed `rows_max`.
+// Selects, in read order, the rows after `position` whose transaction ID is below `horizon`. The
+// columns are the table's index, transaction, id, message ID, version, ordering key and body. Rows
+// with the same transaction and id stay on one page, which may then exceed `rows_max`.
 Statement read_outboxes(const std::vector<OutboxTable>& outboxes, const OutboxPosition& position,
                         const std::string& horizon, std::size_t rows_max);
-// Whether a row waits at or above the horizon. One column: t or f.
+// Tests whether any row has a transaction ID at or above `horizon`, and so cannot be read yet. The
+// result is one boolean column.
 Statement rows_wait(const std::vector<OutboxTable>& outboxes, const std::string& horizon);
-// Rows after `after` that have one of these ordering keys and an id below `below`. Columns: as of
-// read_outboxes().
+// Selects the rows after `after` that have an ordering key in `subjects` and an id below `below`.
+// The columns are the same as for read_outboxes().
 Statement read_overtaken(const OutboxTable& outbox, std::size_t place, const OutboxPosition& after,
                          std::int64_t below, const std::set<std::string>& subjects);
-// Marks or deletes about `rows_max` rows after `after` and up to `last`. Repeat until fewer are
-// affected.
+// Marks or deletes about `rows_max` rows after `after`, up to and including `last`. The caller
+// repeats the statement until it affects fewer than `rows_max` rows.
 Statement consume(const OutboxTable& outbox, Consumed how, const OutboxPosition& after,
                   const OutboxPosition& last, std::size_t rows_max, const KeptMessages& kept = {});
-// Whether that range still has a row to consume. One column: t or f.
+// Tests whether a row after `after`, up to and including `last`, has yet to be marked or deleted.
+// The result is one boolean column.
 Statement any_unconsumed(const OutboxTable& outbox, Consumed how, const OutboxPosition& after,
                          const OutboxPosition& last, const KeptMessages& kept = {});
-// Whether a row up to `last` is not consumed, or a row has no transaction. One column: t or f.
+// Tests for rows that no fetch will read. These are the unconsumed rows up to `last`, and the rows
+// without a transaction ID. The result is one boolean column.
 Statement any_unreachable(const OutboxTable& outbox, Consumed how, const OutboxPosition& last,
                           const KeptMessages& kept = {});
 
+// The rows that a backfill reads.
 struct PastRange {
-  std::string from;  // ids if both are whole numbers (or empty), else times
+  // `from` and `to` are inclusive bounds. They are ids if each is an integer or empty. Otherwise
+  // they are creation times.
+  std::string from;
   std::string to;
-  std::int64_t after = 0;  // id
+  std::int64_t after = 0;  // The id after which this page starts.
 };
-// Columns: id, message, version, subject, body.
+// Selects one page of a backfill. The columns are id, message ID, version, ordering key and body.
 Statement read_past(const OutboxTable& outbox, const PastRange& range, std::size_t rows_max);
 
-// Columns: name, type as format_type() writes it; of a domain, what lies under it.
+// Selects the name and the type of each of the table's columns. The type is spelled as by
+// format_type(), and a domain is resolved to its base type.
 Statement column_types(const InboxTable& inbox);
-using ColumnTypes = std::map<std::string, std::string>;  // by name
-// Errors: invalid_argument: a column that would keep another value than the effect has, by name.
+using ColumnTypes = std::map<std::string, std::string>;  // Maps a column name to its type.
+// Checks that each column can store its value from the outbound operation `effect` exactly. Errors:
+// invalid_argument, with a message that names the column that would alter its value.
 Result<void> check_exact(const InboxTable& inbox, const integration::Effect& effect,
                          const ColumnTypes& types);
 
-// With the types, whole numbers go as such: a column of integers takes no "12.000".
-// One column, one row: the receipt; no row: the message id is taken.
+// Inserts the operation's row. The statement returns the receipt column, or no row if the key is
+// already in use. With `types`, integers are sent without decimal places, because an integer column
+// rejects "12.000".
 Statement insert(const InboxTable& inbox, const integration::Effect& effect,
                  const ColumnTypes& types = {});
-// Columns: receipt, whether the content is that of the effect; no row: the id is free.
+// Selects the row that has the operation's key, if there is one. The columns are the receipt and a
+// boolean that is true if the row's content equals the operation's.
 Statement find_same(const InboxTable& inbox, const integration::Effect& effect,
                     const ColumnTypes& types = {});
 Statement find_key(const InboxTable& inbox, const std::string& key);
 
-std::string observe_cursor(const std::string& query);  // columns: id, document
+// Declares the cursor "observed" for `query`. Its columns are id and document.
+std::string observe_cursor(const std::string& query);
 
 }  // namespace mainstay::adapters::postgres

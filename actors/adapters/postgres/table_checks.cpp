@@ -6,8 +6,11 @@ namespace mainstay::adapters::postgres {
 
 namespace {
 
+// Returns two booleans. The first is true if no update trigger mentions the transaction column. The
+// second is true if the ID column's sequence caches values.
+//
 // $1 is the table, $2 its ID column, and $3 its transaction column. The trigger type 19 stands for
-// BEFORE UPDATE FOR EACH ROW. A view gives no row.
+// BEFORE UPDATE FOR EACH ROW. For a view, the query returns no row.
 constexpr const char* outbox_faults_query =
     "select not exists (select from pg_catalog.pg_trigger t join pg_catalog.pg_proc p on p.oid = "
     "t.tgfoid where t.tgrelid = c.oid and t.tgtype & 19 = 19 and t.tgenabled in ('O', 'A') and "
@@ -40,8 +43,9 @@ Result<integration::SetupCheck> check_table(Connection& connection, const Outbox
   return integration::SetupCheck{outbox.table, fmt::format("{}", fmt::join(problems, "; "))};
 }
 
-// Planning the statement checks the columns, the permissions and the unique index. Unlike NULL,
-// DEFAULT is never tested against a domain before the statement runs.
+// EXPLAIN of the INSERT checks the columns, the permissions and the unique index without writing a
+// row. The values are DEFAULT, because the planner may test a NULL against the constraints of a
+// domain type.
 Result<integration::SetupCheck> check_table(Connection& connection, const InboxTable& inbox) {
   std::vector<std::string> columns;
   for (const std::string& name : {inbox.message, inbox.subject, inbox.document})

@@ -1,5 +1,6 @@
-// Compares the outbox and inbox tables with what the adapter relies on. Changes nothing.
-// Errors: the server cannot be asked.
+// Checks that the outbox and inbox tables are set up as the adapter requires. The checks change
+// nothing. A problem with a table is returned in the SetupCheck, and an error means that the server
+// could not be queried.
 #pragma once
 
 #include "actors/adapters/postgres/connection.hpp"

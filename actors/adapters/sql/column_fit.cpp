@@ -15,12 +15,15 @@ namespace mainstay::adapters::sql {
 
 namespace {
 
-constexpr long exponent_max = 1'000'000;  // beyond it nothing fits anywhere
+// No column type can hold a number with a larger exponent.
+constexpr long exponent_max = 1'000'000;
 constexpr std::size_t bigint_digits = 19;
 constexpr long money_scale = 2;
-constexpr long second_digits = 6;  // of a type that names no others
+// The fractional digits of a second if the type specifies no precision.
+constexpr long second_digits = 6;
 
-// "timestamp(3) without time zone": "timestamp without time zone" and 3.
+// A type's name and its modifiers. For example, "timestamp(3) without time zone" has the name
+// "timestamp without time zone" and the limit 3.
 struct ColumnType {
   std::string name;
   std::vector<long> limits;
@@ -43,7 +46,8 @@ ColumnType column_type(std::string_view text) {
   return type;
 }
 
-// digits × 10^exponent, without zeros at either end; zero has no digits.
+// A normalized decimal number with the value digits × 10^exponent. `digits` has no leading or
+// trailing zeros, and is empty for zero.
 struct Amount {
   bool negative = false;
   std::string digits;
@@ -80,7 +84,7 @@ std::optional<Amount> amount_of(std::string_view text) {
   return amount;
 }
 
-// Whether a binary number tells these digits again when it is read.
+// Returns whether `amount` is unchanged after a round trip through the floating-point type T.
 template <class T>
 bool comes_back(const Amount& amount) {
   const std::string text =
@@ -119,8 +123,9 @@ Result<std::string> exact_number(const ColumnType& type, std::string_view value)
 
 Result<std::string> exact_characters(const ColumnType& type, std::string_view value) {
   std::string_view counted = value;
-  // Of a padded text the spaces at its end mean nothing.
+  // The type character(n) pads with spaces, so trailing spaces do not count.
   if (type.name == "character") counted = value.substr(0, value.find_last_not_of(' ') + 1);
+  // Count UTF-8 code points by skipping the continuation bytes.
   const auto characters = std::count_if(counted.begin(), counted.end(),
                                         [](unsigned char byte) { return (byte & 0xC0U) != 0x80U; });
   if (!type.limits.empty() && characters > type.limits[0])
@@ -132,8 +137,8 @@ Result<std::string> exact_characters(const ColumnType& type, std::string_view va
 // The parts of "2026-11-28T09:00:00.5+02:00".
 struct MomentText {
   bool has_date = false;
-  std::string_view clock;   // "09:00:00.5"; "": none
-  std::string_view offset;  // "+02:00"
+  std::string_view clock;   // For example, "09:00:00.5". Empty if there is no time of day.
+  std::string_view offset;  // For example, "+02:00".
 };
 
 MomentText moment_text(std::string_view text) {
@@ -141,12 +146,12 @@ MomentText moment_text(std::string_view text) {
   if (begin != std::string_view::npos) {
     while (begin > 0 && is_digit(text[begin - 1])) --begin;
   } else {
-    begin = text.find('T');  // 20261128T090000
+    begin = text.find('T');  // The ISO 8601 basic format, as in 20261128T090000.
     if (begin == std::string_view::npos || begin == 0 || !is_digit(text[begin - 1]))
       return {true, {}, {}};
     ++begin;
   }
-  // A date with an offset: 2026-11-28+02:00.
+  // The colon belongs to the offset of a date without a time, as in 2026-11-28+02:00.
   if (begin > 0 && (text[begin - 1] == '+' || text[begin - 1] == '-'))
     return {true, {}, text.substr(begin - 1)};
   const std::size_t end = std::min(text.find_first_not_of("0123456789:.", begin), text.size());
@@ -155,14 +160,16 @@ MomentText moment_text(std::string_view text) {
   return {begin > 1, text.substr(begin, end - begin), offset};
 }
 
+// Returns whether the text after a time of day denotes a nonzero offset from UTC.
 bool shifts(std::string_view offset) {
   constexpr std::array none{"", "Z", "z", "UTC", "GMT", "AM", "PM", "am", "pm"};
   return std::find(none.begin(), none.end(), offset) == none.end() &&
          offset.find_first_not_of("+-0:") != std::string_view::npos;
 }
 
-// The server reads "01.02.2026" and "10-Nov-12" by its setting DateStyle. It has no choice if the
-// full year comes first, or if the date has a full year and the name of a month.
+// Returns whether the server's DateStyle setting decides the meaning of a date, as it does for
+// "01.02.2026" and "10-Nov-12". A date is unambiguous if it starts with a four-digit year, or if it
+// has both a four-digit year and a month name.
 bool depends_on_date_style(std::string_view value) {
   constexpr std::array months{"jan", "feb", "mar", "apr", "may", "jun",
                               "jul", "aug", "sep", "oct", "nov", "dec"};

@@ -8,7 +8,8 @@ namespace mainstay::adapters::sql {
 
 namespace {
 
-constexpr std::size_t shown_bytes_max = 60;  // of a value, in a message
+// An error message quotes a value only up to this size.
+constexpr std::size_t shown_bytes_max = 60;
 
 }  // namespace
 

@@ -1,4 +1,5 @@
-// Between documents and rows: what the SQL adapters do alike. Pure.
+// Conversions between JSON documents and table rows that both SQL adapters use. This code does no
+// I/O.
 #pragma once
 
 #include <optional>
@@ -10,22 +11,26 @@
 
 namespace mainstay::adapters::sql {
 
-// The text that a column receives for a field. A missing or null field gives NULL.
+// Returns the text to store in a column for the field at `pointer`. Returns nothing, which means
+// SQL NULL, if the field is missing or null.
 std::optional<std::string> value_at(const json::Value& document, std::string_view pointer);
 
-// As exact_text(), with an error that names the target ("column a of table b") and the field.
-// `declared` is the database's own name for the type, if it has another.
+// Works like exact_text() in column_fit.hpp, but the error also names `target` (such as "column a
+// of table b") and the field. `declared` is the database's own name for the type, if that differs
+// from `type`.
 Result<std::string> exact_value(std::string_view target, std::string_view type,
                                 std::string_view field, std::string_view value,
                                 std::string_view declared = {});
 
-// The body of a message that was made from a row is one JSON document.
+// Parses the body of a message that was built from a row. The body is always one JSON document.
 Result<std::vector<json::Value>> decode_row(const integration::RawMessage& message);
 
-// `repeated`: an earlier call had already written the row.
+// Returns the receipt for an inserted row. `repeated` means that an earlier call had already
+// written the row.
 json::Value receipt_of(const std::string& reference, bool repeated);
 
-// The result for an operation whose key a row already has, with different content.
+// Returns the conflict result for an outbound operation whose key belongs to an existing row with
+// different content.
 integration::EffectResult key_taken(const std::string& table, const std::string& row,
                                     const std::string& key);
 

@@ -9,6 +9,8 @@ namespace {
 
 using integration::Verdict;
 
+// `silent` means that the server did not respond, and `ended` means that it closed the session.
+// `busy` is any other temporary failure.
 enum class Kind { silent, ended, busy, denied, missing, refused };
 
 bool begins(std::string_view text, std::string_view start) {
@@ -16,30 +18,30 @@ bool begins(std::string_view text, std::string_view start) {
 }
 
 struct ClassRow {
-  std::string_view start;  // of the SQLSTATE; the first row that fits counts
+  std::string_view start;  // A prefix of the SQLSTATE. The first matching row applies.
   Kind kind;
 };
 
 constexpr std::array rows{
-    ClassRow{"08", Kind::ended},      // connection exception
-    ClassRow{"57P", Kind::ended},     // the server shuts down, starts up, crashed
-    ClassRow{"58", Kind::busy},       // the server's own system fails
-    ClassRow{"57014", Kind::busy},    // statement_timeout
-    ClassRow{"25006", Kind::busy},    // read only: a standby, for now
-    ClassRow{"25P03", Kind::ended},   // idle in a transaction for too long: cut off
-    ClassRow{"40", Kind::busy},       // serialization failure, deadlock
-    ClassRow{"53", Kind::busy},       // no memory, disk, connection left
-    ClassRow{"55P03", Kind::busy},    // lock_timeout
-    ClassRow{"55006", Kind::busy},    // object in use
-    ClassRow{"XX", Kind::busy},       // internal error
-    ClassRow{"28", Kind::denied},     // wrong user or password
-    ClassRow{"42501", Kind::denied},  // no right to this table
-    ClassRow{"3D", Kind::missing},    // no such database
-    ClassRow{"3F", Kind::missing},    // no such schema
-    ClassRow{"42", Kind::missing},    // no such table or column, wrong SQL
-    ClassRow{"22", Kind::refused},    // a value that does not fit
-    ClassRow{"23", Kind::refused},    // a constraint
-    ClassRow{"P0", Kind::refused},    // RAISE in a trigger: the counterpart's own rule
+    ClassRow{"08", Kind::ended},      // Connection exception.
+    ClassRow{"57P", Kind::ended},     // The server is shutting down, is starting or has crashed.
+    ClassRow{"58", Kind::busy},       // System error, such as an I/O error on the server.
+    ClassRow{"57014", Kind::busy},    // The statement_timeout expired.
+    ClassRow{"25006", Kind::busy},    // The server is read-only, as a standby is until promotion.
+    ClassRow{"25P03", Kind::ended},   // The session was idle in a transaction for too long.
+    ClassRow{"40", Kind::busy},       // Serialization failure or deadlock.
+    ClassRow{"53", Kind::busy},       // Out of memory, disk space or connections.
+    ClassRow{"55P03", Kind::busy},    // The lock_timeout expired.
+    ClassRow{"55006", Kind::busy},    // The object is in use.
+    ClassRow{"XX", Kind::busy},       // Internal error.
+    ClassRow{"28", Kind::denied},     // Wrong user or password.
+    ClassRow{"42501", Kind::denied},  // Insufficient privilege.
+    ClassRow{"3D", Kind::missing},    // The database does not exist.
+    ClassRow{"3F", Kind::missing},    // The schema does not exist.
+    ClassRow{"42", Kind::missing},    // Unknown table or column, or a syntax error.
+    ClassRow{"22", Kind::refused},    // A value is invalid for its column.
+    ClassRow{"23", Kind::refused},    // Constraint violation.
+    ClassRow{"P0", Kind::refused},  // A trigger of the external system rejected the row with RAISE.
 };
 
 Kind kind_of(const SqlFailure& failure) {
@@ -66,7 +68,8 @@ Verdict verdict_of(const SqlFailure& failure, Stage stage) {
     case Kind::busy:
       return Verdict::transient;
     case Kind::denied:
-      // A wrong login stops every effect alike and is mended by people: nothing must park for it.
+      // A failed login affects all outbound operations until an operator fixes it. It counts as
+      // transient, so that no operation becomes a dead letter because of it.
       return begins(failure.sqlstate, "28") ? Verdict::transient : Verdict::refused;
     case Kind::missing:
       return begins(failure.sqlstate, "3D") ? Verdict::transient : Verdict::refused;

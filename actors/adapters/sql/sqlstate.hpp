@@ -1,4 +1,5 @@
-// What a failed statement means for the hub, by its SQLSTATE (PostgreSQL 15, appendix A). Pure.
+// Classifies failed SQL statements by their SQLSTATE (PostgreSQL 15 manual, appendix A), so that
+// the hub can decide whether to retry. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -9,26 +10,26 @@
 
 namespace mainstay::adapters::sql {
 
-// Why a statement did not give a result.
+// The reason why a statement failed.
 struct SqlFailure {
-  std::string sqlstate;  // "": the server did not answer
+  std::string sqlstate;  // Empty if the server did not respond.
   std::string message;
-  bool timed_out = false;  // our own deadline passed while the server said nothing
+  bool timed_out = false;  // True if the adapter's own deadline passed without a response.
 };
 
-// Text for people: the message and its SQLSTATE.
+// Returns the message and its SQLSTATE, for display.
 std::string to_string(const SqlFailure& failure);
 
-// How far a transaction had come when it failed.
+// How far a transaction had progressed when it failed.
 enum class Stage {
-  before_commit,  // COMMIT was not sent: the server rolls back whatever it has
-  commit_sent,    // without an answer, both is possible
+  before_commit,  // COMMIT was not sent, so the server rolls the transaction back.
+  commit_sent,    // COMMIT was sent. Without a response, the outcome is unknown.
 };
 
 integration::Verdict verdict_of(const SqlFailure& failure, Stage stage);
 
-// For reading: unavailable and deadline_exceeded (again later), unauthorized and invalid_argument
-// (people must look).
+// Converts the failure of a read to an Error. The codes unavailable and deadline_exceeded mean that
+// a later retry may succeed. The codes unauthorized and invalid_argument need an operator.
 Error error_of(const SqlFailure& failure);
 
 }  // namespace mainstay::adapters::sql

@@ -12,9 +12,12 @@ struct Timeouts {
   Millis statement{};
 };
 
-// Takes 'connect_timeout' and 'statement_timeout'.
+// Reads the settings 'connect_timeout' and 'statement_timeout'. Their defaults derive from
+// `call_timeout`.
 Timeouts take_timeouts(Settings& from, Millis call_timeout);
 
+// Reads a duration setting whose default is `otherwise`. A value outside [min, max] is recorded in
+// `from` as a configuration error.
 Millis take_duration(Settings& from, std::string_view name, Millis otherwise, Millis min,
                      Millis max);
 

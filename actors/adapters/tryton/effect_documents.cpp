@@ -16,6 +16,7 @@ using json::Value;
 
 namespace {
 
+// Pairs an operation type with the Tryton model that it creates.
 struct Made {
   std::string_view type;
   std::string_view model;
@@ -124,7 +125,7 @@ std::vector<integration::Effect> split_by_order(const integration::Effect& effec
       effect.type == "receipt" ||
       (effect.type == "shipment" && text_at(effect.document, "/shipment").empty());
   const std::string own = text_at(effect.document, "/order");
-  std::map<std::string, json::Array> lines;  // The document's own order is "".
+  std::map<std::string, json::Array> lines;  // The key "" stands for the document's own order.
   for (const Value& line : lines_in(effect.document)) {
     const std::string order = text_at(line, "/order");
     lines[order == own ? "" : order].push_back(line);

@@ -1,4 +1,5 @@
-// Words of effects and of the ERP's documents that several of them share. Pure.
+// Model names and helper functions that the Tryton adapter's outbound operations share. An Effect
+// is one outbound operation. This code does no I/O.
 #pragma once
 
 #include <set>
@@ -14,7 +15,8 @@
 
 namespace mainstay::adapters::tryton {
 
-inline constexpr std::size_t steps_max = 12;  // from one state to the next; more is a circle
+// The most workflow transitions that one operation attempts. More would indicate a cycle.
+inline constexpr std::size_t steps_max = 12;
 inline constexpr std::string_view outgoing = "stock.shipment.out";
 inline constexpr std::string_view incoming = "stock.shipment.in";
 inline constexpr std::string_view internal = "stock.shipment.internal";
@@ -23,33 +25,38 @@ inline constexpr std::string_view move_model = "stock.move";
 inline constexpr std::string_view sale = "sale.sale";
 inline constexpr std::string_view note = "ir.note";
 
-// The model of what effects of a type make; "" for those that make nothing that could carry a
-// reference.
+// Returns the Tryton model of the record that an operation of this type creates. Returns "" if the
+// operation creates no record that can carry a reference.
 std::string_view made_by(std::string_view type);
-// Is what an effect of this type made where it shall be?
+// Returns whether the record that an operation of this type created has reached its target state.
 bool is_over(std::string_view type, std::string_view state);
 
-// Errors: invalid_argument: it is not there, or no amount.
+// These two functions return the field at `pointer`. Errors: invalid_argument if the field is
+// missing or, for amount(), is not a non-negative number.
 Result<std::string> required(const json::Value& document, std::string_view pointer);
 Result<Decimal> amount(const json::Value& document, std::string_view pointer);
 bool flag(const json::Value& document, std::string_view name);
-// {"lines": [...]}, or the one line that the document itself is.
+// Returns the document's "lines" array. A document without that array counts as a single line.
 json::Array lines_in(const json::Value& document);
 
-// "stock.move,7"
+// reference_to() builds a Tryton reference such as "stock.move,7". referred() returns the ID in
+// such a reference, or 0.
 json::Value reference_to(std::string_view model, Id id);
 Id referred(const std::string& reference);
 void set_lot(json::Value& values, Id lot);
-// Every day that a date can mean, as YYYY-MM-DD. A timestamp gives the day in its own time zone.
+// Returns every day that the date text could mean, as YYYY-MM-DD. For example, "01/02/2026" has two
+// readings. A timestamp gives the day in its own time zone.
 std::set<std::string> readings_of(std::string written);
 
-// Of stock.move.
+// Returns the fields that the adapter reads from a stock.move record.
 const std::vector<std::string>& move_fields();
 bool is_open(const json::Value& move);
-Result<Decimal> quantity_of(const json::Value& row);  // REQUIRES: rounded
+// REQUIRES: round_quantities() has been applied to `row`.
+Result<Decimal> quantity_of(const json::Value& row);
 
-// A document of the ERP belongs to one party, so a truck for several orders becomes one operation
-// for each. The first keeps the key. Any other operation is returned as it is.
+// Splits a receipt or shipment that covers several orders into one operation per order, because a
+// Tryton document belongs to a single party. The first part keeps the original key. Any other
+// operation is returned unchanged.
 std::vector<integration::Effect> split_by_order(const integration::Effect& effect);
 
 }  // namespace mainstay::adapters::tryton

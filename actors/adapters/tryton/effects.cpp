@@ -27,8 +27,13 @@ Number parsed(const std::string& digits) {
   return value;
 }
 
-// The first move of the item that has room, preferably in `unit`, or else the last. With `by_unit`,
-// even a full move in `unit` comes before the others. A move of `origin` with room precedes all.
+// Returns the move of `product` to fill next, or null if there is none. A move has room while its
+// remaining quantity is not zero. The order of preference is:
+//
+//   1. A move with room that has the given `origin`.
+//   2. With `by_unit`, a move in `unit`, even if it is full.
+//   3. The first move with room, preferably in `unit`.
+//   4. The last move.
 InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit, bool by_unit,
                          Id origin) {
   const auto rank = [unit, by_unit, origin](const InventoryMove& move) {
@@ -51,7 +56,8 @@ InventoryMove* next_move(std::vector<InventoryMove>& moves, Id product, Id unit,
 Effects::Effects(JsonRpc& rpc, EffectsOptions options) : rpc_{rpc}, options_{std::move(options)} {}
 
 EffectResult Effects::apply(const Effect& effect) {
-  // Whoever takes over reckons that it is over then, however many calls it takes.
+  // All calls of the operation share one deadline. A node that takes over the adapter assumes that
+  // the operation has ended by then, however many calls it needs.
   auto receipt = rpc_.together([&]() -> Receipt {
     Value last;
     for (const Effect& part : split_by_order(effect)) {
@@ -96,7 +102,7 @@ Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
   return std::optional<Value>{std::move(receipt)};
 }
 
-// --- what all need ---
+// --- shared helpers ---
 
 std::string Effects::reference(const Effect& effect) const {
   return options_.reference_prefix + effect.key;
@@ -132,8 +138,8 @@ Effects::Receipt Effects::receipt_of(std::string_view model, Id id) {
   return receipt;
 }
 
-// Posts the moves of a document in parts, where it has many: then its button has nothing left to
-// do.
+// Posts a document's moves in batches of `moves_max`, so that the call that completes the document
+// has no moves left to post. Does nothing if the moves fit in one batch.
 Result<void> Effects::post(std::string_view model, Id id, std::string_view link) {
   TRY_ASSIGN(const json::Array rows, rpc_.read(model, {id}, {std::string{link}}));
   if (rows.empty()) return {};
@@ -158,7 +164,8 @@ Result<std::vector<Effects::Line>> Effects::lines_of(const Value& document,
   return lines;
 }
 
-// `place`: pointer to the code of the location within a line, if it may have one.
+// Resolves one line of a document to Tryton IDs. `place` is the JSON pointer to the line's location
+// code, or empty if the line cannot have a location.
 Result<Effects::Line> Effects::line_of(const Value& said, std::string_view place) {
   Line line;
   TRY_ASSIGN(line.item, required(said, "/item"));
@@ -200,7 +207,8 @@ Result<Effects::Line> Effects::line_of(const Value& said, std::string_view place
   return line;
 }
 
-// A count or a planned move has a fixed unit. A line that names no unit is already in that one.
+// Converts the line's quantity to `unit`, which is fixed by an inventory count or a planned move. A
+// line that names no unit is assumed to be in `unit` already. Fails if the conversion is not exact.
 Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
   if (!line.names_unit || line.unit == unit) return line.quantity;
   TRY_ASSIGN(const json::Array units, rpc_.read("product.uom", {line.unit, unit},
@@ -214,7 +222,7 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
   const double exact = parsed<double>(line.quantity.to_string()) * ratio;
   const int places = parsed<std::uint8_t>(text_at(to, "/digits"));
   const std::string digits = fmt::format("{:.{}f}", exact, places);
-  // The hub rounds to six places, so 7 pieces arrive as 0.583333 dozen.
+  // The hub rounds to six decimal places, so 7 pieces arrive as 0.583333 dozen.
   const double rounding = line.quantity.scale() == 6 ? ratio * 5e-7 : 0;
   if (id_at(from, "category") == id_at(to, "category") && std::isnormal(ratio) &&
       std::abs(parsed<double>(digits) - exact) <= exact * 1e-9 + rounding)
@@ -228,9 +236,11 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
 
 // Divides the document's lines into parts that fill the planned moves in the order of their
 // origins. Each part is in the unit of its move. The last move of an item also takes any excess.
-// If a part cannot be converted, it starts again `by_unit`: a line then stays in its own unit, and
-// a line without one prefers a move with exactly its quantity. Starting again, instead of changing
-// only that part, lets put_away() find the same parts in the received quantities.
+//
+// If a part cannot be converted, the function starts again with `by_unit` set. A line then stays in
+// its own unit, and a line without a unit prefers a move with exactly its quantity. The function
+// starts again instead of changing only that part, so that put_away() later derives the same parts
+// from the received quantities.
 Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& lines,
                                                    const std::vector<InventoryMove>& planned,
                                                    bool by_unit) {
@@ -269,7 +279,8 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
   return parts;
 }
 
-// Mappings without units are usually right, so their documents are posted all the same.
+// Reports a notice if a line names no unit although the ERP plans its item in several units. The
+// document is still posted, because the inferred unit is usually right.
 Result<void> Effects::report_inferred_units(const Effect& effect, const std::vector<Line>& lines,
                                             const std::vector<InventoryMove>& planned) {
   std::map<Id, std::set<Id>> units;
@@ -284,13 +295,14 @@ Result<void> Effects::report_inferred_units(const Effect& effect, const std::vec
                                         "quantities in the ERP, and send 'unit' in the mapping"}});
 }
 
-// Copies the document's date, if it has one. Without one, the ERP uses its current day.
+// Copies the document's date to `field`. If the document has no date, the ERP uses its current day.
+// An ambiguous date is accepted only if it can mean today.
 Result<void> Effects::set_date(Value& values, const std::string& field, const Value& document) {
   const Value* given = json::find(document, "/date");
   if (given == nullptr || given->is(json::Type::null)) return {};
   const std::string quoted = json::to_text(*given);
   if (quoted.find_first_not_of("\"0-/.:+ TZ") == std::string::npos)
-    return {};  // Empty or all zeros.
+    return {};  // The date is empty or all zeros.
   const auto days = readings_of(text_at(document, "/date"));
   if (days.size() == 1) {
     values.set(field, date(*days.begin()));
@@ -319,6 +331,7 @@ Result<Id> Effects::location(const std::string& code) {
              "location with the code " + code);
 }
 
+// Returns the ID of the lot with this number, and creates the lot if the ERP does not have it.
 Result<Id> Effects::lot(const std::string& number, Id product) {
   const Value domain =
       list({clause("number", "=", text(number)), clause("product", "=", integer(product))});

@@ -1,7 +1,11 @@
-// What the ERP shall do, once. It has no idempotency keys: whatever is made carries the effect's
-// key as its reference and is looked for before it is made; then its state decides what is still
-// to do. So every effect may be repeated, from the beginning, at any time, by one writer. Reports
-// of production carry sums, not differences, and are compared with what is posted.
+// Performs outbound operations in the Tryton ERP, so that each takes effect only once. An Effect is
+// one outbound operation.
+//
+// Tryton has no idempotency keys. Instead, each record that the adapter creates carries the
+// operation's key as its reference, and the adapter searches for that reference before it creates
+// the record. The record's state then determines the remaining steps. A single writer can therefore
+// restart any operation from the beginning at any time. Production reports carry running totals
+// instead of increments, and the adapter compares these totals with the quantity already posted.
 #pragma once
 
 #include <optional>
@@ -18,8 +22,11 @@ namespace mainstay::adapters::tryton {
 
 struct EffectsOptions {
   std::string reference_prefix = "HUB:";
-  std::size_t moves_max = 20;  // posted in one call: the ERP takes more than linear time
-  const integration::ReportsNotices* notices = nullptr;  // It must outlive the effects.
+  // The most stock moves to post in one call. The ERP's run time grows faster than linearly with
+  // their number.
+  std::size_t moves_max = 20;
+  // Optional. It must outlive the Effects object.
+  const integration::ReportsNotices* notices = nullptr;
 };
 
 class Effects {
@@ -32,6 +39,7 @@ class Effects {
 
  private:
   using Receipt = Result<json::Value>;
+  // One line of an operation's document, with its codes resolved to Tryton IDs.
   struct Line {
     std::string item;
     Id product = 0;
@@ -41,18 +49,22 @@ class Effects {
     Id location = 0;
     Id lot = 0;
     Decimal quantity;
-    Id origin = 0;  // The planned move with this origin is filled first.
-    Id move = 0;    // Set by spread(), unless no move has the item.
+    // The ID of the order line, or 0. The planned move with this origin is filled first.
+    Id origin = 0;
+    // The planned move that spread() assigned to the line, or 0 if no move has the item.
+    Id move = 0;
   };
 
-  // A production order beside a report. The quantities are in the unit of the product's output.
+  // A Tryton production order together with the figures of one production report. The quantities
+  // are in the unit of the product's output move.
   struct Production {
     json::Value order;
-    json::Array outputs;  // Only those of its product, by ID.
+    json::Array outputs;  // The output moves of the order's own product, sorted by ID.
     Decimal planned, posted, good;
     bool is_final = false;
     bool is_last_foreign = false;  // Another user has posted the latest output.
 
+    // Returns whether the ERP already reflects this report.
     bool has_report() const;
   };
 
@@ -96,9 +108,10 @@ class Effects {
   Result<std::optional<json::Value>> find_note(const integration::Effect& effect);
   Result<json::Value> noted(const json::Value& document);
 
-  // --- what all need ---
+  // --- shared helpers ---
   std::string reference(const integration::Effect& effect) const;
-  // The one thing with this reference; nothing: there is none.
+  // Returns the ID of the record that carries the operation's reference, or nothing if there is
+  // none. It is an error if several records carry it.
   Result<std::optional<Id>> find(std::string_view model, const integration::Effect& effect);
   Result<std::string> state_of(std::string_view model, Id id);
   Receipt receipt_of(std::string_view model, Id id);

@@ -1,3 +1,5 @@
+// Implements the Tryton adapter's "note" operation, which attaches text to an order or a lot. An
+// Effect is one outbound operation.
 #include <algorithm>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
@@ -8,9 +10,8 @@ namespace mainstay::adapters::tryton {
 using integration::Effect;
 using json::Value;
 
-// --- notes ---
-
-// What the ERP has no field for, where people see it. Its last line is the reference.
+// Writes a note, which shows users information for which the ERP has no field. The note's last line
+// is the operation's reference, so that a retry can find the note.
 Effects::Receipt Effects::write_note(const Effect& effect) {
   TRY_ASSIGN(auto written, find_note(effect));
   if (written) return *std::move(written);
@@ -26,7 +27,8 @@ Effects::Receipt Effects::write_note(const Effect& effect) {
 
 Result<std::optional<Value>> Effects::find_note(const Effect& effect) {
   const std::string end = "\n" + reference(effect);
-  // As a pattern the text may match more than itself, never less.
+  // A backslash is LIKE's escape character, so it is replaced with the wildcard "_". The pattern
+  // may then match too many notes, but never too few. The loop below compares exactly.
   std::string pattern = "%" + end;
   std::replace(pattern.begin(), pattern.end(), '\\', '_');
   TRY_ASSIGN(const json::Array rows,
@@ -40,7 +42,8 @@ Result<std::optional<Value>> Effects::find_note(const Effect& effect) {
   return std::optional<Value>{};
 }
 
-// The order, or the lot, which the ERP may not have heard of yet.
+// Returns a reference to the record that the note is attached to. This is the document's order if
+// it names one, and otherwise its lot. A missing lot is created.
 Result<Value> Effects::noted(const Value& document) {
   if (const std::string number = text_at(document, "/order"); !number.empty()) {
     TRY_ASSIGN(const Id order,

@@ -1,3 +1,5 @@
+// Implements the Tryton adapter's "order" operation, which creates and confirms a sales order. An
+// Effect is one outbound operation.
 #include "actors/adapters/tryton/effect_documents.hpp"
 #include "actors/adapters/tryton/effects.hpp"
 
@@ -6,8 +8,6 @@ namespace mainstay::adapters::tryton {
 using integration::Effect;
 using json::Type;
 using json::Value;
-
-// --- new orders ---
 
 Effects::Receipt Effects::enter_order(const Effect& effect) {
   TRY_ASSIGN(auto order, find(sale, effect));
@@ -30,7 +30,8 @@ Effects::Receipt Effects::enter_order(const Effect& effect) {
               "the order is still not confirmed in the ERP after several attempts to confirm it");
 }
 
-// The ERP itself says what follows from the customer: addresses, terms.
+// Returns the field values for creating the sales order. The ERP's on_change method derives the
+// addresses and the payment term from the customer.
 Result<Value> Effects::order_values(const Effect& effect) {
   const Value& document = effect.document;
   TRY_ASSIGN(const std::string customer, required(document, "/customer"));
@@ -75,6 +76,8 @@ Result<Value> Effects::order_values(const Effect& effect) {
   return head;
 }
 
+// Returns the field values of one order line. If the document gives no price, the ERP's on_change
+// method supplies it.
 Result<Value> Effects::order_line(const Value& head, const Line& line, const Value& said) {
   Value values = object({{"type", text("line")},
                          {"product", integer(line.product)},

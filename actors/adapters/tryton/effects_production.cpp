@@ -1,3 +1,5 @@
+// Implements the Tryton adapter's "production_report" operation, which posts the output of a
+// production order. An Effect is one outbound operation.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -70,7 +72,10 @@ Result<Effects::Production> Effects::production(const Value& document) {
   return job;
 }
 
-// Tryton cannot take a posted move back. Until the final report, further output may close the gap.
+// Returns the receipt for a report that the ERP already reflects. Tryton cannot reverse a posted
+// move, so it may hold more output than was reported. Before the final report, such an excess is
+// only a notice, because later reports may catch up. After the final report, it is a warning in the
+// receipt.
 Effects::Receipt Effects::confirm_output(const Production& job) {
   const std::string number = text_at(job.order, "/number");
   Value receipt = job.order;
@@ -127,8 +132,9 @@ Effects::Receipt Effects::report_production(const Effect& effect) {
               "complete it");
 }
 
-// One open output with what is new, one with the rest, in one transaction; then the first is
-// posted.
+// Posts the reported quantity that the ERP does not have yet. One transaction rewrites the open
+// output moves into one move for that quantity and one for the rest of the plan. A second call then
+// posts the first of these moves.
 Result<void> Effects::post_output(const Production& job) {
   const Value& order = job.order;
   const Id product = id_at(order, "product");
@@ -177,7 +183,8 @@ Result<void> Effects::post_output(const Production& job) {
     TRY(rpc_.press(move_model, "do", {id_of(open[0])}));
     return {};
   }
-  // The new one: the open one of exactly this amount, which the next step finds first.
+  // There was no open move to reuse, so the move to post was just created. It has the lowest ID of
+  // the product's open moves.
   TRY_ASSIGN(const json::Array again, rpc_.read("production", {id_of(order)}, {"outputs"}));
   TRY_ASSIGN(const json::Array all,
              rpc_.read(move_model, ids_at(again.at(0), "outputs"), move_fields()));
@@ -189,8 +196,8 @@ Result<void> Effects::post_output(const Production& job) {
   return {};
 }
 
-// Drops the planned rest of the product and ends the work steps. Tryton posts all other moves as
-// planned, and a report does not say what they should be.
+// Completes the production order. It deletes the product's remaining planned output and stops the
+// work steps. Tryton posts all other moves as planned, because a report has no quantities for them.
 Result<void> Effects::finish_production(const Effect& effect, const Production& job) {
   const Id id = id_of(job.order);
   TRY_ASSIGN(const Decimal ordered, quantity_of(job.order));

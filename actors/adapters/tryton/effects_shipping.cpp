@@ -1,3 +1,5 @@
+// Implements the Tryton adapter's "shipment" operation, which picks, packs and completes a shipment
+// to a customer. An Effect is one outbound operation.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -10,8 +12,6 @@ namespace mainstay::adapters::tryton {
 
 using integration::Effect;
 using json::Value;
-
-// --- shipments to customers ---
 
 Effects::Receipt Effects::ship(const Effect& effect) {
   TRY_ASSIGN(const Id shipment, claim_shipment(effect));
@@ -36,7 +36,8 @@ Effects::Receipt Effects::ship(const Effect& effect) {
       "the shipment is still not complete in the ERP after several attempts to complete it");
 }
 
-// Finds the shipment that is meant and writes our reference on it, before anything else.
+// Finds the shipment that the operation refers to, and writes the operation's reference on it. This
+// is the first change, so that a retry finds the same shipment.
 Result<Id> Effects::claim_shipment(const Effect& effect) {
   TRY_ASSIGN(const auto own, find(outgoing, effect));
   if (own) return *own;
@@ -66,7 +67,7 @@ Result<Id> Effects::claim_shipment(const Effect& effect) {
   if (other.starts_with(options_.reference_prefix) || text_at(found[0], "/state") == "done")
     return fail(Errc::forbidden,
                 "shipment " + number + " was already shipped with the reference '" + other + "'");
-  // Whoever changed it since it was read makes this fail.
+  // Optimistic locking makes the write fail if the shipment has changed since it was read.
   const Value version = object(
       {{std::string{outgoing} + "," + std::to_string(id), text(text_at(found[0], "/_timestamp"))}});
   TRY(rpc_.write(outgoing, {id}, object({{"reference", text(reference(effect))}}),
@@ -103,8 +104,8 @@ Result<std::vector<InventoryMove>> Effects::read_moves(const Ids& which) {
   return moves;
 }
 
-// Gives each pick the unit of a planned move. Lines without a unit may come in any order if they
-// add up to their item's moves.
+// Converts the document's lines to picks, each in the unit of a planned move. Lines without a unit
+// may come in any order if their quantities add up to the moves of their item.
 Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
                                             const std::vector<InventoryMove>& present) {
   TRY_ASSIGN(std::vector<Line> lines, lines_of(effect.document, "/location"));
@@ -125,7 +126,8 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
   }
   auto divided = spread(lines, ordered);
   if (!divided && divided.error().code == Errc::invalid_argument) {
-    // Lines that fill a unit or a move exactly may leave only one unit for the others.
+    // The units could not be inferred in line order. First assign the lines that exactly match a
+    // move or the total of a unit, because that may leave only one unit for the other lines.
     std::vector<Pick> open(lines.size());
     std::ranges::transform(lines, open.begin(), pick_of);
     for (const auto& [at, unit] : units_by_total(open, ordered)) {
@@ -144,7 +146,8 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
   return picks;
 }
 
-// From waiting or assigned to picked, with exactly what was picked.
+// Advances the shipment from the state "waiting" or "assigned" to "picked". Its moves are first
+// adjusted to match the picked quantities exactly.
 Result<void> Effects::pick(Id shipment, const Effect& effect) {
   const bool as_planned = effect.document.find("lines") == nullptr;
   TRY_ASSIGN(std::vector<InventoryMove> present, moves_of(outgoing, shipment, "inventory_moves"));
@@ -156,7 +159,8 @@ Result<void> Effects::pick(Id shipment, const Effect& effect) {
     TRY(rewrite_moves(shipment, picks, present));
     TRY_ASSIGN(present, moves_of(outgoing, shipment, "inventory_moves"));
   }
-  // Taken from a bin is taken: the ERP's own level does not matter. Without a bin it looks for one.
+  // A pick that names a bin has physically happened, so its move is assigned regardless of the
+  // ERP's stock level. For the other moves, assign_try below lets the ERP choose a bin.
   Ids taken;
   for (const InventoryMove& move : present) {
     const bool named = std::any_of(picks.begin(), picks.end(), [&move](const Pick& one_pick) {
@@ -176,6 +180,7 @@ Result<void> Effects::pick(Id shipment, const Effect& effect) {
   return {};
 }
 
+// Rewrites the shipment's inventory moves so that they match `picks`.
 Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
                                     const std::vector<InventoryMove>& present) {
   TRY_ASSIGN(const json::Array rows,
@@ -184,7 +189,8 @@ Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
   // If an item is reserved in several bins and the first has too little, the ERP must search again.
   std::map<Id, Id> first_bin;
   std::set<Id> scattered;
-  std::map<std::pair<Id, Id>, Decimal> spare;  // In the first bin, by product and unit.
+  // The quantity left in the first bin, by product and unit.
+  std::map<std::pair<Id, Id>, Decimal> spare;
   for (const InventoryMove& move : present) {
     Decimal& here = spare[{move.product, move.unit}];
     if (first_bin.emplace(move.product, move.bin).first->second == move.bin) {

@@ -1,3 +1,5 @@
+// Implements the Tryton adapter's "stock_move", "count" and "receipt" operations. An Effect is one
+// outbound operation.
 #include <algorithm>
 #include <set>
 
@@ -14,7 +16,8 @@ using json::Value;
 Effects::Receipt Effects::transfer(const Effect& effect) {
   TRY_ASSIGN(auto shipment, find(internal, effect));
   if (!shipment) {
-    // A bare move would count twice once a clerk completes the return that the credit note needs.
+    // Returns are rejected. The credit note needs a return shipment in the ERP, so a plain stock
+    // move would count the goods twice once a clerk completes that shipment.
     if (effect.document.find("return") != nullptr)
       return fail(Errc::forbidden,
                   "the adapter cannot post a return from a customer or to a supplier. Enter the "
@@ -50,7 +53,8 @@ Effects::Receipt Effects::transfer(const Effect& effect) {
     } else if (state == "draft") {
       TRY(rpc_.press(internal, "wait", {*shipment}));
     } else if (state == "waiting") {
-      // It has happened in the warehouse: whether the ERP would have had enough does not matter.
+      // The goods have already moved in the warehouse, so the moves are assigned regardless of the
+      // ERP's stock level.
       TRY_ASSIGN(const json::Array rows, rpc_.read(internal, {*shipment}, {"moves"}));
       TRY(rpc_.press(move_model, "assign", rows.empty() ? Ids{} : ids_at(rows[0], "moves")));
       TRY_ASSIGN(const Value assigned, rpc_.press(internal, "assign_try", {*shipment}));
@@ -84,7 +88,8 @@ Effects::Receipt Effects::count(const Effect& effect) {
       set_lot(values, line.lot);
       rows.items().push_back(std::move(values));
     }
-    // The number is the ERP's to give, unless it comes with the document.
+    // The operation's reference is stored as the count's number. The ERP assigns its own number
+    // only if none is given.
     Value values = object({{"number", text(reference(effect))},
                            {"location", integer(bin)},
                            {"empty_quantity", text("keep")},
@@ -97,7 +102,8 @@ Effects::Receipt Effects::count(const Effect& effect) {
   if (state == "cancelled")
     return fail(Errc::forbidden, "the inventory count was cancelled in the ERP");
   if (state != "done") {
-    // Expected is what the book says now, not when the count was entered.
+    // complete_lines refreshes the expected quantities to the current stock, which may have changed
+    // since the count was created.
     TRY(rpc_.press(inventory, "complete_lines", {*counted}));
     TRY(rpc_.press(inventory, "confirm", {*counted}));
   }
@@ -130,7 +136,8 @@ Effects::Receipt Effects::receive(const Effect& effect) {
       "the goods receipt is still not complete in the ERP after several attempts to complete it");
 }
 
-// A supplier's shipment with the expected moves of those order lines that arrived.
+// Creates a supplier shipment from the expected moves of the purchase order lines that have
+// arrived.
 Result<Id> Effects::make_receipt(const Effect& effect) {
   TRY_ASSIGN(const std::string number, required(effect.document, "/order"));
   TRY_ASSIGN(const Id order, one("purchase.purchase", list({clause("number", "=", text(number))}),
@@ -165,7 +172,7 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
   return rpc_.create(incoming, std::move(values));
 }
 
-// What arrived, of each order line; the ERP expects the rest again.
+// Sets each incoming move to the quantity that has arrived. The ERP keeps expecting the remainder.
 Result<void> Effects::set_received(Id receipt, const Value& document) {
   TRY_ASSIGN(const auto moves, moves_of(incoming, receipt, "incoming_moves"));
   TRY_ASSIGN(const auto lines, lines_of(document, "/location"));
@@ -182,7 +189,7 @@ Result<void> Effects::set_received(Id receipt, const Value& document) {
       TRY_ASSIGN(here, here.plus(part.quantity));
       lots.insert(part.lot);
     }
-    // Several lots are separated when they are put away.
+    // If several lots arrived for one move, put_away() separates them later.
     const Id only_lot = lots.size() == 1 ? *lots.begin() : 0;
     if (move.quantity == here && (only_lot == 0 || only_lot == move.lot)) continue;
     Value values = object({{"quantity", quantity(here)}});
@@ -192,14 +199,15 @@ Result<void> Effects::set_received(Id receipt, const Value& document) {
   return {};
 }
 
-// Without a dock, the ERP makes no inventory moves, so the incoming moves are split instead, in one
-// transaction. A copy keeps the order line and the price, but must be given its invoice lines.
+// Handles a warehouse without a separate input zone, for which the ERP creates no inventory moves.
+// The incoming moves are split by bin and lot instead, in one transaction. A copied move keeps the
+// order line and the price, but its invoice lines must be set explicitly.
 Result<void> Effects::receive_into_bins(Id receipt, std::vector<InventoryMove> moves,
                                         const std::vector<Line>& parts) {
   std::vector<Pick> arrived;
   Value changes = Value::array();
   for (InventoryMove& move : moves) {
-    move.bin = move.to;  // For fits().
+    move.bin = move.to;  // fits() compares `bin`, which here must be the destination.
     std::optional<Value> first;
     for (const Line& part : parts) {
       if (part.move != move.id || part.quantity.is_zero()) continue;
@@ -219,19 +227,23 @@ Result<void> Effects::receive_into_bins(Id receipt, std::vector<InventoryMove> m
     changes.items().push_back(list({text("write"), ids({move.id}),
                                     first.value_or(object({{"quantity", quantity(Decimal{})}}))}));
   }
-  if (fits(arrived, moves)) return {};  // As planned, or split by an earlier attempt.
+  // The goods arrived as planned, or an earlier attempt has already split the moves.
+  if (fits(arrived, moves)) return {};
   return rpc_.write(incoming, {receipt}, object({{"incoming_moves", std::move(changes)}}));
 }
 
-// From the dock into bins. One move of the ERP for each part of a line, in one transaction.
+// Directs the received goods from the input zone to their bins. One transaction sets up an
+// inventory move for each part of a line.
 Result<void> Effects::put_away(Id receipt, const Value& document) {
   TRY_ASSIGN(const auto present, moves_of(incoming, receipt, "inventory_moves"));
-  // The ERP's own moves have an origin. A further one without it shows that this step is done.
+  // Moves that the ERP created have an origin. An additional move without an origin shows that an
+  // earlier attempt has completed this step.
   std::set<Id> products;
   for (const InventoryMove& move : present)
     if (!products.insert(move.product).second && move.origin == 0) return {};
   TRY_ASSIGN(auto lines, lines_of(document, "/location"));
-  // The origin of these moves is not the order line, but its incoming move.
+  // The origin of an inventory move is the incoming move, not the order line, so the lines' origins
+  // are translated.
   TRY_ASSIGN(const auto arrived, moves_of(incoming, receipt, "incoming_moves"));
   for (Line& line : lines) {
     const auto at = std::ranges::find(arrived, line.origin, &InventoryMove::origin);

@@ -19,7 +19,7 @@ using json::Value;
 
 namespace {
 
-constexpr std::size_t warnings_max = 5;  // in one call
+constexpr std::size_t warnings_max = 5;  // The most warnings that are confirmed for one call.
 constexpr std::size_t detail_bytes_max = 500;
 
 bool only_reads(std::string_view method) {
@@ -30,7 +30,7 @@ bool only_reads(std::string_view method) {
   return std::find(reading.begin(), reading.end(), method.substr(dot + 1)) != reading.end();
 }
 
-// What a person would say of an error: its first lines.
+// Returns readable text for a value in an error response, truncated to `detail_bytes_max`.
 std::string words_of(const Value& value) {
   if (value.is(Type::string)) return value.text().substr(0, detail_bytes_max);
   if (!value.is(Type::array)) return json::to_text(value).substr(0, detail_bytes_max);
@@ -48,8 +48,9 @@ bool mentions(std::string_view text, std::initializer_list<std::string_view> any
   });
 }
 
-// The ERP has rolled back whatever it answers with an error. Beside the words, which are in the
-// database's language, `trace` names the class of what was raised in Python.
+// Maps a Tryton exception to an error code. Tryton has rolled back any call that it fails with an
+// exception, so the outcome is always known. The message in `words` is in the database's language,
+// so the Python exception class in the traceback `trace` is checked too.
 Errc code_of_exception(std::string_view name, std::string_view words, std::string_view trace) {
   if (name == "UserError" || name == "UserWarning") return Errc::forbidden;
   if (name == "ConcurrencyException") return Errc::conflict;
@@ -86,8 +87,8 @@ Error error_of(const Value& error) {
   return {code_of_exception(name, words, known ? "" : text_at(error, "/1")), words};
 }
 
-// A response that is not JSON-RPC, and may come from a gateway. What is sent again after 401 was
-// not carried out.
+// Converts an HTTP response that is not JSON-RPC to an error. The response may come from a gateway.
+// After status 401 the call was not executed, so it is safe to send it again.
 Error error_of_status(const http::Reply& reply, bool reading) {
   const std::string said = "the ERP responded with " + status_text(reply);
   switch (reply.status) {
@@ -226,7 +227,8 @@ Result<void> JsonRpc::login() {
   return {};
 }
 
-// Says yes to a warning and repeats, for every warning of the call.
+// Confirms the pending Tryton warning and repeats the call, once for each warning that the call
+// raises.
 Result<Value> JsonRpc::warned(std::string_view method, const json::Array& params, bool reading,
                               Error error) {
   for (std::size_t i = 0; i < warnings_max && !warning_.empty(); ++i) {

@@ -1,14 +1,17 @@
-// Calls of a Tryton server: POST /<database>/ with {"id", "method", "params"}, in a session that is
-// opened when it is needed and again when the server has ended it. One thread; blocks up to the
-// time-out of a call, or twice that for several that are made together.
+// A JSON-RPC client for a Tryton server. Each call is a POST to /<database>/ with the body {"id",
+// "method", "params"}. The client logs in on first use, and again when the server has ended the
+// session. It is not thread-safe. A call blocks for up to the call timeout, and a together() group
+// for up to twice that.
 //
-// The kinds of errors say what became of a call:
-//   unavailable       it did not happen, later it may (transient)
-//   outcome_unknown   it may have happened: no answer came, and it was no reading (unknown)
-//   conflict          somebody else was faster (conflict)
-//   unauthorized      login or rights (refused)
-//   forbidden, not_found, invalid_argument   the ERP said no (refused)
-//   corrupt           the answer makes no sense (unparsable)
+// The error code gives the outcome of a call. The matching Verdict is in parentheses.
+//
+//   unavailable       The call did not happen, and a retry may succeed (transient).
+//   outcome_unknown   A write got no response and may have happened (unknown).
+//   conflict          A concurrent change came first (conflict).
+//   unauthorized      The login or the access rights are wrong (refused).
+//   forbidden, not_found, invalid_argument
+//                     The ERP rejected the call (refused).
+//   corrupt           The response is malformed (unparsable).
 #pragma once
 
 #include <memory>
@@ -35,12 +38,15 @@ struct RpcOptions {
   std::string password;
   std::string language = "en";
   Millis timeout{10'000};
-  bool acknowledge_warnings = false;  // say yes to what the ERP would ask a person
+  // If true, the client confirms the warnings that Tryton would show to a user, and repeats the
+  // call.
+  bool acknowledge_warnings = false;
   bool tls = false;
   TransportOptions transport = {};
 };
 
-// "https://erp.example.org:8000/production/": endpoint and database. Errors: invalid_argument.
+// The parts of a URL such as "https://erp.example.org:8000/production/". parse_url() fails with
+// invalid_argument if the URL has another form.
 struct Url {
   bool tls = false;
   config::Endpoint endpoint;
@@ -55,12 +61,15 @@ class JsonRpc {
   // `clock` must outlive this.
   JsonRpc(RpcOptions options, const sys::Clock& clock);
 
-  // The result as plain JSON. The user's context is added, changed by `context`.
+  // Calls a model's method and returns the result as plain JSON. The call carries the user's Tryton
+  // context, with the entries of `context` overriding it.
   Result<json::Value> call(std::string_view model, std::string_view method, json::Array params,
                            const json::Object& context = {});
 
-  // Of what `calls` calls nothing is sent later than one time-out after the first (unavailable).
-  // The last call has a time-out of its own: cut short, a slow server would never come to the end.
+  // Runs `calls` under one shared deadline of one timeout from the start. After the deadline,
+  // further requests fail with unavailable and are not sent. A request that starts before the
+  // deadline still gets its full timeout, because otherwise an operation might never finish on a
+  // slow server.
   template <class Calls>
   auto together(const Calls& calls) {
     until_ = clock_.monotonic() + options_.timeout;
@@ -69,9 +78,10 @@ class JsonRpc {
     return result;
   }
 
-  // --- what every model has ---
+  // --- methods that every model has ---
 
-  // Rows with `id`, ordered by it.
+  // Returns the rows that match `domain` (a Tryton search filter), sorted by ID. Each row includes
+  // "id". A `limit` of 0 means no limit.
   Result<json::Array> search_read(std::string_view model, json::Value domain,
                                   const std::vector<std::string>& fields, std::size_t limit = 0,
                                   const json::Object& context = {});
@@ -82,16 +92,19 @@ class JsonRpc {
   Result<Id> create(std::string_view model, json::Value values);
   Result<void> write(std::string_view model, const Ids& which, json::Value values,
                      const json::Object& context = {});
-  // A button: may be pressed again, it leaves alone what is in that state already.
+  // Calls a workflow button on the records. This is safe to repeat, because Tryton skips records
+  // that are already in the target state.
   Result<json::Value> press(std::string_view model, std::string_view button, const Ids& which);
 
   Result<void> ensure_session() { return session_.empty() ? login() : Result<void>{}; }
-  // The Date header of the last response. Nothing before the first one.
+  // Returns the time in the Date header of the last response, or nothing before the first response.
   std::optional<WallTime> server_time() const { return server_time_; }
 
   Result<Id> company();
-  Id user() const { return user_id_; }  // 0 before the first login.
-  // What decides now which rows the user sees, as a text: companies, groups, and the ERP's rules.
+  Id user() const { return user_id_; }  // Returns 0 before the first login.
+  // Returns a text that summarizes the user's companies and groups and the ERP's access rules.
+  // These determine which rows the user can see, so comparing two such texts detects a change of
+  // access.
   Result<std::string> rights();
 
  private:
@@ -105,12 +118,13 @@ class JsonRpc {
   const sys::Clock& clock_;
   std::unique_ptr<HttpTransport> transport_;
   std::optional<WallTime> server_time_;
-  std::string session_;  // of the header; "" none
+  std::string session_;  // The token for the Authorization header. Empty if there is no session.
   Id user_id_ = 0;
-  json::Value context_ = json::Value::object();  // preferences as they came
-  std::string warning_;                          // name of the last one
+  // The user's preferences, as the server returned them at login.
+  json::Value context_ = json::Value::object();
+  std::string warning_;  // The name of the warning in the last error response, or empty.
   std::uint64_t number_ = 0;
-  std::optional<MonotonicTime> until_;  // calls that are made together begin before
+  std::optional<MonotonicTime> until_;  // Inside together(), the deadline for starting a request.
 };
 
 }  // namespace mainstay::adapters::tryton

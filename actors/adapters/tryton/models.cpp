@@ -55,7 +55,7 @@ std::vector<ReadModel> make_models() {
         "currency.code", "party.code", "party.name", "warehouse.code", "total_amount", "comment"},
        {{"lines", {"lines"}, "lines", "purchase.line", sale_line_fields}},
        {}},
-      // A done move never changes any more.
+      // Only moves in the state "done" are read. Such a move never changes again.
       {"stock.move", "stock_move", "stock_moves", move_fields, {}, {"done"}},
       {"stock.shipment.out",
        "shipment",

@@ -1,4 +1,5 @@
-// Which models of the ERP are read, as what type of message, and which of their fields. Constant.
+// Describes the Tryton models that the adapter can read, with the message type and the fields of
+// each model.
 #pragma once
 
 #include <string>
@@ -7,22 +8,26 @@
 
 namespace mainstay::adapters::tryton {
 
-// Rows that belong to a row and stand in its document: the lines of an order.
+// Describes child rows that are embedded in their parent's document, such as the lines of an order.
 struct ChildModel {
-  std::string member;              // of the document
-  std::vector<std::string> links;  // fields of the row that list their ids
-  std::string changed;             // the field whose rows are searched for changes
+  std::string member;  // The JSON field of the parent's document that holds the child rows.
+  std::vector<std::string> links;  // The parent's fields that list the IDs of the child rows.
+  // The parent's relation field through which changed child rows are found. If empty, this entry
+  // adds no search condition.
+  std::string changed;
   std::string model;
   std::vector<std::string> fields;
 };
 
 struct ReadModel {
   std::string model;
-  std::string type;                 // of its messages
-  std::string kind;                 // of its observations
-  std::vector<std::string> fields;  // beside id, _timestamp, create_date, write_date
+  std::string type;  // The message type of the model's rows.
+  std::string kind;  // The name of the model in a reconciliation.
+  // The fields to read in addition to id, _timestamp, create_date and write_date.
+  std::vector<std::string> fields;
   std::vector<ChildModel> children;
-  std::vector<std::string> states;  // only these; none: all
+  // Only rows in these states are read. If empty, all rows are read.
+  std::vector<std::string> states;
 };
 
 const std::vector<ReadModel>& known_models();

@@ -8,11 +8,14 @@ namespace mainstay::adapters::tryton {
 
 namespace {
 
-// Differences of quantities of one unit stay within 38 digits.
+// Returns a - b. The difference of two quantities in one unit stays within Decimal's 38 digits, so
+// it cannot overflow.
 Decimal difference(const Decimal& a, const Decimal& b) {
   return a.minus(b).value_or(a);
 }
 
+// Returns a move to copy locations from, preferably a move of the same product. Returns null if
+// there are no moves.
 const InventoryMove* like(const std::vector<InventoryMove>& present, Id product) {
   const auto at =
       std::find_if(present.begin(), present.end(),
@@ -20,8 +23,8 @@ const InventoryMove* like(const std::vector<InventoryMove>& present, Id product)
   return at == present.end() ? (present.empty() ? nullptr : &present.front()) : &*at;
 }
 
-// The positions of some amounts that add up to `total`, preferably of a single one. Empty if a
-// bounded search finds none.
+// Solves a subset sum. Returns the indexes of some amounts that add up to `total`, preferably of a
+// single amount. Returns an empty list if a bounded search finds no solution.
 std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Decimal>& amounts) {
   constexpr std::size_t rests_max = 4096;
   if (const auto same = std::ranges::find(amounts, total);
@@ -29,7 +32,8 @@ std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Dec
     return {static_cast<std::size_t>(same - amounts.begin())};
   std::map<Decimal, std::vector<std::size_t>> by_rest{{total, {}}};
   for (std::size_t i = 0; i < amounts.size() && by_rest.size() < rests_max; ++i) {
-    // A new rest is smaller than the current one, so this loop does not visit it.
+    // Each inserted remainder is smaller than the current key, so this loop does not visit it and
+    // uses no amount twice.
     for (auto at = by_rest.lower_bound(amounts[i]); at != by_rest.end(); ++at) {
       if (amounts[i] <= Decimal{}) break;
       const auto [rest, is_new] =
@@ -73,12 +77,13 @@ std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
 std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
                                       const std::vector<InventoryMove>& present) {
   std::vector<Pick> sorted = picks, parts;
-  // Posted moves cannot change, and 0.6.0 compared only an item's total if a pick had no bin.
+  // Release 0.6.0 compared only an item's total if one of its picks had no bin. Moves that it
+  // posted cannot be changed, so the same looser comparison applies once a move is posted.
   if (std::ranges::any_of(present, [](const InventoryMove& move) { return move.state == "done"; }))
     for (const Pick& anywhere : picks)
       for (Pick& pick : sorted)
         if (anywhere.bin == 0 && anywhere.product == pick.product) pick.bin = pick.lot = 0;
-  // The picks that leave the least choice are matched first.
+  // The most constrained picks are matched first.
   std::ranges::sort(sorted, {}, [](const Pick& pick) {
     return std::tuple{pick.lot == 0, pick.bin == 0, pick.unit == 0};
   });
@@ -143,7 +148,7 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
                                               " exceeds the quantity in the shipment by " +
                                               left.to_string());
   }
-  // Moves that are there are used again where they fit.
+  // Reuse an existing move if it has the same product, unit and origin.
   std::vector<InventoryMove> unused = present;
   for (InventoryMove& move : moves) {
     auto at = std::find_if(unused.begin(), unused.end(), [&move](const InventoryMove& old) {

@@ -1,5 +1,6 @@
-// Which moves a shipment must have so that exactly what was picked leaves: the picks are spread
-// over the order lines of their item and unit, in their order. Pure.
+// Computes the stock moves that a Tryton shipment needs so that exactly the picked goods leave the
+// warehouse. The picks are distributed in sequence over the order lines with the same item and
+// unit. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -13,18 +14,18 @@
 
 namespace mainstay::adapters::tryton {
 
-// So much of an item was taken, from a bin (0: wherever the ERP finds it).
+// A quantity of one item that was picked from a bin. If `bin` is 0, the ERP chooses the bin.
 struct Pick {
   Id product = 0;
   std::string item;
   Id bin = 0;
   Id lot = 0;
   Decimal quantity;
-  Id unit = 0;  // 0: any
-  Id move = 0;  // The outgoing move that it is for, or 0 for any.
+  Id unit = 0;  // 0 matches any unit.
+  Id move = 0;  // The outgoing move that the pick belongs to, or 0 for any move.
 };
 
-// What an outgoing move, of one order line, still wants.
+// The quantity that the outgoing move of one order line still needs.
 struct Wanted {
   Id move = 0;
   Id product = 0;
@@ -32,42 +33,46 @@ struct Wanted {
   Decimal quantity;
 };
 
-// A move from the storage to the output zone.
+// A Tryton stock move, typically from a storage bin (`bin`) to the output zone (`to`).
 struct InventoryMove {
-  Id id = 0;  // 0: to be made
+  Id id = 0;  // 0 if the move has yet to be created.
   Id product = 0;
   Id unit = 0;
   Id bin = 0;
   Id lot = 0;
   Decimal quantity;
-  Id origin = 0;  // outgoing move
+  Id origin = 0;  // The ID of the record that caused this move, such as an outgoing move.
   Id to = 0;
   std::string state;
 
   bool operator==(const InventoryMove&) const = default;
 };
 
-// The moves that are needed. `present` gives where to (and from, for picks without a bin). Errors:
-// invalid_argument: more of an item than is wanted.
+// Returns the inventory moves that the picks require. The existing moves in `present` supply the
+// destination, and also the source bin for picks without a bin. Errors: invalid_argument if more of
+// an item was picked than `wanted` allows.
 Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
                                             const std::vector<Wanted>& wanted,
                                             const std::vector<InventoryMove>& present);
 
-// The unit of the first move with exactly this amount of the item, or 0.
+// Returns the unit of the first move with exactly this amount of the item, or 0.
 Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount);
 
-// Finds picks that add up to all that is planned of their item in one unit. Returns that unit by
-// the pick's position, or nothing if two units claim the same pick.
+// Infers the units of picks by finding subsets that add up to an item's planned total in one unit.
+// Returns a map from the index of each such pick to that unit. The map is empty if a pick matches
+// two units.
 std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
                                          const std::vector<InventoryMove>& planned);
 
-// Do these moves take what was picked? Picks without a bin: from wherever. If so, returns the
-// picks divided over the moves, each part in the unit of its move.
+// Checks whether the moves in `present` take exactly the picked goods. A pick without a bin matches
+// any bin. Returns the picks divided over the moves, each part in the unit of its move. Returns
+// nothing if the moves do not match.
 std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
                                       const std::vector<InventoryMove>& present);
 
-// Like fits(), for one item that is planned in several units. Empty for any other item. Picks that
-// share one bin and lot need not be reserved there, because any division books the same stock.
+// Works like fits() for the picks of a single item that is planned in several units. Returns
+// nothing if the item is planned in only one unit. If all picks share one bin and lot, the moves'
+// bins and lots are ignored, because every division then books the same stock.
 std::optional<std::vector<Pick>> fits_mixed(const std::vector<Pick>& picks,
                                             std::vector<InventoryMove> present);
 

@@ -12,7 +12,8 @@ using json::Value;
 namespace {
 
 constexpr std::int64_t position_version = 1;
-constexpr Id range_ids_max = 100'000;  // of one block: what is more was not written by us
+// Limits the expansion of one ID range. The adapter never writes a range this large.
+constexpr Id range_ids_max = 100'000;
 
 Id number_of(std::string_view text) {
   Id value = 0;

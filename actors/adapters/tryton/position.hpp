@@ -1,5 +1,8 @@
-// How far the reader is: for every model a watermark of the ERP's own clock, what was seen within
-// the overlap behind it, and how far the sweep is. Stored as a JSON text. Plain values.
+// The read position of the Tryton adapter, which is stored as JSON text.
+//
+// For each model, it holds a watermark in the ERP's own time, and the versions of the rows that
+// were delivered in the overlap window before that watermark. It also holds the progress of the
+// sweep, a periodic scan of all rows that finds missed changes and deletions.
 #pragma once
 
 #include <cstdint>
@@ -13,46 +16,50 @@
 
 namespace mainstay::adapters::tryton {
 
+// The version of a row that was already delivered.
 struct Seen {
   std::string version;
-  std::string modified;  // RFC 3339
+  std::string modified;  // The modification time, in RFC 3339 format.
 };
 
-// The rows with ids of one range as the last sweep saw them.
+// A summary of the rows in one block of consecutive IDs, as of the last sweep.
 struct SweptBlock {
-  std::string hash;    // of ids and versions
-  std::string ranges;  // of the ids: "1-17,19"
+  std::string hash;    // A hash of the rows' IDs and versions.
+  std::string ranges;  // The rows' IDs, for example "1-17,19".
 };
 
 struct ModelPosition {
-  std::string watermark;  // "": nothing was read yet
-  Id after = 0;           // a pass over several pages is under way, behind this id
-  std::string high;       // the watermark behind that pass
+  std::string watermark;  // The modification time read up to. Empty if nothing has been read yet.
+  Id after = 0;  // The last ID read in a pass that spans several pages, or 0 outside such a pass.
+  std::string high;  // The watermark to adopt when that pass ends.
   std::map<Id, Seen> seen;
-  std::map<Id, SweptBlock> swept;  // by number of the block
+  std::map<Id, SweptBlock> swept;  // The key is the block number.
 };
 
 struct SweepPosition {
-  std::string model;         // "": none is under way
-  Id block = 0;              // next
-  std::size_t skip = 0;      // rows of that block that were told already
-  std::string hash;          // of the block when they were
-  std::uint64_t due_ms = 0;  // when the next one begins
-  std::string rights;        // of the user, when this one began
+  std::string model;         // The model being scanned. Empty if no sweep is running.
+  Id block = 0;              // The next block to scan.
+  std::size_t skip = 0;      // The number of that block's rows that were already delivered.
+  std::string hash;          // The hash that the block had when those rows were delivered.
+  std::uint64_t due_ms = 0;  // The start of the next sweep, in milliseconds since the Unix epoch.
+  std::string rights;        // The ERP user's access rights at the start of this sweep.
 };
 
 struct Position {
-  std::size_t turn = 0;  // the model that is next
+  std::size_t turn = 0;  // The index of the model to read next.
   std::map<std::string, ModelPosition> models;
   SweepPosition sweep;
-  std::string rights;  // of the user, when the last sweep began; "": none ended
+  // The ERP user's access rights at the start of the last completed sweep. Empty if no sweep has
+  // completed.
+  std::string rights;
 };
 
-// "": the beginning. Errors: invalid_argument.
+// An empty text means the initial position. Errors: invalid_argument.
 Result<Position> parse_position(const std::string& text);
 std::string to_text(const Position& position);
 
-// Ids as "1-3,7". REQUIRES: sorted.
+// Convert between a list of IDs and a text such as "1-3,7". REQUIRES: `sorted` is in ascending
+// order.
 std::string to_ranges(const Ids& sorted);
 Ids from_ranges(std::string_view ranges);
 

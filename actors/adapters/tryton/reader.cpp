@@ -21,15 +21,18 @@ using json::Value;
 
 namespace {
 
-constexpr std::size_t locations_in_page = 20;  // of observed stock
-constexpr Millis future_margin{300'000};  // A smaller lead is only a difference between clocks.
+// The number of locations in one page of observe("stock").
+constexpr std::size_t locations_in_page = 20;
+// A row's time may be this far in the future without a warning, to allow for clock skew.
+constexpr Millis future_margin{300'000};
 constexpr std::string_view end_of_time = "9999-12-31";
 
 std::string modified_of(const Value& row) {
   return std::max(text_at(row, "/create_date"), text_at(row, "/write_date"));
 }
 
-// Changed at or behind a time: the row itself or one that belongs to it.
+// Returns a search filter for rows that were created or changed at or after `time`. A change to a
+// child row counts too.
 Value changed_since(const ReadModel& model, const std::string& time) {
   Value any = list({text("OR")});
   std::vector<std::string> prefixes{""};
@@ -41,7 +44,8 @@ Value changed_since(const ReadModel& model, const std::string& time) {
   return any;
 }
 
-// What was seen behind the overlap is never asked for again.
+// Forgets the rows that are older than the overlap window, because no poll returns them again. Then
+// drops the oldest entries beyond `seen_max`.
 void forget_old(ModelPosition& at, Millis overlap, std::size_t seen_max) {
   const std::string border = at.watermark.empty() ? "" : earlier(at.watermark, overlap);
   std::erase_if(at.seen, [&](const auto& seen) { return seen.second.modified < border; });
@@ -53,12 +57,14 @@ void forget_old(ModelPosition& at, Millis overlap, std::size_t seen_max) {
   }
 }
 
-// When a row itself was written, in seconds. A version begins with it.
+// Returns the time in seconds at which the row itself was written. A version string begins with
+// this time.
 double written_at(const std::string& version) {
   return std::strtod(version.c_str(), nullptr);
 }
 
-// "1000": an id; "2026-01-01": when it was made.
+// Adds a bound to a search filter. An integer such as "1000" limits the ID, and a date such as
+// "2026-01-01" limits the creation time.
 Result<void> add_bound(Value& domain, std::string_view bound, std::string_view comparison) {
   if (bound.empty()) return {};
   if (is_whole_number(bound) && bound.size() <= std::numeric_limits<Id>::digits10) {
@@ -97,7 +103,7 @@ const ReadModel* Reader::model_of_kind(std::string_view kind) const {
   return known == all.end() ? nullptr : &*known;
 }
 
-// --- what is new ---
+// --- polling for changes ---
 
 Result<Page> Reader::fetch(const std::string& text, std::size_t messages_max) {
   TRY_ASSIGN(Position position, parse_position(text));
@@ -112,11 +118,13 @@ Result<Page> Reader::fetch(const std::string& text, std::size_t messages_max) {
       break;
     }
     TRY(read_changes(model, at, messages_max - page.messages.size(), page));
-    if (at.after != 0) page.more = true;  // the same again
+    // This model has more pages, so the next fetch continues with it.
+    if (at.after != 0) page.more = true;
     if (at.after == 0) position.turn = (position.turn + 1) % count;
   }
   if (!page.more && page.messages.size() < messages_max) {
-    // What is new goes on while the sweep cannot: the next page without news says why.
+    // A failing sweep must not block the delivery of changes. Its error is returned only when the
+    // page has no changes.
     const bool news = !page.messages.empty();
     const auto swept = sweep(position, messages_max - page.messages.size(), page);
     if (!swept && !news) return Failure{swept.error()};
@@ -128,7 +136,8 @@ Result<Page> Reader::fetch(const std::string& text, std::size_t messages_max) {
 Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std::size_t room,
                                   Page& page) {
   TRY(rpc_.ensure_session());
-  // The ERP's time before this query, in the form of its rows' times. Its header has whole seconds.
+  // `now` is the ERP's time before this query, formatted like the times of its rows. One second is
+  // added, because the Date header has only whole seconds.
   std::string now = time_text(rpc_.server_time().value_or(clock_.wall()) + Millis{1'000});
   now.insert(now.size() - 1, "000");
   rewind_if_future(model, at, now);
@@ -141,7 +150,8 @@ Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std
   TRY_ASSIGN(const std::vector<Stamp> rows, stamps(model, std::move(domain), limit));
   const bool last = rows.size() < limit;
   TRY(check_history(model, at, rows, last && at.after == 0));
-  // A pass over several pages must not move the watermark behind what changed since it began.
+  // A pass that spans several pages fixes its final watermark at the start. Otherwise the watermark
+  // could skip changes that are made during the pass to rows on earlier pages.
   if (!last && at.after == 0) {
     TRY_ASSIGN(at.high, newest(model));
     at.high = std::min(at.high, now);
@@ -188,9 +198,10 @@ void Reader::rewind_if_future(const ReadModel& model, ModelPosition& at,
   at.after = 0;
 }
 
-// A row that is older than it was when the adapter read it shows that the database was restored or
-// replaced. `complete`: the rows are all that changed within the overlap, so a row that was seen
-// there and is missing now must be looked at too.
+// Fails if a row is older than it was when the adapter read it, which shows that the database was
+// restored or replaced. `complete` means that `rows` holds every row that changed within the
+// overlap window. In that case, remembered rows that are missing from `rows` are fetched and
+// checked too.
 Result<void> Reader::check_history(const ReadModel& model, ModelPosition& at,
                                    const std::vector<Stamp>& rows, bool complete) {
   std::vector<Stamp> current = rows;
@@ -221,7 +232,7 @@ Result<void> Reader::check_history(const ReadModel& model, ModelPosition& at,
   return {};
 }
 
-// The latest time of any change, by the ERP's clock.
+// Returns the latest creation or modification time of any row of the model, by the ERP's clock.
 Result<std::string> Reader::newest(const ReadModel& model) {
   std::string time;
   for (const std::string_view field : {"write_date", "create_date"}) {
@@ -237,7 +248,8 @@ Result<std::string> Reader::newest(const ReadModel& model) {
 
 // --- rows ---
 
-// Fields that the ERP's set of modules does not have are left out.
+// Returns the entries of `fields` that the model has in this installation. The available fields
+// depend on the installed Tryton modules.
 Result<std::vector<std::string>> Reader::existing(const std::string& model,
                                                   const std::vector<std::string>& fields) {
   auto at = fields_.find(model);
@@ -270,7 +282,7 @@ Result<std::map<Id, Value>> Reader::children(const ChildModel& child, const Ids&
 
 namespace {
 
-// One version of a row and its children: whichever of them changes, it is another one.
+// The combined version of a row and its child rows. It changes whenever any of them changes.
 struct Version {
   std::string own;
   std::size_t count = 0;
@@ -309,7 +321,7 @@ Result<std::vector<Reader::Stamp>> Reader::stamps(const ReadModel& model, Value 
                                                   std::size_t limit) {
   TRY_ASSIGN(const json::Array rows, rpc_.search_read(model.model, std::move(domain),
                                                       stamp_fields(model), limit, everything()));
-  std::map<std::string, std::map<Id, Value>> belonging;  // by model
+  std::map<std::string, std::map<Id, Value>> belonging;  // The child rows, by model name and ID.
   for (const ChildModel& child : model.children) {
     Ids which;
     for (const Value& row : rows) {
@@ -377,7 +389,7 @@ Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, 
   return all;
 }
 
-// --- the past, and now ---
+// --- backfill and reconciliation ---
 
 Result<Page> Reader::backfill(const Range& range, const std::string& position,
                               std::size_t messages_max) {
@@ -429,7 +441,7 @@ Result<ObservedPage> Reader::observe(const std::string& kind, const std::string&
   return page;
 }
 
-// The levels of some bins, as the ERP computes them itself.
+// Returns the stock levels of one page of locations, as computed by the ERP.
 Result<ObservedPage> Reader::observe_stock(const std::string& after) {
   Value types = Value::array();
   for (const std::string& type : options_.stock_types) types.items().push_back(text(type));

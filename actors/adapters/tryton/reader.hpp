@@ -1,10 +1,12 @@
-// Reads the ERP: what is new, a part of the past, and what it holds now.
+// The inbound half of the Tryton adapter. It polls for changes, reads past rows for a backfill, and
+// lists current rows for reconciliation.
 //
-// The ERP has no feed of changes. `write_date` is when a transaction began, not when it ended: what
-// is read again is everything behind the watermark less an overlap, longer than any transaction.
-// What was seen there already is known by its version (`_timestamp` of a row and of those that
-// belong to it). A slow sweep over all ids and versions finds what still was lost, and what was
-// deleted.
+// Tryton has no change feed, and a row's `write_date` is the start time of its transaction, not the
+// commit time. Each poll therefore rereads all rows that changed after the watermark minus an
+// overlap, which must be longer than any transaction. Rows that were already delivered are
+// recognized by their version, which combines the `_timestamp` of the row and of its child rows.
+// The sweep, a slow periodic scan of all IDs and versions, finds deletions and any changes that
+// polling missed.
 #pragma once
 
 #include <map>
@@ -21,15 +23,19 @@
 namespace mainstay::adapters::tryton {
 
 struct ReaderOptions {
-  std::string adapter;  // Its name, for messages.
+  std::string adapter;  // The adapter's name, for log and error messages.
   std::vector<ReadModel> models;
   Millis overlap{60'000};
-  Millis sweep{600'000};  // from the end of one to the beginning of the next; 0: none
+  Millis sweep{600'000};  // The pause between two sweeps. Zero disables sweeps.
   std::size_t page_rows = 200;
-  std::size_t deletions_max = 20;  // of a block at once; more: lost rights. 0: any
-  std::size_t seen_max = 1'000;    // of one model, kept in the position
-  std::vector<std::string> stock_types = {"storage"};  // of locations, for observe("stock")
-  bool related = false;                                // Whether messages get the field "related".
+  // The most rows that may vanish at once from one block of IDs. More are treated as a loss of
+  // access rights instead of as deletions. Zero disables this check.
+  std::size_t deletions_max = 20;
+  // The most row versions per model that the read position remembers.
+  std::size_t seen_max = 1'000;
+  // The location types that observe("stock") covers.
+  std::vector<std::string> stock_types = {"storage"};
+  bool related = false;  // Whether messages get the field "related".
   const integration::ReportsNotices* notices = nullptr;  // It must outlive the reader.
 };
 
@@ -44,7 +50,7 @@ class Reader {
   Result<integration::ObservedPage> observe(const std::string& kind, const std::string& after);
 
  private:
-  struct Stamp {  // a row without its content
+  struct Stamp {  // A row's ID, version and modification time, without its content.
     Id id = 0;
     std::string version;
     std::string modified;
@@ -86,7 +92,8 @@ class Reader {
   JsonRpc& rpc_;
   const sys::Clock& clock_;
   const ReaderOptions options_;
-  std::map<std::string, std::set<std::string>> fields_;  // of models, as the ERP says
+  // A cache of the field names that the ERP reports for each model.
+  std::map<std::string, std::set<std::string>> fields_;
 };
 
 }  // namespace mainstay::adapters::tryton

@@ -1,5 +1,8 @@
-// What other rows of the ERP say about a row. A message's version covers its content, so this is
-// added only on request. Otherwise, an upgrade would turn every known row into a new message.
+// Adds the field "related" to the Tryton adapter's messages. The field holds data from linked rows,
+// such as the order number of a stock move.
+//
+// The field is added only if the setting `related` is true. A message's version covers its content,
+// so always adding the field would make an upgrade redeliver every known row.
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -41,7 +44,8 @@ double float_at(const Value& row, std::string_view pointer) {
   return value;
 }
 
-// The size of each other unit in the item's own. A size such as 1/12 has no exact form.
+// Returns the size of each other unit in the item's unit category, measured in the item's default
+// unit. A size without an exact decimal form, such as 1/12, is left out.
 Value sizes_of_units(const Value& item) {
   Value sizes = Value::array();
   const Value* category = json::find(item, "/default_uom/category");
@@ -60,7 +64,8 @@ Value sizes_of_units(const Value& item) {
   return sizes;
 }
 
-// `state` is "" for moves whose state was not read.
+// Returns the total quantity of the line's moves in `state`, in the line's unit. Pass "" as `state`
+// for moves whose state was not read.
 Value quantity_of_moves(const Value& line, const char* list_name, std::string_view state) {
   double sum = 0;
   for (const Value& move : json::items_at(line, list_name))
@@ -83,7 +88,8 @@ Value related_of(std::string_view model, Value row) {
 
 }  // namespace
 
-// This takes a call of its own, because "shipment.number" would change the type of "shipment".
+// The related fields need a separate call. Requesting "shipment.number" in the main call would
+// change the JSON type of the field "shipment".
 Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
   if (!options_.related) return {};
   TRY_ASSIGN(const auto fields, existing(model, related_fields(model)));
@@ -97,7 +103,8 @@ Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
   return {};
 }
 
-// Without `related`, no mapping can know that a part of an open order will never be delivered.
+// Reports a notice for each open order that has a cancelled part which the ERP ignores. Without the
+// setting `related`, a mapping cannot detect that this part will never be delivered.
 Result<void> Reader::report_ignored(const ReadModel& model, const std::vector<Document>& orders) {
   if (options_.notices == nullptr || orders.empty() || model.children.empty() ||
       !is_order_line(model.children[0].model))

@@ -1,4 +1,5 @@
-// Rows of the ERP as messages of the hub, and what every search for them has in common. Pure.
+// Converts Tryton rows to hub messages, and builds the parts that all row searches share. This code
+// does no I/O.
 #pragma once
 
 #include <string>
@@ -9,11 +10,13 @@
 
 namespace mainstay::adapters::tryton {
 
-json::Object everything();  // a context: archived rows too
+json::Object everything();  // Returns a Tryton context that makes a call include archived rows.
+// Restricts the search filter `domain` to the model's configured states, if it has any.
 void add_states(const ReadModel& model, json::Value& domain);
 
-// With a sum of the content in its version: a document also shows what belongs to other rows (the
-// customer's name), and one version must mean one content.
+// Builds the message for a row, and appends a checksum of the content to its version. One version
+// must always mean the same content, but a document also contains data from other rows, such as the
+// customer's name.
 integration::RawMessage document_message(const ReadModel& model, Id id, const std::string& version,
                                          const json::Value& document);
 integration::RawMessage deletion_message(const ReadModel& model, Id id);

@@ -1,4 +1,5 @@
-// The reader's sweep: all ids and versions, block by block, to find what was missed or deleted.
+// Implements the sweep of the Tryton reader. The sweep periodically scans the IDs and versions of
+// all rows, one block of IDs at a time, to find deletions and changes that polling missed.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -16,9 +17,10 @@ using json::Value;
 
 namespace {
 
-constexpr Id block_ids = 200;  // of one step of the sweep
+// The number of consecutive IDs in a block. One fetch scans one block.
+constexpr Id block_ids = 200;
 
-// REQUIRES: both sorted.
+// Returns the IDs in `all` that are not in `some`. REQUIRES: both lists are sorted.
 Ids without(const Ids& all, const Ids& some) {
   Ids rest;
   std::set_difference(all.begin(), all.end(), some.begin(), some.end(), std::back_inserter(rest));
@@ -32,7 +34,7 @@ Result<void> Reader::sweep(Position& position, std::size_t room, Page& page) {
   SweepPosition& at = position.sweep;
   const std::uint64_t now = sys::millis_of(clock_.wall());
   if (at.model.empty()) {
-    // The first one waits: what was just read is known.
+    // The first sweep also waits for one interval, because polling has only just read every row.
     if (at.due_ms == 0) at.due_ms = now + static_cast<std::uint64_t>(options_.sweep.count());
     if (now < at.due_ms) return {};
     at = SweepPosition{};
@@ -60,8 +62,8 @@ Result<void> Reader::sweep(Position& position, std::size_t room, Page& page) {
   return {};
 }
 
-// Of the ids that a block had, those that the ERP still has: a row that left the states which are
-// read is not deleted.
+// Returns `present` plus the IDs in `known` that still exist in the ERP. A row that has merely left
+// the configured states must not be reported as deleted.
 Result<Ids> Reader::still_there(const ReadModel& model, const Ids& known, const Ids& present) {
   Ids missing = without(known, present);
   if (missing.empty()) return present;
@@ -74,8 +76,9 @@ Result<Ids> Reader::still_there(const ReadModel& model, const Ids& known, const 
   return there;
 }
 
-// The ERP hides what a user may not see as if it were not there: after a change of the hub's
-// company or groups, or of a rule, rows look deleted.
+// Fails if vanished rows are more likely hidden than deleted. The ERP silently omits rows that the
+// user may not see. Rows therefore appear deleted after a change to the user's company or groups,
+// or to an access rule.
 Result<void> Reader::check_loss(const ReadModel& model, const std::string& rights, std::size_t gone,
                                 std::size_t known) {
   if (gone == 0 || options_.deletions_max == 0) return {};
@@ -95,8 +98,8 @@ Result<void> Reader::check_loss(const ReadModel& model, const std::string& right
                                         : ""));
 }
 
-// An edit can also move a single row out of an access rule. The ERP's responses do not tell that
-// from a deletion.
+// Reports a notice for each vanished row. An edit can hide a single row through an access rule, and
+// the ERP's responses do not distinguish that from a deletion.
 Result<void> Reader::report_vanished(const ReadModel& model, const Ids& gone) const {
   if (gone.empty() || options_.notices == nullptr) return {};
   std::vector<integration::Notice> notices;
@@ -107,7 +110,9 @@ Result<void> Reader::report_vanished(const ReadModel& model, const Ids& gone) co
   return options_.notices->report(notices);
 }
 
-// Tells a block whose rows are not those of the last sweep. False: there was not room for all.
+// Adds messages for the current block's deletions and rows if the block has changed since the last
+// sweep. Returns false if the messages did not all fit in `room`, so that the block must be
+// continued.
 Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std::size_t room,
                                  Page& page) {
   SweepPosition& at = position.sweep;
@@ -139,7 +144,8 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
     page.messages.push_back(deletion_message(model, id));
     known.seen.erase(id);
   }
-  // What was told is known no more; the rest comes with the next page.
+  // Remove the reported deletions from the block's stored IDs. Any remaining deletions follow on
+  // the next page.
   if (!gone.empty()) before->second = {"", to_ranges(without(known_ids, gone))};
   if (!all_gone_told) return false;
   room -= gone.size();
@@ -166,7 +172,8 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   return true;
 }
 
-// The next block with rows, now or when it was seen last; -1: there is none.
+// Advances to the next block that has rows or had rows in the last sweep. Sets the block to -1 if
+// there is none.
 Result<void> Reader::next_block(const ReadModel& model, Position& position) {
   SweepPosition& at = position.sweep;
   Value domain = list({clause("id", ">=", integer((at.block + 1) * block_ids))});

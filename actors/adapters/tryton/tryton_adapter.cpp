@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t password_bytes_max = 1'024;
 
-// The first line of a file. Errors: not_found.
+// Returns the first line of a file. Errors: not_found.
 Result<std::string> read_password(const std::filesystem::path& path) {
   const std::string text = sys::read_text_file(path, limits::mib).value_or("");
   std::string line = text.substr(0, text.find_first_of("\r\n"));
@@ -59,7 +59,8 @@ ReadModel take_model(Settings settings) {
   const ReadModel* known = tryton::known_model(name);
   ReadModel model = known == nullptr ? ReadModel{} : *known;
   if (known == nullptr) {
-    // A model of the ERP's own: its fields say what is read.
+    // The adapter has no built-in description of this model, so only the configured fields are
+    // read.
     model.model = name;
     model.kind = name;
   }

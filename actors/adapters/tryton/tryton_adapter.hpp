@@ -1,5 +1,6 @@
-// The adapter `tryton`: the ERP Tryton 6.0 over JSON-RPC, read by polling, written look-before-
-// create. docs/integration/adapters/tryton.md is for its users.
+// The adapter for the Tryton 6.0 ERP, which it reaches over JSON-RPC. The adapter polls for
+// changes. Before it creates a record, it checks whether an earlier attempt has already done so.
+// The user manual is docs/integration/adapters/tryton.md.
 #pragma once
 
 #include <memory>
@@ -18,7 +19,8 @@ struct TrytonOptions {
   tryton::RpcOptions rpc;
   tryton::ReaderOptions reader;
   tryton::EffectsOptions effects;
-  // The ERP's database refuses a second document with one of our references.
+  // True if the ERP's database rejects a second document with the same reference. Outbound
+  // operations are then idempotent.
   bool unique_references = false;
 };
 

@@ -17,9 +17,9 @@ using json::Value;
 
 namespace {
 
-constexpr std::size_t day_size = 10;      // 2026-11-28
-constexpr std::size_t second_size = 19;   // 2026-11-28T06:37:00
-constexpr unsigned unit_digits_max = 12;  // more are a mistake
+constexpr std::size_t day_size = 10;      // The length of "2026-11-28".
+constexpr std::size_t second_size = 19;   // The length of "2026-11-28T06:37:00".
+constexpr unsigned unit_digits_max = 12;  // A unit with more decimal places is considered invalid.
 
 int number_in(std::string_view text, std::size_t at, std::size_t size) {
   int value = -1;
@@ -49,7 +49,8 @@ std::string without_spaces(std::string text) {
   return text;
 }
 
-// Nothing for a class that is not known: then the object stays as it is.
+// Decodes an object with a "__class__" tag. Returns nothing for an unknown class, so that the
+// caller keeps the object as it is.
 std::optional<Value> decode_class(const Value& value, std::string_view name) {
   if (name == "Decimal") {
     const std::string digits = text_at(value, "/decimal");
@@ -70,10 +71,10 @@ void decode_members(const Value& value, Value& plain) {
   for (const auto& [name, member] : value.members()) {
     const bool dotted = !name.empty() && name.back() == '.';
     const std::string plain_name = dotted ? name.substr(0, name.size() - 1) : name;
-    // "party" and "party.": the object says more than the number.
+    // If both "party" (an ID) and "party." (an object) are present, keep only the object.
     if (!dotted && value.find(name + ".") != nullptr) continue;
     Value decoded = decode(member);
-    // Some answers give the number only beside the object.
+    // Some responses omit the ID from the object and have it only in the field without the dot.
     if (const Value* id = dotted ? value.find(plain_name) : nullptr;
         id != nullptr && id->is(Type::number) && decoded.is(Type::object) &&
         decoded.find("id") == nullptr)

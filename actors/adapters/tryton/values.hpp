@@ -1,6 +1,8 @@
-// Values of the ERP's JSON-RPC and plain JSON: {"__class__": "Decimal", "decimal": "690.00"} is
-// 690.00 here, with its digits; times are RFC 3339 texts in UTC with six digits behind the second,
-// so that they sort as texts. Pure.
+// Converts between Tryton's JSON-RPC values and plain JSON. This code does no I/O.
+//
+// For example, {"__class__": "Decimal", "decimal": "690.00"} becomes the number 690.00, with all of
+// its digits kept. A time becomes RFC 3339 text in UTC with six fractional digits, so that times
+// sort correctly as strings.
 #pragma once
 
 #include <cstdint>
@@ -27,29 +29,38 @@ json::Value integer(std::int64_t value);
 json::Value ids(const Ids& values);
 json::Value list(std::initializer_list<json::Value> items);
 json::Value object(std::initializer_list<json::Member> members);
-// ["field", "operator", value]
+// Builds one condition of a Tryton search filter: ["field", "operator", value].
 json::Value clause(std::string_view field, std::string_view comparison, json::Value value);
-json::Value money(const Decimal& value);     // exact
-json::Value quantity(const Decimal& value);  // the ERP computes with binary floating point
-json::Value date(std::string_view day);      // REQUIRES is_date
-json::Value moment(std::string_view time);   // REQUIRES: as decode writes it
-bool is_date(std::string_view day);          // 2026-11-28
+json::Value money(const Decimal& value);  // Encodes an exact Tryton Decimal.
+// Encodes a plain number, because the ERP holds quantities as binary floating-point values.
+json::Value quantity(const Decimal& value);
+json::Value date(std::string_view day);  // REQUIRES: is_date(day).
+// REQUIRES: `time` has the format that decode() produces.
+json::Value moment(std::string_view time);
+bool is_date(std::string_view day);  // Tests for the form 2026-11-28.
+// Returns `time` minus `by`, in the same text format.
 std::string earlier(std::string_view time, Millis by);
 
 // --- from the ERP ---
 
-// Any answer as plain JSON. A dotted read ("party.": {"code": …}) becomes the object "party".
+// Converts any Tryton response to plain JSON. Tryton returns a related record under a name with a
+// trailing dot, as in "party.": {"code": …}. The result has this object under the name "party".
 json::Value decode(const json::Value& value);
 
-Id id_of(const json::Value& row);                           // 0: it has none
-Id id_at(const json::Value& row, std::string_view name);    // of a reference read plainly
-Ids ids_at(const json::Value& row, std::string_view name);  // of a list read plainly
-std::string text_at(const json::Value& row, std::string_view pointer);  // also of a number; ""
+Id id_of(const json::Value& row);  // Returns 0 if the row has no ID.
+// Returns the ID in the reference field `name`, or 0.
+Id id_at(const json::Value& row, std::string_view name);
+// Returns the IDs in the list field `name`.
+Ids ids_at(const json::Value& row, std::string_view name);
+// Returns the text of the string or number at `pointer`, or "" if there is neither.
+std::string text_at(const json::Value& row, std::string_view pointer);
 bool is_true(const json::Value& value);
 
-// A quantity as the ERP computed it, 0.30000000000000004, with the digits of its unit: 0.3.
+// Rounds a floating-point quantity to the decimal places of its unit. For example,
+// 0.30000000000000004 becomes 0.3.
 Result<Decimal> rounded(std::string_view number, unsigned digits);
-// Does that in a row and in the rows within it, for every quantity whose unit was read.
+// Applies rounded() to each quantity in the row and its child rows, provided that the unit's
+// decimal places were read too.
 Result<void> round_quantities(json::Value& row);
 
 }  // namespace mainstay::adapters::tryton

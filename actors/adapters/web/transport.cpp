@@ -14,10 +14,10 @@ namespace {
 
 constexpr std::size_t response_bytes_max = 64U << 20;
 constexpr std::size_t header_fields_max = 1'000;
-constexpr long idle_seconds_max = 4;  // Common servers close an idle connection after five.
+constexpr long idle_seconds_max = 4;  // Many servers close an idle connection after five seconds.
 constexpr long proxy_login_required = 407;
 
-// What libcurl's callbacks learn during one request.
+// The state that libcurl's callbacks share during one request.
 struct Progress {
   bool repeatable = false;
   bool sent = false;
@@ -25,7 +25,8 @@ struct Progress {
 };
 
 // Runs when the connection, any proxy tunnel and TLS are ready, just before the request is written.
-// libcurl calls it again if it decides to resend the request by itself.
+// libcurl calls it again if it decides to resend the request, and this callback aborts that resend
+// unless the request is repeatable.
 int before_request(void* data, char*, char*, int, int) {
   auto& progress = *static_cast<Progress*>(data);
   if (progress.sent && !progress.repeatable) return CURL_PREREQFUNC_ABORT;
@@ -38,7 +39,9 @@ std::size_t on_header(char* text, std::size_t size, std::size_t count, void* dat
   const std::string_view line{text, size * count};
   const std::size_t colon = line.find(':');
   if (line.starts_with("HTTP/"))
-    headers = {};  // The fields so far were those of a proxy or of an interim response.
+    // A status line starts another response. The headers so far came from a proxy or an interim
+    // response.
+    headers = {};
   else if (colon != std::string_view::npos)
     headers.add(line.substr(0, colon), trimmed(line.substr(colon + 1), " \t\r\n"));
   return headers.size() > header_fields_max ? 0 : line.size();
@@ -72,7 +75,8 @@ Failure transfer_failure(const files::CurlHandle::Done& done, bool sent, const s
   return fail(Errc::io_error, "the connection to " + server + " was lost: " + done.why);
 }
 
-// Some servers compress a response although the request did not ask for it.
+// Decompresses the body if necessary. Some servers compress a response although the request did not
+// ask for compression.
 Result<http::Reply> unpacked(http::Reply reply, const std::string& server) {
   if (reply.body.empty() || !http::is_packed(reply.headers)) return reply;
   auto body = http::unpack(reply.body, response_bytes_max);
@@ -106,7 +110,7 @@ void HttpTransport::set_tls() const {
     curl_->set(CURLOPT_CAINFO, options_.authority_file.c_str());
     curl_->set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
   } else {
-    // OpenSSL finds the system's CAs by these variables, but libcurl does not read them.
+    // OpenSSL locates the system's CAs through these variables, but libcurl does not read them.
     if (const char* file = std::getenv("SSL_CERT_FILE")) curl_->set(CURLOPT_CAINFO, file);
     if (const char* folder = std::getenv("SSL_CERT_DIR")) curl_->set(CURLOPT_CAPATH, folder);
   }
@@ -161,6 +165,7 @@ Result<http::Reply> HttpTransport::send(bool tls, const config::Endpoint& server
   curl_->set(CURLOPT_PATH_AS_IS, 1L);
   curl_->set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
   // libcurl resends a request when a reused connection closes before the first byte of a response.
+  // A request that must not be repeated therefore gets a fresh connection.
   curl_->set(CURLOPT_FRESH_CONNECT, progress.repeatable ? 0L : 1L);
   curl_->set(CURLOPT_MAXCONNECTS, 2L);
   curl_->set(CURLOPT_MAXAGE_CONN, idle_seconds_max);

@@ -1,4 +1,5 @@
-// Sends an adapter's HTTP requests with libcurl, directly or through a forward proxy. One thread.
+// Sends an adapter's HTTP requests with libcurl, directly or through a forward proxy. An
+// HttpTransport is not thread-safe.
 #pragma once
 
 #include <memory>
@@ -16,28 +17,30 @@ namespace mainstay::adapters {
 
 // The files are read when they are needed, so they may be replaced while the adapter runs.
 struct TransportOptions {
-  std::string authority_file = {};     // The only CAs to trust. If empty, the system's CAs.
+  // The only CAs to trust. If empty, the system's CAs are trusted.
+  std::string authority_file = {};
   std::string authority_setting = {};  // The setting that names that file, for error messages.
   std::string client_certificate = {};
   std::string client_key = {};
-  std::string proxy = {};  // If empty, no proxy is used, whatever the environment says.
+  std::string proxy = {};  // If empty, no proxy is used, even if an environment variable names one.
   std::string proxy_user = {};
   std::string proxy_password_file = {};
 };
 
-// Takes the settings for CAs, the client certificate and the proxy. Relative paths start from
-// `directory`.
+// Reads the settings for the CAs, the client certificate and the proxy. Relative paths are resolved
+// against `directory`.
 TransportOptions take_transport(Settings& settings, const std::string& directory,
                                 std::string_view authority_setting);
 
-// The path in a setting, starting from `directory`. Empty if the setting is absent.
+// Returns the path in the setting `name`, resolved against `directory`. Returns "" if the setting
+// is absent.
 std::string take_file(Settings& settings, const std::string& directory, std::string_view name);
 
-// The content of a file with a password or token, without a byte order mark or final line break.
+// Returns the password or token in a file, without a byte order mark or final line break.
 Result<std::string> read_secret(const std::string& file);
 
-// Percent-encodes what a request target may not contain, such as spaces, double quotes, brackets
-// and non-ASCII text. Existing percent-encoding is kept.
+// Percent-encodes the characters that are not allowed in a request target, such as spaces, double
+// quotes, brackets and non-ASCII text. Existing percent-encoding is kept.
 std::string valid_target(std::string_view target);
 
 class HttpTransport {
@@ -47,9 +50,12 @@ class HttpTransport {
   HttpTransport(const HttpTransport&) = delete;
   HttpTransport& operator=(const HttpTransport&) = delete;
 
-  // Only a GET or a `repeatable` call can reach the server twice. Redirects are not followed.
-  // Errors: unavailable: the request was not sent. deadline_exceeded, io_error: the server may have
-  // processed it. No message contains the target, because its query may hold a token.
+  // Sends one request. Only a GET or a `repeatable` call can reach the server twice. Redirects are
+  // not followed.
+  //
+  // The error unavailable means that the request was not sent. After deadline_exceeded or io_error,
+  // the server may have processed it. Error messages omit the request target, because its query may
+  // hold a token.
   Result<http::Reply> send(bool tls, const config::Endpoint& server, const http::Call& call,
                            Millis timeout);
 

@@ -1,3 +1,4 @@
+// Reads the adapter settings for TLS and proxies into the TransportOptions of transport.hpp.
 #include <filesystem>
 
 #include "actors/adapters/web/transport.hpp"
