@@ -54,7 +54,7 @@ class AdapterService final : public service_host::Service {
     return spec;
   }
 
-  // The rows of its paths are there before any worker runs.
+  // Creates the adapter's status rows before any of its workers starts.
   std::vector<record::Action> prepare(const record::StateReader& view) const override {
     auto actions = integration::prepare_adapter(view, *definition_, parts_.clock->wall());
     for (record::Action& action : integration::pause_if_renamed(view, *definition_))
@@ -62,7 +62,8 @@ class AdapterService final : public service_host::Service {
     return actions;
   }
 
-  // Commands that nobody carries out fail, doubt ends, and finished commands go in time.
+  // Periodic housekeeping. It fails operator commands that no worker can execute, advances the
+  // verification after a restore, and removes old finished commands.
   std::vector<record::Action> tend(const record::StateReader& view, bool rarely) const override {
     auto actions = integration::refused_commands(view, *definition_);
     if (rarely && actions.empty())

@@ -1,9 +1,10 @@
-// The adapters of the integration hub as services of their host (actors/service_host), which places
-// and supervises them:
+// Presents each adapter of the integration hub as a service. The service host (actors/service_host)
+// assigns it to a node and runs this supervision tree:
 //
 //   adapter_host ─ adapter "erp" (supervisor) ─ source · reconcile · export · lane × n
 //
-// Every commit of a worker checks its epoch, and every call to a counterpart begins with a commit.
+// A lane is a delivery worker. Every commit of a worker checks the adapter's epoch, and every call
+// to an external system is preceded by a commit.
 #pragma once
 
 #include "actors/service_host/service_host_api.hpp"
@@ -15,23 +16,25 @@
 
 namespace mainstay::adapter_host {
 
-// What all adapters share. Pointers outlive them.
+// The dependencies that all adapters share. The objects must outlive the adapters.
 struct AdapterParts {
   cluster::Cluster* cluster = nullptr;
   const sys::Clock* clock = nullptr;
-  Random* random = nullptr;  // thread-safe
+  Random* random = nullptr;  // It must be thread-safe.
   metrics::Registry* registry = nullptr;
-  bool threads = true;  // a thread for each worker; tests do without
+  bool threads = true;  // Gives each worker its own thread. Tests turn this off.
 };
 
-// Each definition as a service.
+// Returns a function that provides one service for each current adapter definition.
 service_host::LookAtServices services_of(integration::LookAtDefinitions definitions,
                                          AdapterParts parts);
 
-// Name and declaration of every collection that the hub needs: its own, and the canonical records.
+// Returns the name and declaration of each collection that the hub needs. These are its internal
+// collections and those of the canonical records.
 std::vector<std::pair<std::string, std::string>> collections();
 
-// The commands that save the replaced factors of some items after `cursor`, also in a cluster
+// Returns commands that copy the replaced unit conversion factors of the next few items after
+// `cursor`, before the items' history expires. Advances `cursor`. This also works in a cluster
 // without adapters.
 std::vector<record::Command> save_factors(cluster::Cluster& cluster,
                                           const record::StateReader& view, std::string& cursor);

@@ -1,11 +1,12 @@
-// What the workers of an adapter understand.
+// The messages that an adapter's worker actors handle.
 #pragma once
 
 #include "actors/kit/type_ids.hpp"
 
 namespace mainstay::adapter_host {
 
-// To a worker, by itself or because something changed in the cluster: do the next piece of work.
+// Makes a worker do its next piece of work. It is sent by the worker itself, or when the records
+// change.
 struct WorkTick {};
 
 }  // namespace mainstay::adapter_host

@@ -13,6 +13,7 @@ namespace mainstay::adapter_host {
 
 namespace {
 
+// Adds the increase from `shown` to `now` to the counter, and updates `shown`.
 void grow(metrics::Counter& counter, std::uint64_t& shown, std::uint64_t now) {
   if (now > shown) counter.add(static_cast<double>(now - shown));
   shown = now;
@@ -118,7 +119,7 @@ void show_reconciliations(metrics::Registry& registry, const record::StateReader
 
 void show_paths_of(metrics::Registry& registry, const record::StateReader& view,
                    const std::string& adapter, WallTime now) {
-  // No heartbeat is expected where the adapter does not run.
+  // The adapter does not run in a standby region, so no heartbeat is expected there.
   const bool is_standby = placement::region_role(view).is_standby;
   const auto seconds = [is_standby](Millis time) {
     return is_standby ? 0.0 : static_cast<double>(time.count()) / 1000;

@@ -1,6 +1,6 @@
-// What the workers of an adapter show in /metrics: counts since this node's start, and how things
-// stand with the adapter while it runs here. Each object belongs to one worker; the registry is
-// thread-safe and outlives it.
+// Publishes the metrics of an adapter's workers. Counters count from this node's start, and gauges
+// show the adapter's state while it runs on this node. Each object belongs to one worker. The
+// registry is thread-safe and must outlive the objects.
 #pragma once
 
 #include <set>
@@ -17,7 +17,7 @@ namespace mainstay::adapter_host {
 class SourceMetrics {
  public:
   SourceMetrics(metrics::Registry& registry, const std::string& adapter);
-  ~SourceMetrics();  // whoever reads on may be another node
+  ~SourceMetrics();  // Resets the "up" gauge to 1, because the source may continue on another node.
   SourceMetrics(const SourceMetrics&) = delete;
   SourceMetrics& operator=(const SourceMetrics&) = delete;
   void show(const integration::Source& source);
@@ -39,10 +39,11 @@ class ExportMetrics {
   integration::ExporterCounts shown_;
 };
 
+// The metrics of one delivery worker (a Lane).
 class LaneMetrics {
  public:
   LaneMetrics(metrics::Registry& registry, const std::string& adapter, std::size_t lane);
-  ~LaneMetrics();  // nothing waits here any more
+  ~LaneMetrics();  // Resets the backlog gauges to 0, because this node no longer delivers.
   LaneMetrics(const LaneMetrics&) = delete;
   LaneMetrics& operator=(const LaneMetrics&) = delete;
   void show(const integration::Lane& lane);
@@ -53,15 +54,16 @@ class LaneMetrics {
   integration::LaneCounts shown_;
 };
 
-// Which adapters this node cannot run as their files are now. `shown`: all that ever were.
+// Sets a gauge for each adapter whose definition file has a configuration error. `shown` collects
+// all adapters ever reported, so that the gauges of removed adapters are reset.
 void show_definitions(metrics::Registry& registry, const integration::Definitions& definitions,
                       std::set<std::string>& shown);
 
-// Of every reconciliation of the adapter, as the last run left it.
+// Publishes the latest result of each of the adapter's reconciliations.
 void show_reconciliations(metrics::Registry& registry, const record::StateReader& view,
                           const std::string& adapter);
 
-// The age of the newest heartbeat that came through each path of the adapter, and its delay.
+// Publishes the age and the delay of the latest heartbeat on each of the adapter's data paths.
 void show_paths_of(metrics::Registry& registry, const record::StateReader& view,
                    const std::string& adapter, WallTime now);
 

@@ -21,6 +21,8 @@ std::string thrown_text(const char* function, const std::string& what) {
   return "the adapter threw an exception in " + std::string{function} + "(): " + what;
 }
 
+// The hub detects an adapter's optional interfaces with dynamic_cast. The wrapper therefore
+// implements them all, and forwards a call only if the wrapped adapter has that interface.
 class GuardedAdapter final : public integration::Adapter,
                              public integration::Numbered,
                              public integration::KeepsTruncated,
@@ -135,6 +137,7 @@ class GuardedAdapter final : public integration::Adapter,
   }
 
  private:
+  // Calls a function of the wrapped adapter, and converts an exception into an error with `code`.
   template <class Returned, class... Parameters, class... Arguments>
   Returned contain(const char* name, Errc code, Returned (Adapter::*function)(Parameters...),
                    const Arguments&... arguments) {

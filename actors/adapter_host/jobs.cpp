@@ -96,6 +96,7 @@ class SourceJob final : public Job {
     reading_ = std::make_unique<Reading>(parts_, std::move(adapter), port_);
   }
 
+  // Returns an operator's pending request to change the read position, if there is one.
   Result<std::optional<integration::CommandRow>> asked_position() {
     if (port_.monotonic() < next_look_) return std::optional<integration::CommandRow>{};
     next_look_ = port_.monotonic() + look_for_position;
@@ -103,9 +104,9 @@ class SourceJob final : public Job {
     return integration::pending_position(*view, parts_.tenure.adapter);
   }
 
-  // An adapter may keep state that belongs to its position, so it is replaced. Only one exists at a
-  // time, because it may own a port or a session. After an error or the end of the tenure, the
-  // worker does not use this job again.
+  // Changes the read position. The Adapter object is replaced, because it may hold state for the
+  // old position. Only one Adapter exists at a time, because it may own a network port or a
+  // session. The worker does not use this job again after an error or after the epoch has ended.
   Result<Step> reposition(integration::CommandRow command) {
     show();
     reading_.reset();
@@ -152,6 +153,7 @@ class ExportJob final : public Job {
   ExportMetrics metrics_;
 };
 
+// Runs one delivery worker (a Lane), which sends outbound operations to the external system.
 class LaneJob final : public Job {
  public:
   LaneJob(const JobParts& parts, std::size_t number, std::unique_ptr<Adapter> adapter)
@@ -196,7 +198,7 @@ class ReconcileJob final : public Job {
   bool follows_records() const override { return false; }
 
  private:
-  // For what people ask for.
+  // How often the job checks whether an operator has requested a reconciliation.
   static constexpr Millis look_for_requests{500};
 
   const JobParts parts_;

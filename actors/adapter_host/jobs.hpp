@@ -1,5 +1,5 @@
-// The jobs of an adapter, each with the parts it owns: its own instance of the adapter, its own
-// door to the cluster.
+// Creates the jobs that an adapter's workers run: reading, reconciliation, export and delivery.
+// Each job has its own Adapter object and its own connection to the cluster.
 #pragma once
 
 #include <memory>
@@ -16,24 +16,25 @@
 
 namespace mainstay::adapter_host {
 
-// What all jobs of one tenure share. The pointers outlive them.
+// The dependencies that all jobs of an adapter share during one epoch. The objects behind the
+// pointers must outlive the jobs.
 struct JobParts {
   std::shared_ptr<const integration::AdapterDefinition> definition;
   std::shared_ptr<const integration::AdapterKinds> kinds;
   integration::Tenure tenure;
   cluster::Cluster* cluster = nullptr;
   const sys::Clock* clock = nullptr;
-  Random* random = nullptr;  // thread-safe
+  Random* random = nullptr;  // It must be thread-safe.
   metrics::Registry* registry = nullptr;
   std::shared_ptr<const std::atomic<bool>> stopping;
 };
 
 struct NamedJob {
-  std::string name;  // "erp/source", "erp/lane-0"
+  std::string name;  // For example, "erp/source" or "erp/lane-0".
   Worker::MakeJob make;
 };
 
-// The jobs that a definition asks for.
+// Returns the jobs that the adapter's definition requires.
 std::vector<NamedJob> jobs_of(const JobParts& parts);
 
 }  // namespace mainstay::adapter_host

@@ -12,9 +12,10 @@ namespace mainstay::adapter_host {
 
 namespace {
 
-// Then the mailbox is looked at: somebody may want this actor to end.
+// The longest time that a worker runs steps before it handles its mailbox, which may hold a request
+// to exit.
 constexpr Millis at_a_time{100};
-// Changes that come in such a time are looked at together.
+// A worker waits this long after a change, so that it handles closely spaced changes together.
 constexpr Millis gather{3};
 constexpr Millis pause_min{1};
 
@@ -29,7 +30,8 @@ Worker::Worker(caf::actor_config& config, std::string name, MakeJob make_job,
       clock_{clock},
       suspect_{std::move(suspect)} {}
 
-// All of the adapter's code runs in here, including its constructor and its destructor.
+// All of the adapter's code runs inside this call, including its constructor and its destructor.
+// RunningAs can therefore attribute a crash to the adapter.
 caf::resumable::resume_result Worker::resume(caf::execution_unit* unit, std::size_t messages_max) {
   const sys::RunningAs running{suspect_};
   return caf::event_based_actor::resume(unit, messages_max);

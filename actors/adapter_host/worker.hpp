@@ -1,7 +1,7 @@
-// A worker of an adapter: an actor with a thread of its own that runs one of the kit's jobs
-// (runtime/integration) piece by piece. It ends normally when its tenure is over and with an error
-// when the cluster could not be asked; its supervisor then makes a new one, which goes on from what
-// is committed.
+// A Worker is an actor with its own thread that runs one job of an adapter (see
+// runtime/integration) step by step. It exits normally when the adapter's epoch has ended. It exits
+// with an error if a request to the cluster fails. Its supervisor then starts another worker, which
+// resumes from the committed state.
 #pragma once
 
 #include <functional>
@@ -18,16 +18,16 @@
 
 namespace mainstay::adapter_host {
 
-// One job, with all that it owns.
+// One long-running task of an adapter, together with the objects that it needs.
 class Job {
  public:
   virtual ~Job() = default;
   virtual Result<integration::Step> step() = 0;
-  // Puts how things stand into the metrics; now and then, between steps.
+  // Updates the job's metrics. The worker calls this periodically between steps.
   virtual void show() = 0;
-  // After an idle step: how long nothing is to be done, unless the records change.
+  // Returns how long to wait after an idle step. A change of the records may end the wait early.
   virtual Millis pause() const = 0;
-  // Whether a change of records can give it work.
+  // Returns true if a change of the records can create work for this job.
   virtual bool follows_records() const = 0;
 };
 
@@ -35,14 +35,14 @@ class Worker final : public caf::event_based_actor {
  public:
   using MakeJob = std::function<Result<std::unique_ptr<Job>>()>;
 
-  // `cluster` and `clock` must outlive it. `make_job` is called on the worker's own thread.
+  // `cluster` and `clock` must outlive the worker. `make_job` is called on the worker's own thread.
   Worker(caf::actor_config& config, std::string name, MakeJob make_job, cluster::Cluster& cluster,
          const sys::Clock& clock, sys::SuspectPtr suspect = nullptr);
 
   caf::behavior make_behavior() override;
   const char* name() const override { return "adapter_worker"; }
   resume_result resume(caf::execution_unit* unit, std::size_t messages_max) override;
-  // Timers may keep the actor for a while; what it worked with goes now.
+  // Destroys the job immediately, because pending timers may keep the actor alive for a while.
   void on_exit() override { job_.reset(); }
 
  private:

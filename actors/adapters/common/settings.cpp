@@ -8,7 +8,8 @@ namespace mainstay::adapters {
 
 struct Settings::Node {
   const json::Value* table;
-  std::string where;  // "settings.in[0]."
+  std::string where;  // The prefix for names in error messages, such as "settings.in[0].".
+  // The names of the settings that were read.
   std::vector<std::string> known;
 };
 

@@ -1,6 +1,6 @@
-// The settings of an adapter, taken one by one. What is wrong is remembered, the first of it, and
-// told at the end: the setting's full name and what is expected. A setting that nobody asked for is
-// wrong too. One thread.
+// Reads and validates an adapter's settings, one setting at a time. The getters never fail. They
+// record the first error, with the setting's full name and the expected value, and done() returns
+// it. A setting that was never read is also an error. The class is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ namespace mainstay::adapters {
 
 class Settings {
  public:
-  // `table` must outlive this and every table taken from it.
+  // `table` must outlive this object and all nested Settings obtained from it.
   explicit Settings(const json::Value& table);
 
   bool has(std::string_view name) const;
@@ -29,18 +29,25 @@ class Settings {
   bool boolean(std::string_view name, bool otherwise);
   std::uint64_t integer(std::string_view name, std::uint64_t otherwise, std::uint64_t min,
                         std::uint64_t max);
-  std::uint64_t size(std::string_view name, std::string_view otherwise);  // "64MiB"
-  Millis duration(std::string_view name, std::string_view otherwise);     // "1500ms"
-  // One of `words`; "" for `otherwise`: must be given.
+  // Parses a size such as "64MiB" into bytes.
+  std::uint64_t size(std::string_view name, std::string_view otherwise);
+  // Parses a duration such as "1500ms".
+  Millis duration(std::string_view name, std::string_view otherwise);
+  // Reads a string that must be one of `words`. If `otherwise` is "", the setting is required.
   std::string choice(std::string_view name, std::string_view otherwise,
                      const std::vector<std::string_view>& words);
-  std::vector<std::string> texts(std::string_view name);         // an array of texts; empty if none
-  std::optional<Settings> table(std::string_view name);          // [settings.name]
-  std::vector<Settings> tables(std::string_view name);           // [[settings.name]]
-  const json::Value* value(std::string_view name);               // as it came
-  void wrong(std::string_view name, const std::string& reason);  // found by the caller
+  // Reads an array of strings. The default is an empty array.
+  std::vector<std::string> texts(std::string_view name);
+  std::optional<Settings> table(std::string_view name);  // Reads the table [settings.name].
+  // Reads the array of tables [[settings.name]].
+  std::vector<Settings> tables(std::string_view name);
+  // Returns the raw value, or nullptr if it is not set.
+  const json::Value* value(std::string_view name);
+  // Records an error that the caller found.
+  void wrong(std::string_view name, const std::string& reason);
 
-  // Everything taken: ok, or invalid_argument with the first that was wrong or unknown.
+  // Call this after reading all settings. Errors: invalid_argument for the first invalid or unknown
+  // setting.
   Result<void> done() const;
 
  private:
@@ -53,7 +60,7 @@ class Settings {
   std::shared_ptr<Node> node_;
 };
 
-// What the settings say of one type of effects; null: nothing.
+// Returns the settings table for one type of outbound operation, or nullptr if there is none.
 template <class Table>
 const Table* table_of(const std::vector<Table>& tables, std::string_view type) {
   for (const Table& table : tables)
@@ -61,7 +68,7 @@ const Table* table_of(const std::vector<Table>& tables, std::string_view type) {
   return nullptr;
 }
 
-// The members of [settings.name], whose values are texts, in the order of the file.
+// Returns the names and string values in the table [settings.name], in the order of the file.
 std::vector<std::pair<std::string, std::string>> take_texts(Settings& from, std::string_view name);
 
 }  // namespace mainstay::adapters

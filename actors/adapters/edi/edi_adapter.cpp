@@ -34,20 +34,23 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-constexpr std::size_t items_max = 200;  // of a report, in one message: as many records it may make
+// A long report is split into messages of at most this many items, because each item may become a
+// record.
+constexpr std::size_t items_max = 200;
 
 std::string digits(std::uint64_t number, std::size_t size) {
   std::string text = std::to_string(number);
   return text.size() >= size ? text : std::string(size - text.size(), '0') + text;
 }
 
-// Nine digits that are the same for the same text, and hardly ever for another: where nobody
-// counts, and for what was sent before it was counted.
+// Derives a nine-digit control number from a hash, so collisions are rare. It is used if no counter
+// is available, and for documents that may have been sent before the counter existed.
 std::string hashed_control(std::string_view text) {
   return digits(xxh3_128(text)[0] % control_max + 1, 9);
 }
 
-// Whose numbers go up together: all that one side sends to the other, by whichever adapter.
+// Returns the name of the counter for control numbers. All interchanges from one sender to one
+// receiver share a counter, even across adapters.
 std::string series_of(const edi::Envelope& envelope) {
   const auto name = [](const edi::Party& party) { return party.qualifier + ":" + party.id; };
   return (envelope.standard == Standard::x12 ? "x12 " : "edifact ") + name(envelope.sender) + " " +
@@ -61,7 +64,8 @@ std::string id_of(const Interchange& interchange, const Group& group,
   return id + "/" + transaction.control;
 }
 
-// "…/0001#201": the part of a report that begins with its item 201. 0: it is whole.
+// Returns the number of the first item in one part of a split report. For example, the ID
+// "…/0001#201" gives 201. Returns 0 if the report was not split.
 std::size_t first_item_of(const std::string& id) {
   const std::size_t mark = id.rfind('#');
   const std::string number = mark == std::string::npos ? "" : id.substr(mark + 1);
@@ -93,8 +97,8 @@ Value envelope_of(const Interchange& interchange, const Group& group,
   return value;
 }
 
-// "7", "000000007": what the other side calls our effect in its acknowledgement. The file itself
-// says it, whoever wrote it and when.
+// Adds the control numbers to the receipt, because the partner's acknowledgement refers to them.
+// They are read from the file, so they are correct even if an earlier attempt wrote it.
 void add_controls(const EdiOut& out, std::string_view file, const std::string& encoding,
                   Value& receipt) {
   receipt.set("set", Value::string(out.set));
@@ -122,7 +126,7 @@ bool transactions_differ(std::string_view a, std::string_view b, const std::stri
   return first && second && *first != *second;
 }
 
-// One message, or several of a long report.
+// Appends one message for the transaction, or several if it is a long report that must be split.
 void add_messages(const std::vector<Guide>& guides, std::string_view text,
                   const Interchange& interchange, const Group& group,
                   const Transaction& transaction, std::vector<RawMessage>& messages) {
@@ -189,7 +193,8 @@ EdiAdapter::EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock,
   source_.report_to(*this);
 }
 
-// So that what is called from now on is counted, whenever that call comes through.
+// Starts the counter right away. Every operation that is attempted from then on gets a counted
+// number, even if the attempt succeeds only later.
 void EdiAdapter::take_numbers(integration::Numbers& numbers) {
   numbers_ = &numbers;
   folder_->remember_in(numbers);
@@ -220,7 +225,8 @@ Result<std::vector<RawMessage>> EdiAdapter::split(const std::string& file) {
       for (const Transaction& transaction : group.transactions)
         add_messages(options_.guides, text, interchange, group, transaction, messages);
   }
-  // These come last, so that the read position of an earlier release counts the same messages.
+  // Functional rejections are appended last. A read position from an earlier release, which did not
+  // create them, then still refers to the same messages.
   for (const Interchange& interchange : interchanges) {
     if (interchange.test && !options_.read_tests) continue;
     for (RawMessage& message : functional_rejections(interchange)) {
@@ -285,16 +291,17 @@ Result<void> EdiAdapter::answer_file(const std::string& file) {
   return answer(text, content_hash(text).substr(0, 16));
 }
 
-// The partner holds a rejection of this transaction. Like the first acknowledgement, the new one
-// says that the transaction is stored and well-formed, whatever its mapping makes of it.
+// Acknowledges a replayed dead letter, because the partner has received a rejection for this
+// transaction. Like any acknowledgement, it only confirms that the transaction is stored and
+// well-formed. It does not depend on the result of the mapping.
 Result<void> EdiAdapter::answer_replay(const RawMessage& message) {
   if (!options_.acknowledge || !decode(message)) return {};
   return answer(message.body, "replay-" + content_hash(message.id + message.version).substr(0, 16));
 }
 
-// What a file's senders are told once it is committed: under names that follow from the file, so
-// that an acknowledgement that is repeated writes nothing new. A group without control number gets
-// none: nobody could tell what it is about.
+// Writes the acknowledgements for a file that has been committed. Their file names are derived from
+// the input, so a repeated call writes nothing. A group without a control number is not
+// acknowledged, because the partner could not match the acknowledgement to it.
 Result<void> EdiAdapter::answer(const std::string& text, const std::string& occasion) {
   TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(text));
   for (const Interchange& interchange : interchanges) {
@@ -315,7 +322,7 @@ Result<void> EdiAdapter::answer(const std::string& text, const std::string& occa
       continue;
     }
     for (const Group& group : interchange.groups) {
-      if (group.id == "FA") continue;  // nobody acknowledges acknowledgements
+      if (group.id == "FA") continue;  // Acknowledgements (group FA) are not acknowledged.
       envelope.group_sender = group.receiver;
       envelope.group_receiver = group.sender;
       envelope.version = group.version;
@@ -339,7 +346,8 @@ Result<void> EdiAdapter::put_answer(const std::string& about, edi::Envelope enve
     return {};
   }
   if (there) {
-    // If the file is delivered again after a change of the guides, the verdict can be another.
+    // If the file is delivered again after the guides have changed, the acknowledgement may differ.
+    // It is then written under another name.
     envelope.control = "1";
     const auto sent = folder_->read(text_of(*there, "file"), options_.source.file_bytes_max);
     const auto trial = edi::write_interchange(envelope, guide->set, guide->group, *segments);
@@ -374,7 +382,8 @@ edi::Envelope EdiAdapter::envelope_now() const {
   return envelope;
 }
 
-// The next control number for a partner; the same one whenever the same thing is sent again.
+// Returns the control number for the document `name`. The first call takes the next number for this
+// partner, and later calls return the same number.
 Result<std::string> EdiAdapter::count(const edi::Envelope& envelope, const std::string& name) {
   if (numbers_ == nullptr) return hashed_control(name);
   TRY_ASSIGN(const auto number, numbers_->number_of(series_of(envelope), name));
@@ -432,7 +441,8 @@ bool EdiAdapter::has_other_content(const EdiOut& out, const Effect& effect,
   return transactions_differ(*there, *wanted, options_.encoding);
 }
 
-// The file of an effect. A trial, and what cannot be written, takes no number.
+// Builds the file content for an outbound operation. A trial run does not use up a control number.
+// Neither does an invalid document, because it is first written with a dummy number.
 Result<std::string> EdiAdapter::interchange_of(const EdiOut& out, const Effect& effect,
                                                bool is_trial) {
   edi::Envelope envelope = envelope_now();
@@ -440,7 +450,8 @@ Result<std::string> EdiAdapter::interchange_of(const EdiOut& out, const Effect& 
   Value document = effect.document;
   if (!out.control.empty() && document.is(Type::object) &&
       std::count(out.control.begin(), out.control.end(), '/') == 1)
-    document.erase(out.control.substr(1));  // it is the envelope's, not a member of the set
+    // The control number belongs in the envelope, not in the transaction set.
+    document.erase(out.control.substr(1));
   TRY(edi::number_levels(*guide, document));
   TRY_ASSIGN(const auto segments, edi::write_document(*guide, document));
   const auto write = [&]() -> Result<std::string> {
@@ -459,7 +470,7 @@ Result<std::optional<Value>> EdiAdapter::lookup(const Effect& effect) {
   const EdiOut* out = table_of(options_.out, effect.type);
   const auto name = out == nullptr ? Result<std::string>{fail(Errc::not_found, "")}
                                    : fill_template(out->name, effect);
-  if (!name) return std::optional<Value>{};  // apply refuses it
+  if (!name) return std::optional<Value>{};  // apply() rejects such an operation.
   TRY_ASSIGN(std::optional<Value> receipt, out->sink.find(*folder_, *name));
   if (!receipt) return receipt;
   const auto file = folder_->read(text_of(*receipt, "file"), options_.source.file_bytes_max);

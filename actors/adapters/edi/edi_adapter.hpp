@@ -1,6 +1,6 @@
-// The adapter `edi`: X12 and EDIFACT files in a directory, in and out, with functional
-// acknowledgements. Its control numbers are counted in the cluster, for each partner.
-// docs/integration/adapters/edi.md is for its users.
+// The `edi` adapter reads and writes X12 and EDIFACT files in a directory, and sends functional
+// acknowledgements. The counters for its control numbers are stored in the cluster, one per
+// partner. See docs/integration/adapters/edi.md.
 #pragma once
 
 #include <memory>
@@ -20,14 +20,18 @@
 
 namespace mainstay::adapters {
 
-inline constexpr std::uint64_t control_max = 999'999'999;  // of interchanges
+// The largest interchange control number.
+inline constexpr std::uint64_t control_max = 999'999'999;
 
-// [[settings.out]]: how effects of one type are written.
+// One [[settings.out]] table, which describes how outbound operations of one type are written.
 struct EdiOut {
   std::string type;
+  // The transaction set or message type, such as "856".
   std::string set;
-  std::string name;     // template
-  std::string control;  // pointer to the control number; "": it is counted up
+  std::string name;  // The template for the file name.
+  // A JSON pointer to the control number in the document. If it is "", a counter supplies the
+  // number.
+  std::string control;
   FolderSink sink;
 };
 
@@ -35,12 +39,14 @@ struct EdiAdapterOptions {
   FolderSourceOptions source;
   std::string pattern = "*";
   bool has_source = true;
-  std::string encoding;         // where neither a mark nor UNB tells the character set
-  bool read_tests = false;      // test interchanges, which are no real business
-  bool acknowledge = true;      // X12: a 997 for every group that came; EDIFACT: CONTRL
-  bool always_contrl = false;   // EDIFACT: also where the sender does not ask for it
-  FolderSink acknowledgements;  // where it goes
-  edi::Envelope envelope;       // of what is sent; its sender is who we are
+  // The character set of files that have no byte-order mark and name none in their UNB segment.
+  std::string encoding;
+  bool read_tests = false;  // Accepts interchanges that are marked as test data.
+  // Acknowledges inbound files, with a 997 for each X12 group and a CONTRL for EDIFACT.
+  bool acknowledge = true;
+  bool always_contrl = false;   // Sends a CONTRL even if the sender did not request one.
+  FolderSink acknowledgements;  // The destination of the acknowledgements.
+  edi::Envelope envelope;  // The envelope of outbound interchanges. Its sender is our own identity.
   std::uint64_t first_control = 1;
   std::vector<EdiOut> out;
   std::vector<edi::Guide> guides;
@@ -92,7 +98,8 @@ class EdiAdapter final : public integration::Adapter,
   const EdiAdapterOptions options_;
   FolderSource source_;
   FolderFiles files_;
-  integration::Numbers* numbers_ = nullptr;  // null: nobody counts
+  // The source of control numbers. If it is null, they are derived from a hash.
+  integration::Numbers* numbers_ = nullptr;
   // Set during a backfill, which reports rejections without creating dead letters.
   std::optional<std::vector<integration::Notice>> old_rejections_;
 };

@@ -109,7 +109,7 @@ Result<EdiAdapterOptions> take_edi_options(Settings& settings, const std::string
   }
   if (auto envelope = settings.table("envelope"))
     options.envelope = take_envelope(*envelope, options);
-  // Who sends tests gets tests.
+  // An adapter that sends test interchanges also accepts them by default.
   const char* tests = options.envelope.test ? "read" : "park";
   options.read_tests = settings.choice("tests", tests, {"park", "read"}) == "read";
   std::set<std::string> types;

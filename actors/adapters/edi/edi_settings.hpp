@@ -1,4 +1,4 @@
-// The settings of the adapter `edi`.
+// Parses the settings of the `edi` adapter.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace mainstay::adapters {
 
-// Everything but the folder. `directory`: where files of guides are relative to. Errors:
-// invalid_argument; those of reading a file.
+// Reads all settings except the folder's location. Paths of guide files are relative to
+// `directory`. Errors: invalid_argument, also if a guide file cannot be read.
 Result<EdiAdapterOptions> take_edi_options(Settings& settings, const std::string& directory);
 
 }  // namespace mainstay::adapters

@@ -12,7 +12,9 @@ using integration::RawMessage;
 
 namespace {
 
-// Segments are read by position, because a custom guide may name their elements differently.
+// Returns true if an acknowledgement segment reports a rejection. In X12, "A" and "E" mean
+// accepted. In EDIFACT, "4" means rejected. Elements are read by position, because a custom guide
+// may name them differently.
 bool is_rejecting(const edi::Segment& segment) {
   const std::string& tag = segment.tag;
   if (tag == "AK5" || tag == "IK5" || tag == "AK9")

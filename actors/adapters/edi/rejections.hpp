@@ -1,5 +1,6 @@
-// Turns a partner's rejections of our documents into messages that become dead letters. Their IDs
-// have the form that runtime/integration/hub/inbound/rejections.hpp describes. Pure.
+// Converts an EDI partner's rejections of our documents into messages that become dead letters.
+// runtime/integration/hub/inbound/rejections.hpp describes the form of their IDs. The functions
+// have no side effects.
 #pragma once
 
 #include <vector>
@@ -9,10 +10,10 @@
 
 namespace mainstay::adapters {
 
-// For a TA1.
+// Returns the message for a TA1 (an X12 interchange acknowledgement) that reports errors.
 integration::RawMessage rejection(const edi::Interchange& interchange,
                                   const edi::InterchangeAnswer& answer);
-// One message for each 997, 999 or CONTRL that rejects anything.
+// Returns one message for each 997, 999 or CONTRL acknowledgement that contains a rejection.
 std::vector<integration::RawMessage> functional_rejections(const edi::Interchange& interchange);
 
 }  // namespace mainstay::adapters

@@ -23,10 +23,12 @@ using text::TableForm;
 using text::TableRow;
 
 constexpr std::size_t piece_bytes = 256U << 10;
-constexpr std::string_view separator_word = "sep=";  // begins a line above the table
-// Begins the first line of a message that cannot be decoded. The reason follows.
+// Starts a line before the table that names the delimiter, as in Excel.
+constexpr std::string_view separator_word = "sep=";
+// Starts the first line of a rejected message. The reason follows on the same line.
 constexpr std::string_view rejected_word = "#rejected: ";
-// Of the rows that are held in memory together. A sheet can be far larger than its file.
+// The limit for the rows of a sheet that are held in memory at once. The text of a sheet can be far
+// larger than its compressed file.
 constexpr std::size_t sheet_bytes_held_max = 256U << 20;
 
 char delimiter_of(const CsvForm& form) {
@@ -41,8 +43,8 @@ text::Source pieces_of(const SharedText& text) {
   }};
 }
 
-// The setting says how fields are separated; a file that makes no table with it may be another's
-// spreadsheet.
+// Opens the table with the configured delimiter. If that gives only one column or fails, the
+// delimiter is detected instead, because the file may come from a spreadsheet with other settings.
 Result<Table> open_table(const SharedText& text, const CsvForm& form) {
   TableForm table = table_form_of(form);
   auto opened = Table::open(pieces_of(text), table);
@@ -52,7 +54,7 @@ Result<Table> open_table(const SharedText& text, const CsvForm& form) {
   return found && found->columns().size() > 1 ? std::move(found) : std::move(opened);
 }
 
-// What a row is a part of, by the columns of group_by.
+// Determines the group of a row from the columns of `group_by`.
 class Grouping {
  public:
   static Result<Grouping> of(const Table& table, const CsvForm& form) {
@@ -62,7 +64,8 @@ class Grouping {
       if (!column)
         return fail(Errc::invalid_argument, "the file has no column '" + name +
                                                 "', which is named in the setting 'group_by'");
-      // Where one name differs, the others may, too, and would be missing without a word.
+      // If this name is spelled differently in the file, other names may be too. The mapping would
+      // then silently miss these columns.
       const std::string& written = table.columns()[*column];
       if (written != name && form.columns.empty())
         return fail(Errc::invalid_argument,
@@ -75,7 +78,8 @@ class Grouping {
   }
   bool is_none() const { return columns_.empty(); }
   const std::vector<std::size_t>& columns() const { return columns_; }
-  // Several orders may have become the same.
+  // Rejects a group key that a spreadsheet has rounded, because different orders may have ended up
+  // with the same key.
   Result<void> check(const TableRow& row) const {
     for (const std::size_t column : columns_)
       if (column < row.fields.size() && text::is_cut_number(row.fields[column]))
@@ -85,7 +89,7 @@ class Grouping {
                         "column as text and export the file again");
     return {};
   }
-  // "": the row names nothing.
+  // Returns a string that identifies the row's group, or "" if all its key columns are empty.
   std::string name_of(const TableRow& row) const {
     std::string name;
     bool any = false;
@@ -101,8 +105,8 @@ class Grouping {
   std::vector<std::size_t> columns_;
 };
 
-// What stands above the rows of each message: the header and, where the settings do not tell it,
-// what separates the fields, in the words of spreadsheets.
+// Returns the lines that precede the rows in each message. These are a "sep=" line if the delimiter
+// differs from the configured one, and the header.
 std::string head_of(const Table& table, const CsvForm& form) {
   std::string head;
   if (table.separator() != delimiter_of(form))
@@ -110,16 +114,18 @@ std::string head_of(const Table& table, const CsvForm& form) {
   return form.header ? head + table.header_text() + "\n" : head;
 }
 
+// A row together with the information that assigns it to a message.
 struct PlacedRow {
   std::size_t number = 0;
-  std::string name;  // Of its group. Empty: it continues the group above.
+  // Identifies the row's group. If it is empty, the row continues the group above.
+  std::string name;
   std::string text;
-  std::string rejection = {};  // Why the message that has this row cannot be decoded.
-  bool is_alone = false;       // It belongs to no group, and is a message of its own.
+  std::string rejection = {};  // The reason why the row's message must be rejected, or "".
+  bool is_alone = false;       // The row belongs to no group and becomes a message of its own.
   CellOrigins cells = {};
 };
 
-// The rows of a table that was checked before, each with the message that it belongs to.
+// Iterates over the rows of a validated table, and assigns each row to its group.
 class PlacedRows {
  public:
   PlacedRows(Table table, const CsvForm& form, Grouping grouping, RowRules rules)
@@ -130,7 +136,7 @@ class PlacedRows {
 
   bool is_grouped() const { return !grouping_.is_none(); }
   bool is_sheet() const { return table_.is_sheet(); }
-  // Why next() has ended before the end of the table.
+  // The error that made next() stop before the end of the table, if any.
   const std::optional<Error>& failure() const { return failure_; }
 
   std::optional<PlacedRow> next() {
@@ -146,7 +152,8 @@ class PlacedRows {
       if (rules_.skips(*row)) continue;
       std::string why = rules_.objection(*row);
       const bool is_alone = !why.empty() || !is_grouped();
-      // The fault of a CSV row is found again when its message is decoded.
+      // A CSV row's syntax error need not be recorded, because decoding the message detects it
+      // again.
       if (why.empty() && is_sheet()) why = std::move(row->fault);
       return PlacedRow{number_,  grouping_.name_of(*row), std::move(row->text), std::move(why),
                        is_alone, origins_of(*row)};
@@ -175,7 +182,7 @@ void add_row(FilePart& part, PlacedRow row) {
   part.body.insert(0, std::string{rejected_word} + row.rejection + "\n");
 }
 
-// Rows that stand together, as they come.
+// Streams the parts of a table in which the rows of each group are adjacent.
 class Neighbours {
  public:
   explicit Neighbours(PlacedRows rows) : rows_{std::move(rows)}, ahead_{rows_.next()} {}
@@ -192,7 +199,8 @@ class Neighbours {
   }
 
  private:
-  // A rejected row does not end the group in whose middle it stands.
+  // Reads the group that starts with `first`. A rejected row in the middle of a group becomes a
+  // separate part and does not end the group.
   void read_group(PlacedRow first) {
     const std::string name = first.name;
     const bool is_group = !first.is_alone;
@@ -223,7 +231,7 @@ FileParts parts_in_memory(std::vector<FilePart> parts, std::string head) {
   };
 }
 
-// Rows from all over the file: all of them are held.
+// Groups rows that are scattered across the file. This holds all rows in memory.
 Result<FileParts> gather(PlacedRows rows, const CsvForm& form) {
   std::vector<FilePart> parts;
   std::unordered_map<std::string, std::size_t> places;
@@ -261,15 +269,16 @@ Failure too_many_fields() {
                   " fields in total. Set split = \"row\" to read each row as a separate message");
 }
 
-// A number or a date is no name of a column, but for a year.
+// Returns true if the text looks like a number or a date instead of a column name. Four characters
+// may be a year, which is a plausible column name.
 bool is_value(std::string_view name) {
   const bool digits = name.find_first_of("0123456789") != std::string_view::npos;
   return digits && name.size() != 4 &&
          name.find_first_not_of("0123456789.,:-/+ ") == std::string_view::npos;
 }
 
-// "SO-1001" and "14.02.2026" as "SO-9999" and "99.99.9999", and "" for what may be a column's name,
-// such as a year.
+// Returns the shape of a value, with each digit replaced by 9. For example, "SO-1001" gives
+// "SO-9999". Returns "" if the text has so few digits that it may be a column name, such as a year.
 std::string kind_of_value(std::string_view field) {
   std::string kind{field};
   std::size_t digits = 0;
@@ -282,7 +291,8 @@ std::string kind_of_value(std::string_view field) {
   return digits >= (digits < kind.size() ? 4 : article_digits) ? kind : std::string{};
 }
 
-// The names of columns look otherwise than what stands below them. `first`: the row there, if any.
+// Detects a missing header row by checking whether the column names look like data. `first` is the
+// first row after the supposed header, if there is one.
 Result<void> check_header(const Table& table, const CsvForm& form,
                           const std::optional<TableRow>& first) {
   if (!form.header || form.header_line != 0) return {};
@@ -308,21 +318,21 @@ Result<void> check_header(const Table& table, const CsvForm& form,
   return {};
 }
 
-// Reads everything once. True: rows of one thing stand apart.
+// Validates all rows in a first pass. Returns true if the rows of some group are not adjacent.
 Result<bool> check_rows(Table& table, const CsvForm& form, const Grouping& grouping,
                         RowRules& rules) {
   std::size_t rows = 0;
   std::string fault;
   std::size_t faults = 0;
-  std::vector<std::uint64_t> names;  // hashes of those that begin
+  std::vector<std::uint64_t> names;  // The hash of the group key for each run of adjacent rows.
   std::string before;
   for (;; ++rows) {
     TRY_ASSIGN(const auto row, table.next());
     if (rows == 0) TRY(check_header(table, form, row));
     if (!row) break;
     if (!row->fault.empty()) {
-      // Quotes that do not fit may have mixed up what follows them; zero bytes stand where a part
-      // of the file never came.
+      // Two errors reject the entire file. Unbalanced quotes may have corrupted all later rows, and
+      // zero bytes indicate that a part of the file never arrived.
       if (row->fields.empty() || row->text.find('\0') != std::string::npos)
         return fail(Errc::invalid_argument, row->fault);
       if (++faults == 1) fault = row->fault;
@@ -341,8 +351,8 @@ Result<bool> check_rows(Table& table, const CsvForm& form, const Grouping& group
   return std::adjacent_find(names.begin(), names.end()) != names.end();
 }
 
-// The columns as the settings spell them, and so mappings: the file may have "Order No" for
-// "order_no".
+// Returns the column names in the spelling of the settings, which mappings use too. For example,
+// the file may have "Order No" for "order_no".
 std::vector<std::string> names_of(const Table& table, const CsvForm& form) {
   std::vector<std::string> names = table.columns();
   if (!form.header) return names;
@@ -352,8 +362,8 @@ std::vector<std::string> names_of(const Table& table, const CsvForm& form) {
   return names;
 }
 
-// A line that ends in a delimiter has a column without a name: mappings may know it, as "". Of
-// several, each is empty.
+// Converts a row to an object. A trailing delimiter creates an unnamed column, which mappings can
+// read as the field "". If there are several unnamed columns, they are all omitted.
 Value object_of(const std::vector<std::string>& columns, std::vector<std::string> fields) {
   const bool several = std::count(columns.begin(), columns.end(), std::string{}) > 1;
   json::Object members;
@@ -468,7 +478,7 @@ Result<json::Array> csv_rows(std::string_view body, const CsvForm& form, bool wh
     own.delimiter = body.starts_with(separator_word) ? '\0' : delimiter_of(form);
     own.header_line = 1;
     own.group_by.clear();
-    own.totals = TotalsRows::read;  // That was decided when the file was cut.
+    own.totals = TotalsRows::read;  // Totals rows were already handled when the file was split.
   }
   TRY_ASSIGN(Table table, open_table(text, own));
   const std::vector<std::string> names = names_of(table, form);

@@ -1,4 +1,6 @@
-// Rows of tables as documents, and back. Pure.
+// Splits CSV files and spreadsheets into messages, converts their rows to JSON, and writes JSON
+// documents as CSV. A "part" is the content of one message (see parts.hpp). The functions have no
+// side effects.
 #pragma once
 
 #include <cstdint>
@@ -15,50 +17,56 @@
 
 namespace mainstay::adapters {
 
+// How to treat a row that holds totals instead of data.
 enum class TotalsRows : std::uint8_t { reject, skip, read };
 
+// The settings that describe the layout of a table.
 struct CsvForm {
-  char delimiter = '\0';  // '\0': found out; written: a comma
-  char quote = '"';       // '\0': none
+  char delimiter = '\0';  // With '\0', reading detects the delimiter, and writing uses a comma.
+  char quote = '"';       // '\0' disables quoting.
   bool header = true;
-  std::uint64_t header_line = 0;  // where it stands, from 1; 0: found out
-  // Their names where there is no header, or as mappings spell them; what is written.
+  std::uint64_t header_line = 0;  // The line number of the header, from 1. With 0, it is detected.
+  // The column names. They name the columns of a file without a header. For a file with a header,
+  // they give the spelling that mappings use. For output, they select the columns to write.
   std::vector<std::string> columns;
-  // Rows with the same values in these columns are one message, wherever they stand; one that has
-  // none of them belongs to the row above.
+  // Rows with the same values in these columns form one message, even if they are not adjacent. A
+  // row in which all these columns are empty belongs to the group above it.
   std::vector<std::string> group_by;
-  bool keep_spaces = false;  // around fields without quotes
-  // The columns that describe a whole group. nullopt: they are inferred from the file.
+  bool keep_spaces = false;  // Keeps the spaces around unquoted fields.
+  // The columns that have one value for a whole group. If unset, they are inferred from the file.
   std::optional<std::vector<std::string>> group_columns = {};
   TotalsRows totals = TotalsRows::read;
 };
 
 text::TableForm table_form_of(const CsvForm& form);
 
-// Errors: invalid_argument with the line: it is no table; a column of group_by is missing; no row
-// has as many fields as there are columns.
+// Splits CSV text into parts. Errors: invalid_argument, with the line number, if the text is not a
+// table, a column of `group_by` is missing, or no row has the right number of fields.
 Result<FileParts> csv_parts(const SharedText& text, const CsvForm& form);
 
-// The same for any table. `open` is called twice, because every row is checked first.
+// Works like csv_parts() for any table. `open` is called twice, because a first pass validates all
+// rows.
 Result<FileParts> table_parts(const std::function<Result<text::Table>()>& open,
                               const CsvForm& form);
-// All rows of a sheet as one part. Errors: invalid_argument for the first row that is rejected.
+// Returns all rows of a sheet as one part. Errors: invalid_argument for the first rejected row.
 Result<FileParts> table_as_one_part(text::Table table, const CsvForm& form);
 
-// The doubts of the first rows that have one (text::TableRow), with their line numbers. If there
-// are too many, the last entry says so.
+// Returns warnings, with line numbers, for rows in which a stray quote may have swallowed other
+// rows. The list is limited. If the limit is reached, the last entry states this.
 std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText& text,
                                                               const CsvForm& form);
 
-// Names that the settings spell and no column of the header has: mappings look for them in vain.
+// Returns the names in `form.columns` that are not in the file's header.
 std::vector<std::string> missing_columns(const SharedText& text, const CsvForm& form);
 std::vector<std::string> missing_columns(const text::Table& table, const CsvForm& form);
 
-// The rows of a part, or of a `whole` file, as objects of texts. Errors: invalid_argument.
+// Parses the rows of one part, or of an entire file if `whole` is set. Each row becomes an object
+// with string values. Errors: invalid_argument.
 Result<json::Array> csv_rows(std::string_view body, const CsvForm& form, bool whole);
 
-// A line for the document or, with `rows`, for each item there: the columns' names, or pointers.
-// Errors: invalid_argument.
+// Writes the document as one CSV row. If the JSON pointer `rows` is not empty, it writes one row
+// for each item of that array instead. Each entry of `form.columns` is a field name or a JSON
+// pointer. Errors: invalid_argument.
 Result<std::string> write_csv(const json::Value& document, const std::string& rows,
                               const CsvForm& form);
 

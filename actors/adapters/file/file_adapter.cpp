@@ -24,7 +24,7 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-constexpr std::size_t observed_max = 1'000;  // in one page
+constexpr std::size_t observed_max = 1'000;  // The most objects in one page of observe().
 
 std::string_view content_type_of(FileFormat format) {
   switch (format) {
@@ -77,13 +77,16 @@ void take_totals(Settings& settings, FileForm& form, std::string_view otherwise)
                                        : TotalsRows::read;
 }
 
+// A file that was split into parts, with the warnings from reading it.
 struct CutFile {
   FileParts parts;
   std::vector<std::string> missing_columns;
-  // Goes into the version, so that a file that was misread once can be read again with other
-  // settings. Empty for a text that is read as its settings say.
+  // Describes how the file was interpreted. It becomes part of the message version, so a file that
+  // was misread can be read again with other settings. It is empty for a text file in the
+  // configured encoding.
   std::string reading;
-  std::vector<std::pair<std::uint64_t, std::string>> doubts = {};  // By line.
+  // Warnings about stray quotes, each with its line number.
+  std::vector<std::pair<std::uint64_t, std::string>> doubts = {};
 };
 
 Result<void> report_doubts(const integration::ReportsNotices& notices, const std::string& name,
@@ -168,7 +171,8 @@ RawMessage message_of(const FileIn& in, const std::string& name, const std::stri
   message.content_type = std::string{content_type_of(in.form.format)} + cells_parameter(part);
   message.body = std::move(part.body);
   if (!in.subject.empty()) {
-    // One without a subject is decoded again, where its error belongs to it alone.
+    // If the ordering key cannot be read, the message gets none. Any error recurs in decode(),
+    // where it affects only this message.
     const auto document = read_part(message.body, in.form);
     const auto subject = document ? text_at(*document, in.subject) : Result<std::string>{};
     if (subject) message.subject = *subject;
@@ -207,7 +211,8 @@ FileAdapter::FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock
               }},
       files_{*folder_, clock, source_, sinks_of(options_)},
       export_order_{*folder_} {
-  // The other formats show by their syntax that a file is incomplete.
+  // Only CSV files are checked for a final line break. In the other formats, an incomplete file
+  // causes a syntax error.
   source_.report_to(*this, [this](std::string_view name) {
     const FileIn* in = in_of_name(name);
     return in != nullptr && in->form.format == FileFormat::csv;
@@ -226,7 +231,7 @@ const FileIn* FileAdapter::in_of_name(std::string_view name) const {
   return nullptr;
 }
 
-// No error: a column may be there on some days only.
+// Missing columns cause only a warning, because a sender may omit a column in some files.
 void FileAdapter::tell_missing_columns(const std::string& name,
                                        const std::vector<std::string>& columns) {
   std::string missing;
@@ -303,7 +308,7 @@ Result<std::optional<Value>> FileAdapter::lookup(const Effect& effect) {
   const FileOut* out = table_of(options_.out, effect.type);
   if (out == nullptr) return std::optional<Value>{};
   const auto name = fill_template(out->name, effect);
-  if (!name) return std::optional<Value>{};  // apply refused it
+  if (!name) return std::optional<Value>{};  // apply() rejects such an operation.
   return out->sink.find(*folder_, *name);
 }
 
@@ -313,7 +318,7 @@ Result<void> FileAdapter::probe() {
   return {};
 }
 
-// `after`: how many parts of a file were given, and its name.
+// The cursor `after` has the form "<number of parts already returned>:<file name>".
 Result<ObservedPage> FileAdapter::observe(const std::string& kind, const std::string& after) {
   const auto at = std::find_if(options_.observe.begin(), options_.observe.end(),
                                [&kind](const FileObserve& each) { return each.kind == kind; });
@@ -331,7 +336,7 @@ Result<ObservedPage> FileAdapter::observe(const std::string& kind, const std::st
     TRY_ASSIGN(given, config::parse_integer(after.substr(0, colon)));
     file = after.substr(colon + 1);
   }
-  // Who exported nothing yet does not say that it holds nothing.
+  // A missing export is an error. It does not mean that the external system has no objects.
   if (at->last && files.empty())
     return fail(Errc::unavailable,
                 "no file matches '" + at->pattern + "' in '" + at->directory + "'");

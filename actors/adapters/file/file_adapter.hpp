@@ -1,5 +1,5 @@
-// The adapter `file`: CSV, JSON, NDJSON and XML in a directory, in and out, and Excel workbooks in.
-// docs/integration/adapters/file.md is for its users.
+// The `file` adapter reads and writes CSV, JSON, NDJSON and XML files in a directory. It also reads
+// Excel workbooks. See docs/integration/adapters/file.md.
 #pragma once
 
 #include <memory>
@@ -21,26 +21,30 @@
 
 namespace mainstay::adapters {
 
-// [[settings.in]]: the files of one type of message.
+// One [[settings.in]] table, which describes the inbound files for one message type.
 struct FileIn {
   std::string type;
   std::string pattern;
-  std::string subject;  // pointer into the document; "": the message's id
+  // A JSON pointer to the ordering key in the document. If it is "", the message's ID is used.
+  std::string subject;
   FileForm form;
 };
-// [[settings.out]]: how effects of one type are written.
+// One [[settings.out]] table, which describes how outbound operations of one type are written.
 struct FileOut {
   std::string type;
-  std::string name;  // template
+  std::string name;  // The template for the file name.
   FolderSink sink;
   FileForm form;
 };
-// [[settings.observe]]: files in which the counterpart says what it holds.
+// One [[settings.observe]] table. It describes files in which the external system exports its
+// current data for reconciliation.
 struct FileObserve {
   std::string kind;
   std::string directory;
   std::string pattern;
-  std::string id;  // pointer; "": the file and number
+  // A JSON pointer to the object's ID. If it is "", the file name and row number are used.
+  std::string id;
+  // Reads only the latest matching file instead of all of them.
   bool last = true;
   FileForm form;
 };
@@ -90,7 +94,8 @@ class FileAdapter final : public integration::Adapter,
   Result<FileMessages> split(const std::string& name, std::string content,
                              const std::string& version);
   void tell_missing_columns(const std::string& name, const std::vector<std::string>& columns);
-  // Adds what a file holds behind the first `given` parts; page.next: the page is full.
+  // Adds the file's objects to `page`, skipping the first `given` parts. Sets `page.next` if the
+  // page is full.
   Result<void> observe_file(const FileObserve& what, const FolderEntry& file, std::uint64_t given,
                             integration::ObservedPage& page);
 
@@ -102,16 +107,17 @@ class FileAdapter final : public integration::Adapter,
   std::optional<WallTime> observed_at_;
   integration::MappingsByType mappings_;
 
-  std::string missing_;  // columns, as they were told of
+  // The missing columns that were last logged, to avoid repeating the warning.
+  std::string missing_;
 
-  // Only to be fast.
+  // Caches the parser's state, so that the next page of observe() need not read the file again.
   struct BeingObserved {
     std::string file, stamp;
     std::uint64_t given = 0;
     FileParts parts;
     std::optional<FilePart> ahead;
   };
-  std::optional<BeingObserved> observed_;  // where the last page ended
+  std::optional<BeingObserved> observed_;  // The state at the end of the last page.
 };
 
 Result<std::unique_ptr<integration::Adapter>> make_file_adapter(

@@ -14,7 +14,8 @@ namespace {
 using json::Type;
 using json::Value;
 
-constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";  // U+FEFF, in other encodings too
+// U+FEFF. Converting it to another encoding gives that encoding's byte-order mark.
+constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
 
 Value rows_of(json::Array rows) {
   Value document = Value::object();
@@ -22,7 +23,8 @@ Value rows_of(json::Array rows) {
   return document;
 }
 
-// The next line that is not blank, taken off `text`. No value of JSON has a line end in a text.
+// Removes the next non-blank line from `text` and returns it. Splitting at line breaks is safe,
+// because a JSON string cannot contain a raw one.
 std::optional<std::string_view> take_line(std::string_view& text) {
   while (!text.empty()) {
     const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
@@ -32,7 +34,8 @@ std::optional<std::string_view> take_line(std::string_view& text) {
   return std::nullopt;
 }
 
-// One value as parse() makes it, unless that would take more memory than one message may.
+// Parses JSON, but first rejects a text whose parsed form would need too much memory for one
+// message.
 Result<Value> parse_within_limits(std::string_view text) {
   TRY(json::check(text, json::document_values_max));
   return json::parse(text);
@@ -52,13 +55,13 @@ FileParts items_as_parts(const SharedText& text, std::string_view array) {
           number = std::size_t{0}]() mutable -> std::optional<FilePart> {
     const auto item = items.next();
     if (!item) return std::nullopt;
-    // What is wrong with one item alone is told when it is read.
+    // An invalid item is passed on unchanged. Decoding its message reports the error.
     const auto value = parse_within_limits(*item);
     return FilePart{++number, value ? json::to_text(*value) : std::string{*item}};
   };
 }
 
-// Programs mix up the two forms of a list: an array, and a value a line.
+// Senders confuse JSON arrays and NDJSON, so this function and ndjson_parts() accept both.
 Result<FileParts> json_parts(const SharedText& text, const std::string& rows) {
   std::string_view all = *text;
   const auto first = take_line(all);

@@ -1,5 +1,5 @@
-// The kinds of files: how one is cut into messages, what a message says, and how a document is
-// written. Pure.
+// The file formats of the `file` adapter. The functions split a file into parts (one per message),
+// parse a part into a JSON document, and write a document as a file. They have no side effects.
 #pragma once
 
 #include <string>
@@ -25,38 +25,45 @@ struct SheetForm {
   std::string date_format;
 };
 
+// The settings that describe the format of a file.
 struct FileForm {
   FileFormat format = FileFormat::json;
-  std::string encoding;  // the setting; "": nothing is said
-  bool mark = false;     // written: a byte-order mark first, by which spreadsheets know UTF-8
+  std::string encoding;  // The configured text encoding, or "" if none is set.
+  // Starts each written file with a byte-order mark, by which spreadsheets recognize UTF-8.
+  bool mark = false;
   CsvForm csv;
   XmlForm xml;
-  bool whole = true;              // a file is one message; else each row is one
-  std::string rows;               // JSON: pointer to the array; XML: path of the elements
-  std::string root = "document";  // XML written: the outer element if there is none
+  bool whole = true;  // The entire file is one message. Otherwise, each row is a message.
+  // The location of the rows. It is a JSON pointer to an array, or an XML element path.
+  std::string rows;
+  // The root element of a written XML file, if the document has no single root.
+  std::string root = "document";
   SheetForm sheet;
 
   bool is_table() const { return format == FileFormat::csv || format == FileFormat::xlsx; }
 };
 
-// Takes format, encoding and what belongs to them.
+// Reads the settings `format` and `encoding`, and the settings specific to that format.
 FileForm take_form(Settings& settings);
 
 struct FileText {
   SharedText text;
-  bool as_set = true;  // false: the file says or shows that it is in another encoding than was set
+  // This is false if the file's declared or detected encoding differs from the configured one.
+  bool as_set = true;
 };
-// Errors: invalid_argument, with line and byte.
+// Converts the file's content to UTF-8. Errors: invalid_argument, with the line and the byte.
 Result<FileText> text_of_file(std::string_view content, const FileForm& form);
 
-// Errors: invalid_argument: it cannot be cut. A workbook is not text: see xlsx.hpp.
+// Splits a text file into parts. For workbooks, see xlsx.hpp. Errors: invalid_argument if the text
+// cannot be split.
 Result<FileParts> cut(const SharedText& text, const FileForm& form);
 
-// The document that a part is. CSV: an object for a row; {"rows": [...]} for a group or a file.
-// NDJSON: the line's value; {"rows": [...]} for a file. Errors: invalid_argument.
+// Parses a part into a document. A single CSV row becomes an object, and a single NDJSON line
+// becomes its value. A group of rows or an entire CSV or NDJSON file becomes {"rows": [...]}.
+// Errors: invalid_argument.
 Result<json::Value> read_part(std::string_view body, const FileForm& form);
 
-// A document as a file. Errors: invalid_argument.
+// Returns the file content for a document. Errors: invalid_argument.
 Result<std::string> write_file(const json::Value& document, const FileForm& form);
 
 }  // namespace mainstay::adapters

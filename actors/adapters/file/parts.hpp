@@ -1,5 +1,5 @@
-// A file as the messages that are made of it, one after the other: memory in proportion to one of
-// them, and to the text. Plain.
+// A FilePart is the content of one message in an inbound file. Parts are produced one at a time, so
+// reading needs memory only for the file's text and the current part.
 #pragma once
 
 #include <cstddef>
@@ -15,31 +15,35 @@
 
 namespace mainstay::adapters {
 
-// In UTF-8.
+// The text of a file, in UTF-8.
 using SharedText = std::shared_ptr<const std::string>;
 
-// What a sheet knows about the cells of a message, and their text does not show.
+// Properties of a message's spreadsheet cells that their text does not show.
 struct CellOrigins {
   std::size_t rows = 0;
-  // By column: the first row that only repeats a merged cell. Both count from 0.
+  // Maps a column to the first row that only repeats the value of a merged cell. Columns and rows
+  // count from 0.
   std::map<std::size_t, std::size_t> merged;
-  // The columns in which number cells, or text cells, look like 1.5 or 1,5. Each has that mark.
+  // The columns in which number cells or text cells hold a decimal fraction, such as 1.5 or 1,5.
+  // Each column is paired with the decimal mark that was found.
   std::set<std::pair<std::size_t, char>> numbers, texts;
 };
 
 struct FilePart {
-  std::size_t number = 1;  // among the file's rows: its own, or that of its first
-  std::string body;        // what stands there; CSV: below the header
-  // It has rows that neither follow one another nor name what they belong to.
+  std::size_t number = 1;  // The number of the part's first row within the file.
+  std::string body;        // The text of the part. For CSV, it includes the header.
+  // The part includes rows that are not adjacent in the file, or that have no group key.
   bool gathered = false;
-  // The first line of the body says why the part cannot be decoded.
+  // The part cannot be decoded, and the first line of `body` gives the reason.
   bool is_rejected = false;
-  // The rest of the file cannot be read now. This part is then the last, and is no message.
+  // Set if the rest of the file cannot be read at present. This part is then the last one, and does
+  // not become a message.
   std::optional<Error> failure = {};
   CellOrigins cells = {};
 };
 
-// The next one; nothing: that was all. What can be wrong with the file as a whole was found before.
+// Returns the next part, or nullopt at the end. Errors in the file as a whole were detected before
+// this function was created.
 using FileParts = std::function<std::optional<FilePart>()>;
 
 }  // namespace mainstay::adapters

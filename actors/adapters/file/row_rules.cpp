@@ -19,13 +19,15 @@ bool is_column_among(const std::string& column, const std::vector<std::string>& 
   });
 }
 
-// An order has one customer or supplier and one order date, even if the file does not show it.
+// Returns true for the usual names of customer, supplier and order date columns. An order has only
+// one value in such a column, even if the file gives no evidence of that.
 bool names_order_data(const std::string& column) {
   return is_column_among(column, {"customer", "customer no", "customer id", "supplier", "vendor",
                                   "kunde", "客户", "供应商", "order date", "订单日期"});
 }
 
-// Returns the first value of a column, and the first that contradicts it. Either may be null.
+// Returns the first non-empty value in a column, and the first value that differs from it. Either
+// may be null.
 std::pair<const json::Value*, const json::Value*> contradiction_in(const json::Array& rows,
                                                                    const std::string& column) {
   const json::Value* first = nullptr;
@@ -38,7 +40,9 @@ std::pair<const json::Value*, const json::Value*> contradiction_in(const json::A
   return {first, nullptr};
 }
 
-// What the mapping makes of a group whose rows all have this cell. Returns null if it fails.
+// Runs the mapping as if every row had the value `cell` in `column`, and returns the results for
+// comparison. With `only_parties`, it returns only the order-level fields. Returns null if the
+// mapping fails.
 json::Value mapped_with_cell(const integration::Mapping& mapping, json::Value document,
                              const std::string& column, const json::Value& cell,
                              bool only_parties) {
@@ -63,7 +67,7 @@ RowRules::RowRules(const text::Table& table, const CsvForm& form, std::vector<st
       totals_{form.totals},
       report_{names_.size(), !keys_.empty()},
       evidence_(names_.size()) {
-  // As with the setting `columns`, a column may be there on some days only.
+  // A missing column is not an error, because a sender may omit a column in some files.
   for (const std::string& name : form.group_columns.value_or(std::vector<std::string>{}))
     if (const auto column = table.column(name)) group_columns_.push_back(*column);
 }
@@ -87,7 +91,8 @@ bool RowRules::is_totals(const text::TableRow& row) const {
   if (text::is_full_totals_row(fields)) return true;
   if (keys_.empty() || has_key(row))
     return text::is_totals_row(fields, static_cast<std::size_t>(label - fields.begin()));
-  // Without a key, the row may also repeat a date, a customer or a unit.
+  // A totals row without a key may also repeat a date, customer or unit, so its label can be in any
+  // column.
   return std::any_of(fields.begin(), fields.end(), text::is_totals_label) &&
          std::any_of(fields.begin(), fields.end(), [](const std::string& field) {
            return std::any_of(field.begin(), field.end(), is_digit);
@@ -112,8 +117,9 @@ void RowRules::learn(const text::TableRow& row) {
   }
 }
 
-// Exports put the columns of an order before those of its lines. A unit or a price further to the
-// right may be the same in all lines by chance.
+// Chooses the group columns. Exports put an order's columns before those of its lines, so only the
+// leading constant columns and those with well-known names are chosen. A unit or price further to
+// the right may be constant by chance.
 void RowRules::finish_learning() {
   first_ = {};
   if (is_declared_ || keys_.empty()) return;
@@ -152,7 +158,7 @@ bool RowRules::skips(const text::TableRow& row) {
 }
 
 std::string RowRules::objection(const text::TableRow& row) {
-  if (row.fields.size() != names_.size()) return {};  // Such a row has a fault of its own.
+  if (row.fields.size() != names_.size()) return {};  // The table parser reports such a row.
   std::string why;
   if (totals_ == TotalsRows::reject && is_totals(row)) {
     why = fmt::format(
@@ -184,7 +190,8 @@ Result<void> check_group(const json::Value& document, const CsvForm& form,
     if (mapping != nullptr) {
       if (!is_read) is_read = integration::values_read_by(*mapping, document);
       if (is_read(*other) || (!is_read(*first) && !is_declared)) continue;
-      // Two spellings of one date are no contradiction.
+      // Different values are harmless if they map to the same result, as two spellings of a date
+      // do.
       const json::Value result = mapped_with_cell(*mapping, document, column, *other, !is_declared);
       const bool is_harmless =
           result.is(json::Type::null)

@@ -22,7 +22,7 @@ using json::Value;
 
 constexpr std::string_view cells_marker = "; cells=";
 
-// Returns the mark in a text such as -1.5 or 1,5, and otherwise '\0'.
+// Returns the decimal mark in a text such as -1.5 or 1,5. Returns '\0' for any other text.
 char fraction_mark(std::string_view text) {
   if (text.starts_with('-')) text.remove_prefix(1);
   const std::size_t at = text.find_first_of(".,");
@@ -37,8 +37,8 @@ std::span<Value> rows_within(Value& document) {
   return {&document, 1};
 }
 
-// The errors in columns that `columns` does not list arrive as #VALUE!. They matter only if they
-// are used.
+// In a column that the setting `columns` does not list, a cell with an error arrives as "#VALUE!".
+// It causes a rejection only if the mapping reads it.
 Result<void> check_error_cells(Value& document, const std::vector<std::string>& listed,
                                const Mapping& mapping) {
   if (listed.empty()) return {};
@@ -110,8 +110,9 @@ void collect_quantities(const Value& value, std::vector<std::string>& quantities
   }
 }
 
-// Only the mapping knows whether a column holds a quantity or, for example, a price. A trial with
-// another value in the cell shows what depends on it.
+// The record keys and quantities from a trial run of the mapping. Only the mapping determines
+// whether a column holds a quantity or, for example, a price. A trial run with a changed cell
+// reveals which outputs depend on that cell.
 struct MappingTrial {
   std::vector<std::string> keys, quantities;
 };
@@ -128,7 +129,8 @@ std::optional<MappingTrial> try_mapping(const Mapping& mapping, const Value& doc
   return trial;
 }
 
-// `cell` lies within `document`, and is restored afterwards.
+// Runs the mapping with a changed value in `cell`. The cell is part of `document` and is restored
+// afterwards.
 std::optional<MappingTrial> try_other_value(const Mapping& mapping, const Value& document,
                                             Value& cell) {
   std::string other = cell.text();
@@ -142,7 +144,8 @@ std::optional<MappingTrial> try_other_value(const Mapping& mapping, const Value&
   return trial;
 }
 
-// Whether a message of one row writes the same records as the row above it, which adds nothing.
+// Returns true if the record keys of a single-row message depend only on merged cells. The row then
+// overwrites the records of the row above, so no quantity is counted twice.
 bool repeats_records(Value& row, const json::Array& merged, const Mapping& mapping,
                      const MappingTrial& real) {
   for (std::size_t at = 0; at < row.members().size(); ++at) {
@@ -155,6 +158,7 @@ bool repeats_records(Value& row, const json::Array& merged, const Mapping& mappi
   return try_mapping(mapping, row, "2").value_or(real).keys == real.keys;
 }
 
+// Rejects a message in which a merged cell supplies a quantity for several rows.
 Result<void> check_merged_cells(Value& document, const json::Array& merged,
                                 const Mapping& mapping) {
   const auto real = merged.empty() ? std::nullopt : try_mapping(mapping, document);
@@ -165,6 +169,7 @@ Result<void> check_merged_cells(Value& document, const json::Array& merged,
                       column = json::number_at(place, "column");
     if (row >= rows.size() || column >= rows[row].members().size()) continue;
     auto& [name, cell] = rows[row].members()[column];
+    // Skips cells that do not start with a nonzero number.
     if (cell.text().find_first_of("123456789") != cell.text().find_first_not_of("+-0.,")) continue;
     const auto other = try_other_value(mapping, document, cell);
     if (!other || other->quantities.size() != real->quantities.size() ||
@@ -226,7 +231,7 @@ Result<void> fit_cells(Value& document, const integration::RawMessage& message,
   const std::size_t at = message.content_type.find(cells_marker);
   if (at == std::string::npos) return {};
   TRY_ASSIGN(const Value cells, json::parse(message.content_type.substr(at + cells_marker.size())));
-  // An operator who has edited the dead letter has decided what its rows mean.
+  // If an operator has edited the dead letter, the stored cell positions may no longer apply.
   const bool is_edited = text_of(cells, "of") != content_hash(message.body);
   TRY(fit_number_cells(document, json::items_at(cells, "numbers"), is_edited, mapping));
   if (is_edited) return {};

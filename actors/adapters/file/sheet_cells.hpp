@@ -1,5 +1,6 @@
-// The body of a workbook's message is CSV, which shows neither merged cells nor number cells. The
-// body is part of the message's identity, so these facts travel in its content type. Pure.
+// Carries information about merged cells and number cells from a workbook to the mapping step. A
+// message's body is CSV, which cannot express it. The body is also part of the message's identity,
+// so the information goes into a parameter of the content type.
 #pragma once
 
 #include <string>
@@ -12,11 +13,12 @@ namespace mainstay::adapters {
 
 CellOrigins origins_of(const text::TableRow& row);
 void append_origins(CellOrigins& cells, const CellOrigins& below);
-// Returns the parameter for the part's content type, or "" if there is nothing to say.
+// Returns the parameter to append to the part's content type, or "" if none is needed.
 std::string cells_parameter(const FilePart& part);
 
-// Gives the document's number cells the decimal mark that the mapping expects. Errors:
-// invalid_argument if the mapping would use an error cell, or count a merged quantity again.
+// Converts the document's number cells to the decimal mark that the mapping expects. Errors:
+// invalid_argument if the mapping would read a cell with an error, or count a merged quantity more
+// than once.
 Result<void> fit_cells(json::Value& document, const integration::RawMessage& message,
                        const FileForm& form, const integration::Mapping& mapping);
 

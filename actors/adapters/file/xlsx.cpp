@@ -13,8 +13,8 @@ SheetForm take_sheet_form(Settings& settings, const CsvForm& csv) {
       settings.wrong("sheet", "expected the name of a sheet, or its position starting from 1");
   }
   form.unpacked_bytes_max = settings.size("unpacked_bytes_max", "1GiB");
-  // Spreadsheets write semicolons where the comma is the decimal mark. The mapping of a definition
-  // that was written for such files would take the point in 1.234 for a thousands separator.
+  // Spreadsheets use semicolons as delimiters in locales with a decimal comma. A mapping that was
+  // written for such files would read the point in 1.234 as a thousands separator.
   const char* usual = csv.delimiter == ';' ? "comma" : "point";
   form.decimal_mark = settings.choice("decimal", usual, {"point", "comma"}) == "comma" ? ',' : '.';
   form.date_format = settings.text("date_format", "");

@@ -1,5 +1,5 @@
-// Cuts an Excel workbook into messages. Their bodies are CSV, so that people can read and edit a
-// dead letter, and read_part() decodes them like the messages of a CSV file.
+// Splits an Excel workbook into messages. Their bodies are CSV, so operators can read and edit a
+// dead letter, and read_part() can decode them like the messages of a CSV file.
 #pragma once
 
 #include <string>
@@ -14,10 +14,11 @@ SheetForm take_sheet_form(Settings& settings, const CsvForm& csv);
 struct SheetParts {
   FileParts parts;
   std::vector<std::string> missing_columns;
-  // Differs if other settings turn the same file into other messages.
+  // Describes how the sheet was interpreted. It changes if other settings would turn the same file
+  // into different messages.
   std::string reading;
 };
-// Errors: invalid_argument and too_large for the file; io_error for a temporary file.
+// Errors: invalid_argument or too_large for a bad workbook, and io_error if a temporary file fails.
 Result<SheetParts> sheet_parts(std::string content, const FileForm& form);
 
 }  // namespace mainstay::adapters

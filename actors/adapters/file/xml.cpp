@@ -36,7 +36,8 @@ bool is_text(const pugi::xml_node& node) {
   return node.type() == pugi::node_pcdata || node.type() == pugi::node_cdata;
 }
 
-// The members of an element: those of one name become an array.
+// Collects the JSON fields for an element's attributes and children. Repeated names become an
+// array.
 class Members {
  public:
   void add(std::string name, Value value, bool listed) {
@@ -163,7 +164,7 @@ Result<std::optional<XmlItems::Item>> XmlItems::find() {
   for (;;) {
     TRY_ASSIGN(const auto tag, tags_.next());
     if (!tag) return std::optional<Item>{};
-    // What is around it is the path's beginning.
+    // `above` is true if all ancestors of this element match the start of the path.
     const bool above = tag->depth <= steps_.size() && matched_ + 1 >= tag->depth;
     const bool fits = above && tag->name == steps_[tag->depth - 1];
     const bool is_item = above && (!fits || tag->depth == steps_.size());
@@ -190,7 +191,8 @@ Result<XmlItems> XmlItems::of(std::string_view text, std::string_view path) {
     TRY_ASSIGN(const auto item, items.find());
     if (!item) break;
     found = found || item->is_row;
-    // One that holds but a text, such as a date, may stand beside rows, also when there are none.
+    // Ignores an element that holds only text, such as a date. It may appear next to the rows even
+    // in a file with no rows.
     if (!item->is_row && (item->values > 1 || item->is_outermost) && other.empty())
       other = item->name;
   }
@@ -207,7 +209,8 @@ std::optional<std::string> XmlItems::next() {
     if (!item || !*item) return std::nullopt;
     if (!(*item)->is_row) continue;
     pugi::xml_document document;
-    // What only the parser finds wrong is this element's fault alone: it is told when it is read.
+    // A parse error affects only this element. It is passed on unchanged, and decoding its message
+    // reports the error.
     if (!load(document, (*item)->text)) return std::string{(*item)->text};
     std::ostringstream out;
     document.document_element().print(out, "", pugi::format_raw);

@@ -1,13 +1,17 @@
-// XML as JSON, and back; the only place that sees pugixml. Pure. The convention:
+// Converts between XML and JSON. Only this module uses pugixml. The conversion follows this
+// example:
 //
-//   <order no="7">             {"order": {"@no": "7",          an attribute: "@name"
-//     <customer>C1</customer>    "customer": "C1",             only text: a text
-//     <line><sku>A</sku></line>  "line": [{"sku": "A"},        several of a name: an array
-//     <line>B<note/></line>               {"#text": "B",       text beside others: "#text"
-//   </order>                               "note": ""}]}}      empty: ""
+//   <order no="7">               {"order": {"@no": "7",
+//     <customer>C1</customer>               "customer": "C1",
+//     <line><sku>A</sku></line>             "line": [{"sku": "A"},
+//     <line>B<note/></line>                          {"#text": "B", "note": ""}]}}
+//   </order>
 //
-// A name that may come once or often is given in `arrays`: then it is an array always. Prefixes
-// stay part of names. The order of elements of different names is not kept.
+// An attribute becomes a field "@name". An element with only text becomes a string, which is "" for
+// an empty element. Repeated elements become an array. Text next to attributes or child elements
+// becomes the field "#text".
+//
+// Namespace prefixes remain part of the names. The order of elements with different names is lost.
 #pragma once
 
 #include <optional>
@@ -22,28 +26,32 @@
 namespace mainstay::adapters {
 
 struct XmlForm {
+  // The names of elements that always become an array, even if they occur only once.
   std::vector<std::string> arrays;
 };
 
-// {"root": ...}. Errors: invalid_argument with the line: no XML, deeper than JSON may be, more than
+// Returns an object whose only field is the root element. Errors: invalid_argument, with the
+// position, if the text is not XML, is nested too deeply for JSON, or has more than
 // json::document_values_max elements and attributes.
 Result<json::Value> xml_to_json(std::string_view text, const XmlForm& form);
 
-// The elements at a path "orders/order", one after the other.
+// Iterates over the elements at a path such as "orders/order".
 class XmlItems {
  public:
-  // Reads the text once, which must outlive this. Errors: as above; nothing lies at the path, but
-  // something else does.
+  // Validates the text in a first pass. The text must outlive the result. Errors: those of
+  // xml_to_json(), and invalid_argument if the text has other data but no element at the path.
   static Result<XmlItems> of(std::string_view text, std::string_view path);
-  // As a text of its own.
+  // Returns the next element as standalone XML text, or nullopt at the end.
   std::optional<std::string> next();
 
  private:
-  // An element at the path, or one where the path goes another way.
+  // Either an element at the path (a row), or an element at which the document branches off the
+  // path.
   struct Item {
     std::string_view name, text;
     bool is_row = false;
     bool is_outermost = false;
+    // The number of elements and attributes in the item.
     std::size_t values = 0;
   };
   XmlItems(std::string_view text, std::string_view path);
@@ -52,12 +60,13 @@ class XmlItems {
   std::string_view text_;
   std::vector<std::string_view> steps_;
   XmlTags tags_;
-  std::size_t matched_ = 0;  // so many of the open elements are those of the path
+  std::size_t matched_ = 0;  // The number of open elements that match the start of the path.
 };
 
-// REQUIRES nothing of the document: what is no object with one member gets `root` around it. In
-// UTF-8, and declares the encoding that it is to be written in, if one is given. Errors:
-// invalid_argument: a name that XML does not allow.
+// Converts a document to XML. Unless the document is an object with a single field, it is wrapped
+// in an element named `root`. The result is UTF-8. If `encoding` is not empty, the XML declaration
+// names it, and the caller must convert the text. Errors: invalid_argument, for example for an
+// invalid XML name.
 Result<std::string> json_to_xml(const json::Value& value, std::string_view root,
                                 const std::string& encoding);
 

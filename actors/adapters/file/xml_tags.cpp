@@ -16,7 +16,8 @@ bool is_name_byte(char c) {
          c == '-' || c == '.' || c == ':' || static_cast<unsigned char>(c) >= 0x80;
 }
 
-// What an '&' begins: the name before its ';', or nothing where it is but a careless "and".
+// Returns the entity name between the '&' at `at` and its ';'. Returns "" if the '&' is just an
+// unescaped ampersand.
 std::string_view entity_at(std::string_view text, std::size_t at) {
   std::size_t end = at + 1;
   const std::size_t last = std::min(text.size(), at + entity_name_bytes_max);
@@ -30,7 +31,8 @@ bool is_known(std::string_view entity) {
          entity == "gt" || entity == "quot" || entity == "apos";
 }
 
-// Of "#65" or "#x41", whether there is such a character. What is no number stands for itself.
+// Returns false if a reference such as "#65" or "#x41" names an invalid character. A reference that
+// is not a number is accepted as literal text.
 bool is_character(std::string_view entity) {
   const bool hex = entity.starts_with("#x");
   const char* const end = entity.data() + entity.size();
@@ -75,7 +77,7 @@ Result<void> XmlTags::pass_text() {
   }
 }
 
-// Definitions of types may hold brackets, with tags of their own and quoted texts within.
+// Skips a DTD declaration, which may contain nested angle brackets, comments and quoted strings.
 Result<void> XmlTags::pass_definition() {
   const std::size_t begin = at_;
   std::size_t depth = 0;
@@ -116,7 +118,7 @@ Result<bool> XmlTags::pass_markup() {
   return true;
 }
 
-// `at_` is behind the name of an element when it opens one.
+// Parses the tag that starts at `at_`, and moves `at_` past its end.
 Result<XmlTag> XmlTags::tag() {
   XmlTag tag;
   tag.begin = at_++;

@@ -1,6 +1,6 @@
-// The tags of an XML text, one after the other, without a tree: whoever reads a large file takes
-// its elements one at a time. What else makes good XML is for the parser that gets an element.
-// Pure.
+// A streaming scanner for the tags of an XML text. It builds no tree, so a large file can be read
+// one element at a time. It checks only the basic structure, and leaves the rest to the parser that
+// receives each element.
 #pragma once
 
 #include <cstddef>
@@ -14,27 +14,28 @@ namespace mainstay::adapters {
 
 struct XmlTag {
   std::string_view name;
-  bool opens = false;   // <a>, <a/>
-  bool closes = false;  // </a>, <a/>
+  bool opens = false;   // True for <a> and <a/>.
+  bool closes = false;  // True for </a> and <a/>.
   std::size_t attributes = 0;
-  std::size_t begin = 0;  // in the text
+  std::size_t begin = 0;  // The tag's start and end, as byte offsets in the text.
   std::size_t end = 0;
-  std::size_t depth = 1;  // of the element; the outermost has 1
+  std::size_t depth = 1;  // The nesting depth of the element. The root has depth 1.
 };
 
 class XmlTags {
  public:
-  // UTF-8. It must outlive this.
+  // `text` is UTF-8 and must outlive the scanner.
   explicit XmlTags(std::string_view text) : text_{text} {}
 
-  // nullopt: that was all. Errors: invalid_argument with the line: a tag, a comment or an element
-  // without end, a second root, an entity that nothing here resolves.
+  // Returns the next tag, or nullopt at the end. Errors: invalid_argument, with the line number,
+  // for an unclosed tag, comment or element, a second root, or an unknown entity.
   Result<std::optional<XmlTag>> next();
 
  private:
   Result<void> pass_text();
   Result<void> pass_reference();
-  Result<bool> pass_markup();  // false: a tag begins here
+  // Skips a comment, CDATA section or declaration. Returns false at a tag.
+  Result<bool> pass_markup();
   Result<void> pass_definition();
   Result<XmlTag> tag();
   Failure wrong(std::size_t at, std::string_view what) const;

@@ -10,16 +10,17 @@ namespace mainstay::adapters {
 
 namespace {
 
-constexpr std::size_t half = 16;  // digits of a version
-// A file that was put away is looked at for so long, after ever longer pauses.
+constexpr std::size_t half = 16;  // Half the number of digits in a version.
+// An archived file is checked for changes for this long, at increasing intervals.
 constexpr std::chrono::hours watched_for{1};
 constexpr std::size_t watched_max = 1'000;
 constexpr std::size_t names_max = 10'000;
 
 constexpr std::size_t equal_deliveries_max = 1'000;
 
-// The stamp of a file on a server has only the minute. Equal deliveries within one minute get a
-// chain of versions, each the hash of the one before. Returns the first that `is_it`, or "".
+// A file's stamp on a server is accurate only to the minute. Identical deliveries within one minute
+// therefore get a chain of versions, each the hash of the previous one. Returns the first version
+// in the chain that satisfies `is_it`, or "".
 template <class Predicate>
 std::string find_delivery(std::string version, const Predicate& is_it) {
   for (std::size_t i = 0; i < equal_deliveries_max; ++i, version = content_hash(version))
@@ -129,10 +130,12 @@ Result<std::string> Archive::version_of(const FolderEntry& entry, std::string_vi
   return later_version(hash, entry.stamp);
 }
 
-// Of what was taken last under a name; "": nothing that could be read again.
+// Returns the version of the last file that was archived under this name. Returns "" if there is no
+// such file or it is unreadable.
 Result<std::string> Archive::last_version(const std::string& name) const {
   if (const auto known = last_.find(name); known != last_.end()) return known->second;
-  const auto archived_as = name_of_archived(archive_name(name, content_hash("")));  // may be cut
+  // Archiving may truncate a long name.
+  const auto archived_as = name_of_archived(archive_name(name, content_hash("")));
   TRY_ASSIGN(const auto files,
              in_order([&archived_as](std::string_view each) { return each == archived_as; }));
   if (files.empty()) return std::string{};
@@ -182,7 +185,8 @@ Result<bool> Archive::is_waiting(const std::string& name, const std::string& sta
   }
   if (read.error().code == Errc::not_found) return false;
   if (is_unavailable(read.error())) return Failure{read.error()};
-  // It was unreadable and still is, or a file that is too large has taken its place.
+  // A file that was unreadable and still is counts as the same file. If the file was readable but
+  // is too large at present, it has been replaced.
   if (!was_read || read.error().code == Errc::too_large) return !was_read;
   return Failure{read.error()};
 }
@@ -231,13 +235,14 @@ Result<void> Archive::put(const std::string& name, const std::string& stamp,
 
 void Archive::watch(const std::string& name, const std::string& stamp, const std::string& version,
                     const std::string& reason) {
-  // Elsewhere a listing says less of a file than look() does: the first look reads it.
+  // On a server, the stamp from a listing is not comparable with the result of `look()`. The stamp
+  // is left empty there, so the first check reads the file.
   const bool is_near = folder_.local_path(options_.archive).has_value();
   add({name, path_of(name, version, reason), version, stamp, is_near ? stamp : "", {}, {}});
 }
 
 void Archive::add(Watched file) {
-  // The same content once more has taken the other one's place.
+  // A file with the same content has replaced any earlier file at this path.
   std::erase_if(watched_, [&file](const Watched& each) { return each.path == file.path; });
   file.since = clock_.monotonic();
   file.next = file.since + options_.settle / 4;
@@ -268,15 +273,18 @@ void Archive::return_what_grew() {
   watched_ = std::move(still);
 }
 
-// Not if it was but touched, or came back from a backup. Errors: it cannot be told now.
+// Returns true if the file's content has changed. A changed timestamp alone, as after a restore
+// from a backup, does not count. Returns an error if the file cannot be read.
 Result<bool> Archive::has_grown(const Watched& file) const {
   const auto content = folder_.read(file.path, options_.file_bytes_max);
   if (content) return !is_version(file.version, file.taken, *content);
   if (content.error().code != Errc::too_large) return Failure{content.error()};
-  return file.version != content_hash(file.taken);  // which says that it was never read
+  // The version is the hash of the stamp only if the file was never read.
+  return file.version != content_hash(file.taken);
 }
 
-// False: not yet, because another one has its name.
+// Moves a file back to the input directory. Returns false if it must be tried again later, for
+// example because another file has its name.
 bool Archive::go_back(const Watched& file, const std::string& stamp) {
   const std::string to = options_.directory + "/" + file.name;
   const auto taken = folder_.exists(to);

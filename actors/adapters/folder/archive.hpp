@@ -1,10 +1,14 @@
-// What was taken, and where it lies now: archive/orders.<first 16 digits of the version>.csv, and
-// quarantine/ for what could not be read. Nothing but these files says what a name held last. One
-// thread.
+// Manages the inbound files that have been read. Each is moved to a path such as
+// archive/orders.<first 16 digits of the version>.csv, or to quarantine/ if it was unreadable.
+// These files are the only record of the last content delivered under each name. The class is not
+// thread-safe.
 //
-// A version has 32 digits, the hash of the content. Content that comes back after something else
-// was taken under its name is news, so the first half of its version is another; the second half
-// always tells the content.
+// A file's version has 32 hexadecimal digits and is normally the hash of its content. If a name is
+// delivered with content A, then B, then A again, the last delivery is not a duplicate. Its version
+// therefore has a different first half, while the second half still identifies the content.
+//
+// A stamp is FolderEntry::stamp. A `reason` explains why a file was unreadable, and is ""
+// otherwise.
 #pragma once
 
 #include <deque>
@@ -23,11 +27,14 @@ struct FolderSourceOptions {
   std::string directory = "in";
   std::string archive = "archive";
   std::string quarantine = "quarantine";
-  bool by_rename = false;  // else a file must stand still for `settle`
+  // Senders rename a file when it is complete. If this is false, a file counts as complete after it
+  // has been unchanged for `settle`.
+  bool by_rename = false;
   Millis settle{2'000};
   std::size_t file_bytes_max = 64U << 20;
-  bool stamp_in_version = false;  // the same content once more is a new version
-  bool by_name = false;           // Waiting files are read by name instead of oldest first.
+  // Includes the stamp in the version, so a redelivery of the same content is not a duplicate.
+  bool stamp_in_version = false;
+  bool by_name = false;  // Reads waiting files in name order instead of oldest first.
 };
 
 class Archive {
@@ -35,56 +42,63 @@ class Archive {
   // `folder`, `clock` and `options` must outlive this.
   Archive(Folder& folder, const sys::Clock& clock, const FolderSourceOptions& options);
 
-  // Of a file that is about to be taken. What was taken last under this name and comes again has
-  // the version of then. Errors: of the folder.
+  // Returns the version of a file that is about to be read. A file that repeats the last content
+  // under its name gets the same version as before. Errors: those of the folder.
   Result<std::string> version_of(const FolderEntry& entry, std::string_view content) const;
-  // Of one that was: `name` as it lies in the archive.
+  // Returns the version of an archived file. `entry.name` is its name in the archive.
   std::string version_of_archived(const FolderEntry& entry, std::string_view content) const;
-  // Whether a file that is still to be put away is the one that was taken.
+  // Returns true if a file with this stamp and content has the given version.
   bool is_version(std::string_view version, const std::string& stamp,
                   std::string_view content) const;
 
-  // Whether the file in the input directory is the one that was taken. A name and a stamp do not
-  // prove that. `content` receives the file's content, if it can be read. Errors: of the folder.
+  // Returns true if the input directory still holds the file that was read. It compares the
+  // content, because a name and a stamp do not prove this. `content` receives the file's content,
+  // if it is readable. Errors: those of the folder.
   Result<bool> is_waiting(const std::string& name, const std::string& stamp,
                           const std::string& version, std::string& content) const;
-  // A server renames whichever file has the name at that moment. If the file that was put away is
-  // not the one that was taken, it goes back to be read. Errors: of the folder.
+  // Moves an archived file back to the input directory if it is not the file that was read. This
+  // can happen on a server, which renames any file that has the name at that moment. Errors: those
+  // of the folder.
   Result<void> return_if_other(const std::string& name, const std::string& stamp,
                                const std::string& version, const std::string& reason);
 
-  // Puts a file away; `reason`: why it could not be read, else "". not_found: it has gone, or is
-  // another one by now.
+  // Moves a file to the archive, or to the quarantine if `reason` is not empty. Errors: not_found
+  // if the file has been removed or replaced.
   Result<void> put(const std::string& name, const std::string& stamp, const std::string& version,
                    const std::string& reason);
 
-  // An upload may pause for longer than anybody waits for, and go on in the archive. A file that
-  // was written to since it was put there goes back, to be read again, whole.
+  // Moves files that have changed since they were archived back to the input directory, to be read
+  // again in full. An upload can stall for longer than `settle`, and then continue into the
+  // archived file.
   void return_what_grew();
-  // One that an earlier life of this process put away.
+  // Makes return_what_grew() also check a file that an earlier instance of the adapter archived.
   void watch(const std::string& name, const std::string& stamp, const std::string& version,
              const std::string& reason);
 
-  // The archived files of wanted names, by name, and those of one name as they were taken.
+  // A file in the archive or the quarantine.
   struct Archived {
     FolderEntry entry;
-    std::string name;  // when it came
+    std::string name;  // The name under which the file was delivered.
   };
+  // Returns the archived files whose original names are wanted, sorted by that name. Files with the
+  // same name are in the order in which they were archived.
   Result<std::vector<Archived>> in_order(
       const std::function<bool(std::string_view name)>& wanted) const;
-  // The two steps of in_order(). The second asks a server about at most `asked_max` files. If that
-  // is not enough, it returns false, and the next call continues.
+  // These are the two steps of in_order(). sort_deliveries() queries the times of at most
+  // `asked_max` files. If that is not enough, it returns false, and the next call continues.
   Result<std::vector<Archived>> by_name(
       const std::function<bool(std::string_view name)>& wanted) const;
   Result<bool> sort_deliveries(std::vector<Archived>& files, std::size_t asked_max) const;
-  // The quarantined files, except those that a later delivery of the same name has replaced.
+  // Returns the quarantined files, except those that a later delivery of the same name has
+  // replaced.
   Result<std::vector<Archived>> quarantined() const;
 
  private:
+  // A recently archived file that is checked for further writes.
   struct Watched {
     std::string name, path, version;
-    std::string taken;  // its stamp when it was
-    std::string stamp;  // since then; "": not known
+    std::string taken;  // The file's stamp when it was read.
+    std::string stamp;  // The file's last known stamp in the archive, or "" if unknown.
     MonotonicTime since;
     MonotonicTime next;
   };
@@ -99,8 +113,10 @@ class Archive {
   const sys::Clock& clock_;
   const FolderSourceOptions& options_;
   std::deque<Watched> watched_;
-  std::map<std::string, std::string> last_;  // versions by name; only to be fast
-  // When each file came into a server's archive, by its name there. Each entry saves a request.
+  // A cache of the last version that was archived under each name.
+  std::map<std::string, std::string> last_;
+  // A cache of the time at which each file entered the archive, by its name there. Each entry saves
+  // a request to the server.
   mutable std::map<std::string, std::int64_t> archived_at_;
 };
 

@@ -8,7 +8,7 @@ namespace mainstay::adapters {
 
 namespace {
 
-// Takes a run of digits off the name, and returns it without leading zeros.
+// Removes the leading digits from `name`, and returns them without leading zeros.
 std::string_view take_number(std::string_view& name) {
   std::string_view digits = name.substr(0, name.find_first_not_of("0123456789"));
   name.remove_prefix(digits.size());
@@ -56,7 +56,7 @@ Result<bool> ArrivalOrder::learn_times(const std::string& directory,
     if (times_.contains(file.name)) continue;
     if (asked_max-- == 0) return false;
     const auto at = folder_.written_at(directory + "/" + file.name);
-    // What is wrong with a single file is reported when the file is read.
+    // An I/O error on a single file is ignored here. It is reported when the file is read.
     if (at || at.error().code == Errc::io_error)
       times_[file.name] = {file.stamp, at.value_or(0)};
     else if (at.error().code != Errc::not_found)

@@ -1,5 +1,5 @@
-// Sorts the files of one directory by the time at which they were written. Names say nothing about
-// that order: orders_10.csv sorts before orders_9.csv. One thread.
+// Sorts the files of one directory by the time at which they were written. Their names do not give
+// that order, since orders_10.csv sorts before orders_9.csv. The class is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace mainstay::adapters {
 
-// Compares runs of digits as numbers. This decides between files that have the same time.
+// Compares names, treating runs of digits as numbers. This orders files that have the same time.
 bool is_naturally_before(std::string_view a, std::string_view b);
 
 class ArrivalOrder {
@@ -21,14 +21,15 @@ class ArrivalOrder {
   // `folder` must outlive this.
   explicit ArrivalOrder(Folder& folder) : folder_{folder} {}
 
-  // Sorts the files oldest first, and drops those that have gone. It asks the folder about at most
-  // `asked_max` files. If that is not enough, it returns false, and the next call continues.
+  // Sorts the files oldest first, and drops files that no longer exist. It queries the times of at
+  // most `asked_max` files. If that is not enough, it returns false, and the next call continues.
   Result<bool> sort(const std::string& directory, std::vector<FolderEntry>& files,
                     std::size_t asked_max = SIZE_MAX);
-  // The same for the result of Archive::in_order(). Files of one name keep their order.
+  // Works like sort() for the result of Archive::in_order(). Files with the same name keep their
+  // order.
   Result<bool> sort_archived(const std::string& directory, std::vector<Archive::Archived>& files,
                              std::size_t asked_max);
-  // The next file of this name is another one, even if it has the same stamp.
+  // Drops the cached time, because the next file of this name may have the same stamp.
   void forget(const std::string& name) { times_.erase(name); }
 
  private:
@@ -41,7 +42,8 @@ class ArrivalOrder {
                            std::size_t asked_max);
 
   Folder& folder_;
-  std::map<std::string, Written> times_;  // Of the files of the last call, by name.
+  // The cached times of the files from the last call, by name.
+  std::map<std::string, Written> times_;
 };
 
 }  // namespace mainstay::adapters

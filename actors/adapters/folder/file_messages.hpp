@@ -1,4 +1,5 @@
-// The messages of one file, made one after the other: a large file is many. Plain.
+// An iterator over the messages of one inbound file. It creates them one at a time, because a large
+// file has very many.
 #pragma once
 
 #include <functional>
@@ -13,12 +14,13 @@ namespace mainstay::adapters {
 
 class FileMessages {
  public:
-  // The next one; nothing: that was all. Not called again then.
+  // Returns the next message, or nullopt at the end. It is not called again after that.
   using Next = std::function<std::optional<integration::RawMessage>()>;
 
   FileMessages() = default;
   FileMessages(Next next) : next_{std::move(next)} { advance(); }
-  // `next` sets `*failure` if it ends because the rest of the file cannot be read now.
+  // `next` sets `*failure` if it stops early because the rest of the file cannot be read at
+  // present.
   FileMessages(Next next, std::shared_ptr<const std::optional<Error>> failure)
       : next_{std::move(next)}, failure_{std::move(failure)} {
     advance();
@@ -28,10 +30,10 @@ class FileMessages {
           return at < left.size() ? std::optional{std::move(left[at++])} : std::nullopt;
         }}} {}
 
-  // How many were taken.
+  // Returns the number of calls to take() so far.
   std::size_t taken() const { return taken_; }
   bool has_more() const { return ahead_.has_value(); }
-  // Errors: unavailable: the messages have ended early, and the file must be read again.
+  // Errors: unavailable if the messages ended early, in which case the file must be read again.
   Result<void> check(const std::string& name) const {
     if (!failure_ || !*failure_) return {};
     return fail(Errc::unavailable, name + ": " + (*failure_)->message);

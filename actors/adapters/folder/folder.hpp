@@ -1,6 +1,10 @@
-// Where files lie: a directory of this machine, or of a server that speaks SFTP. Paths are relative
-// to the folder: "in/orders.csv". One thread. Errors: not_found; too_large; io_error (this file);
-// unavailable and deadline_exceeded (the folder as a whole: try later); unauthorized.
+// The interface to the directory tree in which an adapter exchanges files. It is either local or on
+// an SFTP server. Paths are relative to the folder, such as "in/orders.csv". A Folder is not
+// thread-safe.
+//
+// The errors not_found, too_large and io_error concern one file. The errors unavailable and
+// deadline_exceeded concern the entire folder, and the caller should retry later. The error
+// unauthorized means that access was denied.
 #pragma once
 
 #include <filesystem>
@@ -20,51 +24,58 @@ namespace mainstay::adapters {
 struct FolderEntry {
   std::string name;
   std::uint64_t size = 0;
-  std::string stamp;  // changes with the content: size, time of change, identity
+  // An opaque fingerprint that changes with the content. It is built from the size, modification
+  // time and identity of the file.
+  std::string stamp;
 };
 
-// Logs each entry of a directory that list() leaves out, once for as long as it is there.
+// Logs a warning for each directory entry that list() ignores. An entry is logged only once while
+// it exists.
 class IgnoredEntries {
  public:
   void report(const std::string& directory, const std::vector<std::string>& names);
   std::set<std::string> in(const std::string& directory) const;
 
  private:
-  std::map<std::string, std::set<std::string>> reported_;  // By directory.
+  // The entries that were logged, by directory.
+  std::map<std::string, std::set<std::string>> reported_;
 };
 
 class Folder {
  public:
   virtual ~Folder() = default;
 
-  // The plain files of a directory, sorted by name.
+  // Returns the regular files of a directory, sorted by name.
   virtual Result<std::vector<FolderEntry>> list(const std::string& directory) = 0;
   virtual Result<std::string> read(const std::string& path, std::size_t bytes_max) = 0;
-  // Under a temporary name first, then renamed: nobody sees a part of it. Durable afterwards.
+  // Writes the file under a temporary name and then renames it, so readers never see a partial
+  // file. The file is durable when the call returns.
   virtual Result<void> write(const std::string& path, std::string_view content) = 0;
-  // A path that ends in '/' asks for a directory.
+  // A path that ends in '/' tests for a directory.
   virtual Result<bool> exists(const std::string& path) = 0;
-  // Renames the file if it still has this stamp, and says what look() tells of it from now on.
-  // not_found: it has gone, or is another now. What was at `to` is replaced.
+  // Renames the file if it still has this stamp, replacing any file at `to`. Returns the value that
+  // `look()` gives for the moved file. Errors: not_found if the file was removed or replaced.
   virtual Result<std::string> move(const std::string& from, const std::string& stamp,
                                    const std::string& to) = 0;
-  // Another text when the file was written to since; not_found.
+  // Returns a token that changes whenever the file is written. Errors: not_found.
   virtual Result<std::string> look(const std::string& path) = 0;
-  // Since when the file is where it is, as far as the folder can tell: greater is later.
+  // Returns the approximate time at which the file arrived at this path. The unit depends on the
+  // implementation, and a greater value is later.
   virtual Result<std::int64_t> there_since(const std::string& path) = 0;
-  // When the file was last written, in the unit of there_since().
+  // Returns the time at which the file was last written, in the unit of there_since().
   virtual Result<std::int64_t> written_at(const std::string& path) { return there_since(path); }
-  // Creates it where missing.
+  // Creates the directory if it does not exist.
   virtual Result<void> make_directory(const std::string& directory) = 0;
   // Makes the moves out of and into a directory durable, where that is possible.
   virtual Result<void> sync(const std::string& directory) = 0;
-  // Where this machine itself has the directory, so that it can be watched. nullopt: nowhere.
+  // Returns the directory's path in the local file system, so that it can be watched. Returns
+  // nullopt for a remote folder.
   virtual std::optional<std::filesystem::path> local_path(const std::string&) const {
     return std::nullopt;
   }
   // The folder's path or URL.
   virtual std::string place() const { return {}; }
-  // The symbolic links and special files that the last list() of the directory has left out.
+  // Returns the symbolic links and special files that the last list() of the directory ignored.
   virtual std::set<std::string> ignored(const std::string&) const { return {}; }
 };
 

@@ -20,7 +20,8 @@ constexpr int cut_upload_settle_periods = 15;
 constexpr Millis cut_upload_wait_max{600'000};
 constexpr std::size_t habit_files_max = 3;
 
-// UTF-16 has zero bytes, and old programs add an end-of-file mark.
+// Returns true if the content does not end with a line break. Trailing zero bytes (from UTF-16),
+// spaces and the end-of-file mark of old programs are ignored.
 bool ends_within_line(std::string_view content) {
   const std::size_t last = content.find_last_not_of(std::string_view{"\0\x1a ", 3});
   return last != std::string_view::npos && content[last] != '\n' && content[last] != '\r';
@@ -74,7 +75,8 @@ Result<void> FolderDoubts::review_quarantine() {
   return withdrawn.empty() ? Result<void>{} : notices_.report(withdrawn);
 }
 
-// The archive shows the sender's habit, also after a restart.
+// Returns true if the sender routinely omits the final line break. The evidence comes from archived
+// files, so it survives a restart.
 Result<bool> FolderDoubts::never_ends_lines(const std::string& type) {
   if (open_ended_.contains(type)) return true;
   TRY_ASSIGN(const auto files, source_.archived());
@@ -105,10 +107,11 @@ Result<MonotonicTime> FolderDoubts::readable_at(const FolderEntry& entry,
   if (!content && (content.error().code == Errc::unavailable ||
                    content.error().code == Errc::deadline_exceeded))
     return Failure{content.error()};
-  if (!content) return unchanged_since;  // The reader meets the same error.
+  if (!content) return unchanged_since;  // The error is reported when the source reads the file.
   if (!ends_within_line(*content)) {
     open_ended_.erase(type);
-    // The next day's file may have the same name, but does not begin with the same bytes.
+    // Withdraws the notice if this file completes the earlier partial upload. The name is not
+    // enough, because the next day's file may have the same name.
     if (held_.name == entry.name &&
         content_hash(std::string_view{*content}.substr(0, held_.size)) == held_hash_)
       TRY(notices_.report({{cut_notice, archive_name(entry.name, held_hash_)}}));

@@ -1,5 +1,6 @@
-// Reports the inbound files whose documents may be missing or incomplete: quarantined files,
-// symbolic links, and uploads that may have broken off. One thread.
+// Raises notices about inbound files whose documents may be missing or incomplete. These are
+// quarantined files, symbolic links and uploads that may have been interrupted. The class is not
+// thread-safe.
 #pragma once
 
 #include <functional>
@@ -14,10 +15,10 @@
 
 namespace mainstay::adapters {
 
-// All errors are those of the folder or of the notices.
+// The functions fail only if accessing the folder or storing a notice fails.
 class FolderDoubts {
  public:
-  // The first four must outlive this.
+  // The objects passed by reference must outlive this object.
   FolderDoubts(Folder& folder, const sys::Clock& clock, const FolderSource& source,
                const integration::ReportsNotices& notices, FolderSource::TypeOf type_of,
                FolderSource::HasLines has_lines)
@@ -30,10 +31,10 @@ class FolderDoubts {
 
   // Call this after each listing of the input directory.
   Result<void> review();
-  // `name` is the file's name in the quarantine. It is reported until it leaves that directory.
+  // Reports a quarantined file until it leaves the quarantine directory. `name` is its name there.
   Result<void> quarantine(const std::string& name);
-  // Returns `unchanged_since` if a settled file may be read now. A file that ends in the middle of
-  // a line must wait until the returned time.
+  // Returns the time from which a file that has stopped changing may be read. This is normally
+  // `unchanged_since`. It is later if the file ends in the middle of a line.
   Result<MonotonicTime> readable_at(const FolderEntry& entry, MonotonicTime unchanged_since);
 
  private:
@@ -48,10 +49,11 @@ class FolderDoubts {
   const integration::ReportsNotices& notices_;
   const FolderSource::TypeOf type_of_;
   const FolderSource::HasLines has_lines_;
-  std::optional<std::vector<integration::Notice>> links_;  // As they were last reported.
-  MonotonicTime next_review_{};                            // Of the quarantine.
-  std::set<std::string> open_ended_;  // The types whose sender writes no final line break.
-  FolderEntry held_;                  // The last file that had to wait.
+  // The notices about links that were last reported.
+  std::optional<std::vector<integration::Notice>> links_;
+  MonotonicTime next_review_{};       // The time of the next check of the quarantine directory.
+  std::set<std::string> open_ended_;  // The message types whose sender writes no final line break.
+  FolderEntry held_;  // The last file that was delayed because it ended in the middle of a line.
   std::string held_hash_;
 };
 

@@ -12,11 +12,13 @@ using integration::LeftFiles;
 
 namespace {
 
-// A sender may upload under any name and rename the file afterwards.
+// A file that matches no pattern is overdue only after this time, because a sender may upload under
+// any name and rename the file afterwards.
 constexpr std::chrono::seconds misnamed_wait_max{5};
 constexpr std::chrono::hours upload_pause_max{1};
 constexpr std::chrono::hours collection_wait_max{1};
-constexpr std::size_t server_dates_max = 20;  // Per call. Each takes a request.
+// The most file times that one call fetches from a server. Each needs a request.
+constexpr std::size_t server_dates_max = 20;
 // A large directory is listed less often.
 constexpr Millis listing_pause_per_file{10};
 
@@ -28,7 +30,9 @@ FolderFiles::FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSo
   for (const FolderSink& sink : sinks) outbound_[sink.directory] |= !sink.done.empty();
 }
 
-// Only the receipt of a newly written file has a hash.
+// Returns true if the operation may have been delivered twice. That is possible if the file was
+// newly written and there is no directory of collected files to check. Only the receipt of a newly
+// written file has a hash.
 bool FolderFiles::may_repeat(const json::Value& receipt) const {
   const std::string file = text_of(receipt, "file");
   const auto directory = outbound_.find(file.substr(0, file.rfind('/')));
@@ -41,7 +45,8 @@ WallTime FolderFiles::wall_time(const std::string& directory, std::int64_t time)
   return WallTime{std::chrono::seconds{std::clamp<std::int64_t>(time, 0, UINT32_MAX)}};
 }
 
-// A file counts as new until its time is known.
+// Returns the files with their write times. A file whose time is not known yet gets the current
+// time.
 Result<std::vector<FolderFiles::Left>> FolderFiles::dated(const std::string& directory,
                                                           const std::vector<FolderEntry>& files) {
   std::size_t requests = folder_.local_path(directory) ? SIZE_MAX : server_dates_max;
@@ -115,7 +120,7 @@ Result<std::vector<std::string>> FolderFiles::archived(std::optional<Millis> age
   TRY_ASSIGN(const auto files, source_.archived());
   WallTime before;
   if (age) {
-    // The age is measured by the clock that has dated the files.
+    // Writes a probe file to read the file system's clock, which also dated the archived files.
     const std::string probe = archive + "/.mainstay-clock";
     TRY(folder_.write(probe, "\n"));
     TRY_ASSIGN(const std::int64_t now, folder_.there_since(probe));

@@ -1,4 +1,5 @@
-// Answers the hub's questions about the files of a folder. One thread.
+// Gives the hub information about a folder's files, such as unread inbound files, uncollected
+// outbound files and archived files. The class is not thread-safe.
 #pragma once
 
 #include <map>
@@ -15,7 +16,7 @@ class FolderFiles final : public integration::ExchangeFiles {
  public:
   using BeforeReplay = std::function<Result<void>(const integration::RawMessage&)>;
 
-  // The first three must outlive this.
+  // `folder`, `clock` and `source` must outlive this object.
   FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSource& source,
               const std::vector<FolderSink>& sinks, BeforeReplay before_replay = nullptr);
 
@@ -33,12 +34,14 @@ class FolderFiles final : public integration::ExchangeFiles {
   }
 
  private:
+  // A file that is still waiting to be read or collected.
   struct Left {
     std::string path;
     WallTime written;
     bool is_overdue = false;
   };
-  using Times = std::map<std::pair<std::string, std::string>, WallTime>;  // By name and stamp.
+  // Write times, by file name and stamp.
+  using Times = std::map<std::pair<std::string, std::string>, WallTime>;
 
   WallTime wall_time(const std::string& directory, std::int64_t time) const;
   Result<std::vector<Left>> dated(const std::string& directory,
@@ -51,7 +54,7 @@ class FolderFiles final : public integration::ExchangeFiles {
   const BeforeReplay before_replay_;
   // The outbound directories, and whether the external system is known to move their files away.
   std::map<std::string, bool> outbound_;
-  std::map<std::string, Times> times_;  // By directory.
+  std::map<std::string, Times> times_;  // The cached write times for each directory.
   integration::LeftFiles uncollected_;
   MonotonicTime next_listing_{};
 };

@@ -1,5 +1,5 @@
-// Which folder an adapter works in, from its settings: directory, url and what belongs to them, and
-// the names of the directories in it.
+// Reads the settings that select an adapter's folder (a local directory or an SFTP URL) and its
+// subdirectories.
 #pragma once
 
 #include <memory>
@@ -12,11 +12,11 @@
 
 namespace mainstay::adapters {
 
-// Takes directory or url. Nothing is opened before the first use.
+// Creates the folder from the setting `directory` or `url`. Nothing is opened until the first use.
 std::unique_ptr<Folder> take_folder(Settings& settings, const integration::AdapterContext& context);
 
-// Takes in_directory, archive_directory, quarantine_directory, arrival, settle, file_bytes_max,
-// identity, order.
+// Reads the settings in_directory, archive_directory, quarantine_directory, arrival, settle,
+// file_bytes_max, identity and order.
 FolderSourceOptions take_source(Settings& settings);
 
 }  // namespace mainstay::adapters

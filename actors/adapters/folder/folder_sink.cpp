@@ -34,7 +34,7 @@ EffectResult FolderSink::put(Folder& folder, const std::string& name,
   const std::string path = directory + "/" + name;
   const auto written = folder.write(path, content);
   if (!written) {
-    // Only the last step makes the name: if it is not there, nothing happened.
+    // The final rename creates the file, so the write had no effect if the file does not exist.
     const auto there = folder.exists(path);
     return EffectResult::failed(there && !*there ? Verdict::transient : Verdict::unknown,
                                 written.error().message);

@@ -17,17 +17,25 @@ namespace {
 using integration::Page;
 using integration::RawMessage;
 
-constexpr std::size_t page_bytes_max = 1U << 20;    // of bodies, beyond the first message
-constexpr std::size_t relist_done = 1'000;          // then the list of done files is cleaned
-constexpr std::size_t done_max = 20'000;            // and then something is wrong with the archive
-constexpr std::size_t quoted_bytes_max = 4U << 10;  // of an unreadable file in its message
+// A page ends when its message bodies reach this total size.
+constexpr std::size_t page_bytes_max = 1U << 20;
+// When the position has this many unacknowledged files, the directory is listed again to prune
+// them.
+constexpr std::size_t relist_done = 1'000;
+// This many files in the position mean that archiving fails, so reading pauses.
+constexpr std::size_t done_max = 20'000;
+// The most bytes of an unreadable file that its message quotes.
+constexpr std::size_t quoted_bytes_max = 4U << 10;
+// The version of the rules for counting a file's messages. It is stored in the position.
 constexpr std::string_view count_now = "3";
 // Precedes the file name in the position of a backfill that reads the oldest files first.
 constexpr std::string_view by_time_mark = "/";
-// Of files on a server, per page. Each takes a request.
+// The most file times that are fetched from a server for one page. Each needs a request.
 constexpr std::size_t times_asked_max = 200;
+// The most entries in Position::last.
 constexpr std::size_t last_max = 50;
-// Some senders never close a complete file.
+// A file that is still open for writing is read after this time, because some senders never close a
+// complete file.
 constexpr Millis open_file_wait_max{600'000};
 
 json::Value texts(std::initializer_list<std::string> all) {
@@ -49,6 +57,7 @@ std::string quote_of(std::string_view content) {
 }  // namespace
 
 struct FolderSource::Position {
+  // `last` holds the most recent files that were removed from `done`.
   std::vector<Done> done, last;
   std::string part_name, part_stamp, part_hash;
   std::size_t part_messages = 0;
@@ -106,8 +115,8 @@ Result<FolderSource::Position> FolderSource::parse(const std::string& text) {
     position.part_name = words[0].text();
     position.part_stamp = words[1].text();
     position.part_hash = words[2].text();
-    // Release 0.6 also counted subtotals. It can use this count, which is never higher than its
-    // own.
+    // Release 0.6 also counted subtotal rows, so its count (without "records_only") is ignored.
+    // That release can safely use our count, which is never higher than its own.
     if (json::text_of(value, "count") == count_now && value.find("records_only") != nullptr)
       position.part_messages = static_cast<std::size_t>(messages);
   }
@@ -134,6 +143,7 @@ std::string FolderSource::to_text(const Position& position) {
   return json::to_text(value);
 }
 
+// Returns true if the file has been unchanged for long enough to count as complete.
 bool FolderSource::is_settled(const FolderEntry& entry) {
   if (options_.by_rename || options_.settle.count() == 0) return true;
   const MonotonicTime now = clock_.monotonic();
@@ -155,7 +165,8 @@ Result<bool> FolderSource::wait_for_news(Millis longest) {
   return watch_.wait(is_ours, std::clamp(settled, Millis{0}, longest)) || settled <= longest;
 }
 
-// What people move back out of the quarantine has the first digits of its content in its name.
+// Restores the original name of a file that an operator moved back from the quarantine. Such a file
+// has the first digits of its content hash in its name.
 void FolderSource::give_name_back(FolderEntry& entry) {
   const auto name = name_of_archived(entry.name);
   if (!name) return;
@@ -167,13 +178,14 @@ void FolderSource::give_name_back(FolderEntry& entry) {
   if (taken && !*taken && folder_.move(from, entry.stamp, to)) entry.name = *name;
 }
 
-// Messages and positions are named by files, and hold UTF-8 only: a file of another name gets one.
-// False: not yet, and so it is not read yet.
+// Renames a file whose name is not valid UTF-8, because message IDs and positions contain file
+// names. Returns false if it cannot be renamed yet, in which case it must not be read.
 bool FolderSource::give_utf8_name(FolderEntry& entry) {
   std::string name = utf8_name(entry.name);
   if (name == entry.name) return true;
   const std::string to = options_.directory + "/" + name;
-  const auto taken = folder_.exists(to);  // by one that waits for the archive
+  // An earlier file that is not archived yet may have this name.
+  const auto taken = folder_.exists(to);
   if (!taken || *taken) return false;
   const auto moved = folder_.move(options_.directory + "/" + entry.name, entry.stamp, to);
   if (!moved)
@@ -185,7 +197,8 @@ bool FolderSource::give_utf8_name(FolderEntry& entry) {
   return moved.has_value();
 }
 
-// Those that went last stay known: another process may have to see that one was not whole.
+// Removes files from `at.done`. The latest ones stay in `at.last`, so that another process can
+// still detect that one of them grew after it was archived.
 void FolderSource::forget_done(Position& at,
                                const std::function<bool(const Done& file)>& has_gone) const {
   const auto gone = std::stable_partition(at.done.begin(), at.done.end(),
@@ -196,7 +209,7 @@ void FolderSource::forget_done(Position& at,
   at.last.erase(at.last.begin(), at.last.end() - static_cast<std::ptrdiff_t>(kept));
 }
 
-// A file that nobody reads may be one that its sender has named otherwise than agreed.
+// Warns about files that match no pattern, because the sender may have misnamed them.
 void FolderSource::tell_strangers(const std::vector<FolderEntry>& all) {
   std::string first;
   std::size_t count = 0;
@@ -219,7 +232,7 @@ Result<std::vector<FolderEntry>> FolderSource::list_and_watch(const Position& at
       if (!watches_) archive_.watch(file.name, file.stamp, file.hash, file.reason);
   watches_ = true;
   archive_.return_what_grew();
-  // Watched first, so that no file comes unseen in between.
+  // The watch starts before the listing, so that no file can arrive unnoticed between the two.
   const auto path = folder_.local_path(options_.directory);
   const auto watched = path ? watch_.watch(*path) : Result<void>{};
   next_settled_ = MonotonicTime::max();
@@ -242,12 +255,14 @@ Result<bool> FolderSource::list_anew(Position& at) {
   opened_.reset();
   std::set<std::pair<std::string, std::string>> present;
   for (const FolderEntry& entry : all) present.emplace(entry.name, entry.stamp);
-  // A new file that looks like an acknowledged one waits until a position without the old entry is
-  // committed. Otherwise, the position could stay the same, and nothing would acknowledge the file.
+  // If a file has the name and stamp of an acknowledged file, it waits until a position without the
+  // old entry is committed. Otherwise the position might not change, and the file would never be
+  // acknowledged.
   const bool has_lookalike = std::any_of(at.done.begin(), at.done.end(), [&](const Done& file) {
     return put_away_.contains(file.key()) && present.contains({file.name, file.stamp});
   });
-  // On a server, only the acknowledgement can tell that the right file was moved.
+  // On a server, an entry stays until it is acknowledged. Only the acknowledgement verifies that
+  // the right file was moved.
   const bool is_local = folder_.local_path(options_.directory).has_value();
   forget_done(at, [&](const Done& file) {
     return put_away_.contains(file.key()) ||
@@ -276,7 +291,7 @@ Result<bool> FolderSource::list_anew(Position& at) {
                order_.sort(options_.directory, all, is_local ? all.size() : times_asked_max));
     if (!is_sorted) return false;
   }
-  // The one that was begun is finished first.
+  // A partly read file is finished first.
   std::stable_partition(all.begin(), all.end(),
                         [&](const FolderEntry& entry) { return entry.name == at.part_name; });
   for (FolderEntry& entry : all)
@@ -284,7 +299,8 @@ Result<bool> FolderSource::list_anew(Position& at) {
   return true;
 }
 
-// The message's version depends on the reason, so a file that becomes readable is no conflict.
+// Returns the message that stands for an unreadable file. Its version depends on the reason, so the
+// file causes no version conflict if it later becomes readable.
 RawMessage FolderSource::unreadable_message(const std::string& name, const std::string& version,
                                             const std::string& reason,
                                             std::string_view quoted) const {
@@ -339,7 +355,7 @@ Result<std::optional<FolderSource::Opened>> FolderSource::open(const std::string
   TRY_ASSIGN(opened.version, version_of(*content));
   const std::string quoted = quote_of(*content);
   auto messages = split_(name, std::move(*content), opened.version);
-  // A temporary file or a notice failed, which says nothing about this file.
+  // These errors come from a temporary file or a notice, so the inbound file is not at fault.
   if (!messages &&
       (messages.error().code == Errc::io_error || messages.error().code == Errc::unavailable))
     return fail(Errc::unavailable, name + ": " + messages.error().message);
@@ -358,8 +374,9 @@ Result<void> FolderSource::prepare() {
   return {};
 }
 
-// Passes over a file that has gone. A file that may still grow ends the round, because it would
-// overwrite a later correction if it were read after that.
+// Opens the file at `cursor_`, or skips it if it no longer exists. If the file may still grow, the
+// later files wait too. Otherwise it would be read after them, and could overwrite their
+// corrections.
 Result<void> FolderSource::open_next(const Position& at) {
   const FolderEntry& entry = round_[cursor_];
   const auto seen = seen_.find(entry.name);
@@ -394,7 +411,7 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
   } else {
     TRY_ASSIGN(has_round, list_anew(at));
   }
-  round_valid_ = false;  // until this page is whole
+  round_valid_ = false;  // If this fetch fails, the next one must list the directory again.
   if (at.done.size() > done_max)
     return fail(Errc::unavailable,
                 "reading is paused because the adapter could not move more than " +
@@ -439,7 +456,7 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
 
 Result<void> FolderSource::put_away(const Done& file) {
   std::string content;
-  // Otherwise it was put away before, or its sender took it back, or it is another one by now.
+  // If the file is not waiting, it was already archived, or its sender removed or replaced it.
   TRY_ASSIGN(const bool is_waiting, archive_.is_waiting(file.name, file.stamp, file.hash, content));
   if (is_waiting) {
     if (file.reason.empty() && before_archive_) TRY(before_archive_(file.name, std::move(content)));
@@ -447,7 +464,8 @@ Result<void> FolderSource::put_away(const Done& file) {
       TRY(doubts_->quarantine(archive_name(file.name, file.hash)));
     auto moved = archive_.put(file.name, file.stamp, file.hash, file.reason);
     if (!moved && moved.error().code != Errc::not_found) return moved;
-    // A server's file may have been touched since it was compared. The next call looks again.
+    // On a server, the file may have been touched since the comparison. The error makes the next
+    // acknowledgement try again.
     if (!moved && !folder_.local_path(options_.directory)) return moved;
     if (moved && !file.reason.empty())
       log_warn("adapter", "{}: moved the file to the quarantine directory {}: {}", file.name,
@@ -477,8 +495,8 @@ Result<void> FolderSource::acknowledge(const std::string& position) {
   return outcome;
 }
 
-// Lists the archived files from the one that was begun, in the order in which they were read.
-// False: that order is not known yet, and the next call continues to ask the server.
+// Lists the archived files in the order in which they were read, starting with the file `begun`.
+// Returns false if more requests to the server are needed, which the next call makes.
 Result<bool> FolderSource::list_backfill(const integration::Range& range, const std::string& begun,
                                          std::vector<Archive::Archived>& files) {
   const std::string from =
@@ -501,7 +519,7 @@ Result<bool> FolderSource::list_backfill(const integration::Range& range, const 
 Result<Page> FolderSource::backfill(const integration::Range& range, const std::string& position,
                                     std::size_t messages_max) {
   TRY(prepare());
-  // The position: the archived file and how many of its messages were given.
+  // The position has the form "<number of messages already read>:<archived file name>".
   const std::size_t colon = position.find(':');
   std::uint64_t given = 0;
   std::string archived_before;
@@ -513,7 +531,7 @@ Result<Page> FolderSource::backfill(const integration::Range& range, const std::
                   "written by a different kind of adapter");
     archived_before = position.substr(colon + 1);
   }
-  // A position that belongs to the other order says nothing about which files were read.
+  // A position from the other sort order does not show which files were read, so it is ignored.
   const std::string_view mark = options_.by_name ? "" : by_time_mark;
   const bool is_same_order = archived_before.starts_with(by_time_mark) == !options_.by_name;
   archived_before = is_same_order ? archived_before.substr(mark.size()) : "";

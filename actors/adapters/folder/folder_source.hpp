@@ -1,18 +1,20 @@
-// Files of a directory as a source of messages: what is complete is read, each file once; after
-// the commit it goes to the archive. Nothing is kept but the position:
+// Turns the files in a directory into inbound messages. Each complete file is read once, oldest
+// first, and is moved to the archive after its messages are committed. The only durable state is
+// the read position:
 //
-//   {"done": [[name, stamp, hash, reason?], ...],   read whole and not seen to be gone since
-//    "part": [name, stamp, hash, messages],         the one in the middle of which the page ended
-//    "count": "3"}                                  how its messages are counted; otherwise, from
-//                                                   the beginning: those that are known change
-//                                                   nothing
+//   {"done": [[name, stamp, hash, reason?], ...],
+//    "part": [name, stamp, hash, messages],
+//    "count": "3"}
 //
-// where the hash is the version of what the file says (archive.hpp).
+// "done" lists the files that were read completely and may still be in the input directory. "part"
+// names the file in which the last page ended, and how many of its messages were read. "count" is
+// the version of the counting rules. If it differs, that file is read from its start, and the hub
+// drops the duplicates. `hash` is the file's version (see archive.hpp).
 //
-// A file of a name and stamp in `done` is not read again until that entry is acknowledged. The
+// A file whose name and stamp are in "done" is not read again until that entry is acknowledged. The
 // acknowledgement moves the file only if its content has that hash, because another file can have
-// the same name and stamp. A lost acknowledgement costs nothing: the next one carries the same
-// files. Waiting files are read oldest first.
+// the same name and stamp. A lost acknowledgement is harmless, because the next one lists the same
+// files.
 #pragma once
 
 #include <functional>
@@ -43,49 +45,52 @@ class FolderDoubts;
 
 class FolderSource {
  public:
-  // The messages of one file. Errors: invalid_argument, it is not what it should be; after
-  // io_error or unavailable, the file is read again.
+  // Splits a file into messages. Errors: invalid_argument if the content is invalid. After io_error
+  // or unavailable, the file is read again.
   using Split = std::function<Result<FileMessages>(const std::string& name, std::string content,
                                                    const std::string& version)>;
-  // The type of the messages in a file of this name; nullopt: not ours.
+  // Returns the message type for a file name, or nullopt if the adapter does not read such files.
   using TypeOf = std::function<std::optional<std::string>(std::string_view name)>;
 
-  // Called before a file that was read goes to the archive; if it fails, the file waits.
+  // Called before a file that was read is archived. If it fails, archiving is retried later.
   using BeforeArchive = std::function<Result<void>(const std::string& name, std::string content)>;
 
   // `folder` and `clock` must outlive this.
   FolderSource(Folder& folder, const sys::Clock& clock, FolderSourceOptions options, TypeOf type_of,
                Split split, BeforeArchive before_archive = nullptr);
 
-  // Whether a complete file of this name usually ends with a line break.
+  // Returns true if a complete file of this name usually ends with a line break.
   using HasLines = std::function<bool(std::string_view name)>;
-  // Starts to report doubtful files (folder_doubts.hpp). `notices` must outlive this.
+  // Enables notices about files that may be missing or incomplete. `notices` must outlive this
+  // object.
   void report_to(const integration::ReportsNotices& notices, HasLines has_lines = nullptr);
 
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max);
-  // Until a file of ours has come since the last fetch, or one that was there then has stood still
-  // for long enough; at most `longest`. Errors: unsupported: nothing tells of files here.
+  // Waits at most `longest` until a matching file arrives, or until a known file has been unchanged
+  // long enough to be read. Errors: unsupported if the folder cannot be watched.
   Result<bool> wait_for_news(Millis longest);
   Result<void> acknowledge(const std::string& position);
-  // Archived files whose names are from `from` to `to` ("": no bound), those of one type if given.
+  // Reads the archived files whose names lie between `range.from` and `range.to`, where "" means no
+  // bound. If `range.type` is set, only messages of that type are returned.
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max);
 
   const FolderSourceOptions& options() const { return options_; }
   // The files of the last listing that match no pattern or have a temporary name.
   const std::vector<FolderEntry>& passed_over() const { return passed_over_; }
-  // How many complete files of the last listing are still to be read.
+  // Returns the number of complete files from the last listing that have not been read yet.
   std::size_t waiting() const { return round_.size() - cursor_; }
   // For each message of the last page, the name of its file in the archive.
   const std::vector<std::string>& files_of_page() const { return files_of_page_; }
   Result<std::vector<Archive::Archived>> archived() const {
     return archive_.by_name([this](std::string_view name) { return type_of_(name).has_value(); });
   }
-  // The messages that the quarantined files became when they were read.
+  // Returns the messages that the quarantined files produced when they were read.
   Result<std::vector<integration::RawMessage>> quarantined() const;
 
  private:
   struct Position;
+  // A file that was read completely. `reason` is "" unless the file was unreadable.
   struct Done {
     std::string name, stamp, hash, reason;
 
@@ -99,14 +104,15 @@ class FolderSource {
   static Result<Position> parse(const std::string& text);
   static std::string to_text(const Position& position);
 
-  // Creates the directories where they are missing.
+  // Creates any missing directories.
   Result<void> prepare();
   void give_name_back(FolderEntry& entry);
   bool give_utf8_name(FolderEntry& entry);
   void forget_done(Position& at, const std::function<bool(const Done& file)>& has_gone) const;
   void tell_strangers(const std::vector<FolderEntry>& all);
   Result<std::vector<FolderEntry>> list_and_watch(const Position& at);
-  // Returns false if the next round cannot start yet, and fetch() should be called again at once.
+  // Lists the input directory and fills `round_`. Returns false if reading cannot start yet, in
+  // which case fetch() should be called again immediately.
   Result<bool> list_anew(Position& at);
   bool is_settled(const FolderEntry& entry);
   Result<void> open_next(const Position& at);
@@ -114,7 +120,7 @@ class FolderSource {
                                              const std::string& reason,
                                              std::string_view quoted) const;
   using VersionOf = std::function<Result<std::string>(std::string_view content)>;
-  // nullopt: it has gone.
+  // Returns nullopt if the file no longer exists.
   Result<std::optional<Opened>> open(const std::string& path, const std::string& name,
                                      const std::string& stamp, const VersionOf& version_of);
   Result<void> put_away(const Done& file);
@@ -130,23 +136,26 @@ class FolderSource {
   Archive archive_;
   ArrivalOrder order_;
   ArrivalOrder archive_order_;
-  std::shared_ptr<FolderDoubts> doubts_;  // Null before report_to().
+  std::shared_ptr<FolderDoubts> doubts_;  // This is null until report_to() is called.
 
-  bool prepared_ = false;  // only to be fast
+  bool prepared_ = false;  // The directories have been created.
 
-  // Only to be fast: what the next fetch needs if it goes on where the last one ended.
+  // The next five members let a fetch continue without listing the directory again, if its position
+  // equals `expected_`. `round_` holds the readable files from the last listing, and `cursor_` is
+  // the index of the current one.
   std::string expected_;
   std::vector<FolderEntry> round_;
   std::size_t cursor_ = 0;
   bool round_valid_ = false;
   std::optional<Opened> opened_;
-  bool watches_ = false;  // those that an earlier life put away
+  // The files that an earlier instance archived have been passed to Archive::watch().
+  bool watches_ = false;
   // The entries of the position's `done` that are acknowledged.
   std::set<std::tuple<std::string, std::string, std::string>> put_away_;
   // The position at which a page of a backfill ended within a file, and that file.
   std::optional<std::pair<std::string, Opened>> left_;
 
-  std::size_t strangers_ = 0;  // files that nobody reads, as they were told of
+  std::size_t strangers_ = 0;  // The number of files that matched no pattern in the last listing.
   std::vector<FolderEntry> passed_over_;
   std::vector<std::string> files_of_page_;
 
@@ -154,11 +163,14 @@ class FolderSource {
     std::string stamp;
     MonotonicTime since;
   };
-  std::map<std::string, Seen, std::less<>> seen_;      // not settled when last looked at
-  MonotonicTime next_settled_ = MonotonicTime::max();  // the first of those that were not
+  // The files that are checked for stability, each with the time since which it has been unchanged.
+  std::map<std::string, Seen, std::less<>> seen_;
+  // The earliest time at which a waiting file becomes readable.
+  MonotonicTime next_settled_ = MonotonicTime::max();
 
   sys::DirectoryWatch watch_;
-  std::optional<bool> is_watched_;  // nullopt: nobody tried
+  // This is nullopt until the first attempt to watch the directory.
+  std::optional<bool> is_watched_;
 };
 
 }  // namespace mainstay::adapters

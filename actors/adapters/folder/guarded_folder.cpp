@@ -16,7 +16,7 @@ std::string directory_of(const std::string& path) {
   return slash == std::string::npos ? path : path.substr(0, slash);
 }
 
-// Of the path or, if that is missing, of the nearest directory above it.
+// Returns the device ID of the path, or of its nearest existing ancestor.
 std::uint64_t device_of(std::filesystem::path path) {
   struct stat status {};
   while (::stat(path.c_str(), &status) != 0 && path.has_relative_path()) path = path.parent_path();
@@ -61,7 +61,8 @@ Result<void> GuardedFolder::remember() {
   return {};
 }
 
-// The cluster is asked first, because another worker creates a directory before it records that.
+// The cluster is queried before the folder. Another worker creates a directory before it records
+// that the folder is in use, so the opposite order could report a false loss.
 Result<bool> GuardedFolder::check_present(const std::string& directory) {
   if (!was_used_ && numbers_ != nullptr) {
     TRY_ASSIGN(was_used_, numbers_->has_begun("folder " + place()));
@@ -97,7 +98,7 @@ Result<bool> GuardedFolder::exists(const std::string& path) {
   TRY_ASSIGN(const bool is_there, folder_->exists(path));
   if (is_there) return true;
   TRY(check_present(directory_of(path)));
-  // The share may have been mounted between the two questions.
+  // The share may have been mounted between the two checks.
   return folder_->exists(path);
 }
 

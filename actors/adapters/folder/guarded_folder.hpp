@@ -1,12 +1,12 @@
-// A share that is not mounted looks like an empty folder. Files written there never reach the
-// external system, and "no such file" is no answer there. This folder fails with `unavailable`
-// instead, if either of these is true:
+// A Folder wrapper that detects an unmounted network share. Such a share looks like an empty
+// folder, so written files would never reach the external system, and a missing file would prove
+// nothing. The wrapper fails with `unavailable` in two cases:
 //
-//   - The folder had subdirectories before, and now it has none of them. The cluster remembers the
-//     former, so this also holds after a restart and on another node.
-//   - A local directory lies under a mount point that has nothing mounted on it (mounts.hpp).
+// - The folder had subdirectories before, and all of them are missing. The cluster records that
+//   they existed, so this also works after a restart and on another node.
+// - A local directory is under a mount point that has nothing mounted on it (see mounts.hpp).
 //
-// One thread.
+// The class is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,8 @@ class GuardedFolder final : public Folder {
   GuardedFolder(std::unique_ptr<Folder> folder, std::vector<std::string> directories,
                 std::shared_ptr<MountWatch> mounts = nullptr);
 
-  // `numbers` must outlive this. Without it, only this object remembers that the folder was in use.
+  // Uses a counter in the cluster to record that the folder has been in use. By default, only this
+  // object remembers that. `numbers` must outlive this object.
   void remember_in(integration::Numbers& numbers) { numbers_ = &numbers; }
 
   Result<std::vector<FolderEntry>> list(const std::string& directory) override;
@@ -61,7 +62,8 @@ class GuardedFolder final : public Folder {
 
  private:
   Result<void> check_mounted(const std::string& directory);
-  // Looks at `directory` first. Returns false for a folder that was never used.
+  // Returns true if any subdirectory exists, checking `directory` first. If none exists, it returns
+  // false for a folder that was never used, and fails otherwise.
   Result<bool> check_present(const std::string& directory);
   Result<void> remember();
 
@@ -70,7 +72,7 @@ class GuardedFolder final : public Folder {
   std::shared_ptr<MountWatch> mounts_;
   integration::Numbers* numbers_ = nullptr;
   bool was_used_ = false;
-  // The device of each local directory when its mount points were checked last.
+  // The device ID of each local directory at the last check of its mount points.
   std::map<std::string, std::uint64_t> devices_;
 };
 

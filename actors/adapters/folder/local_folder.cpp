@@ -25,7 +25,7 @@ std::int64_t nanoseconds_of(const timespec& time) {
          time.tv_nsec;
 }
 
-// Errors: not_found also for what is no plain file.
+// Errors: not_found, also if the path is not a regular file.
 Result<FolderEntry> look_at(const Path& path) {
   struct stat status {};
   if (::lstat(path.c_str(), &status) != 0)
@@ -36,8 +36,8 @@ Result<FolderEntry> look_at(const Path& path) {
                      stamp_of(status)};
 }
 
-// What is wrong with a file is the file's only while its directory is there: otherwise the whole
-// folder has gone (unmounted, moved away), and every file of it will be back with it.
+// Converts an error on a file to `unavailable` if its directory is missing. The folder was then
+// unmounted or moved, so the file is not at fault and will return with the folder.
 Error blamed(const Path& file, const Error& error) {
   struct stat status {};
   if (::stat(file.parent_path().c_str(), &status) == 0 && S_ISDIR(status.st_mode)) return error;
@@ -62,7 +62,7 @@ Result<std::vector<FolderEntry>> LocalFolder::list(const std::string& directory)
     else if (at->is_symlink(gone) || at->is_other(gone))
       others.push_back(at->path().filename().string());
   }
-  // A directory that is not there: perhaps a file system that is not mounted.
+  // A missing directory may be a file system that is not mounted.
   if (error) return fail(Errc::unavailable, sys::system_error("list", path, error.value()).message);
   ignored_.report(directory, others);
   std::sort(entries.begin(), entries.end(),
@@ -106,8 +106,8 @@ Result<std::string> LocalFolder::move(const std::string& from, const std::string
                 "'" + source.string() + "' was changed or replaced after it was read");
   if (::rename(source.c_str(), target.c_str()) != 0)
     return Failure{sys::system_error("rename", source, errno)};
-  // Somebody may have put another file under this name between the two calls: it goes back, unless
-  // a third one is there already.
+  // The sender may have replaced the file between the check and the rename. That file is then moved
+  // back. If a third file has taken the name, it gets a suffix such as "~1".
   TRY_ASSIGN(const FolderEntry after, look_at(target));
   if (after.stamp == stamp) return stamp;
   for (std::uint32_t attempt = 0;; ++attempt) {
@@ -133,7 +133,7 @@ Result<std::int64_t> LocalFolder::there_since(const std::string& path) {
   struct stat status {};
   if (::lstat((root_ / path).c_str(), &status) != 0)
     return Failure{sys::system_error("inspect", root_ / path, errno)};
-  // Not the time of change, which its sender may have set: a rename moves this one.
+  // Uses ctime, which a rename updates. The sender may have set mtime to any value.
   return nanoseconds_of(status.st_ctim);
 }
 
@@ -141,7 +141,7 @@ Result<std::int64_t> LocalFolder::written_at(const std::string& path) {
   struct stat status {};
   if (::lstat((root_ / path).c_str(), &status) != 0)
     return Failure{sys::system_error("inspect", root_ / path, errno)};
-  // A sender can set the modification time, but the file was not written after it arrived.
+  // A sender can set mtime to any value, but the file cannot have been written after its ctime.
   return std::min(nanoseconds_of(status.st_mtim), nanoseconds_of(status.st_ctim));
 }
 

@@ -1,4 +1,4 @@
-// A directory of this machine as a Folder.
+// The implementation of Folder for a directory in the local file system.
 #pragma once
 
 #include <filesystem>

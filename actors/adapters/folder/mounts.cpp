@@ -10,7 +10,8 @@ namespace mainstay::adapters {
 
 namespace {
 
-// The root file system of a container or a clone often lists local disks that it does not have.
+// Only network shares are checked, because the fstab of a container or a cloned machine often lists
+// local disks that do not exist.
 bool is_network_share(const mntent& entry) {
   const std::string_view type = entry.mnt_type;
   constexpr std::array types{"nfs", "cifs", "smb", "fuse", "sshfs", "davfs", "glusterfs", "ceph"};
@@ -19,7 +20,8 @@ bool is_network_share(const mntent& entry) {
                      [type](const char* each) { return type.starts_with(each); });
 }
 
-// The mount points of a table, except the root. nullopt: there is no such table.
+// Returns the mount points in a table, except the root. Returns nullopt if the table cannot be
+// opened.
 std::optional<std::set<std::filesystem::path>> mount_points_of(const std::string& table,
                                                                bool shares_only) {
   FILE* file = ::setmntent(table.c_str(), "re");

@@ -13,7 +13,7 @@ namespace mainstay::adapters {
 namespace {
 
 constexpr std::size_t archive_digits = 16;
-// Of what file systems take, 255, with room for ".reason.tmp" behind it.
+// File systems allow 255 bytes, and the suffix ".reason.tmp" needs 11 of them.
 constexpr std::size_t archive_name_bytes_max = 244;
 constexpr std::size_t part_bytes_max = 120;
 
@@ -26,14 +26,14 @@ bool is_plain(char c) {
   return is_alphanumeric(c) || c == '.' || c == '-';
 }
 
-// Where the extension begins; the size if there is none.
+// Returns the offset of the extension, or the name's size if there is none.
 std::size_t extension_at(std::string_view name) {
   const std::size_t dot = name.rfind('.');
   return dot == std::string_view::npos || dot == 0 ? name.size() : dot;
 }
 
-// Where the digits of an archived file begin. With an extension they stand before it, else they are
-// what looks like one.
+// Returns the offset of the hash digits in an archived name. They precede the extension, or end the
+// name if the original had no extension.
 std::optional<std::size_t> digits_at(std::string_view archived) {
   for (const std::size_t end : {extension_at(archived), archived.size()}) {
     if (end <= archive_digits) continue;
@@ -43,7 +43,8 @@ std::optional<std::size_t> digits_at(std::string_view archived) {
   return std::nullopt;
 }
 
-// Calls `place` with the name of each placeholder; it adds its text to the result.
+// Expands a template. The callback receives the name of each placeholder and returns its
+// replacement.
 template <class Place>
 Result<std::string> walk_template(std::string_view text, const Place& place) {
   std::string out;
@@ -140,7 +141,7 @@ std::string file_name_part(std::string_view text) {
     }
   }
   if (part.size() <= part_bytes_max) return part;
-  // '=' stands in no other part.
+  // An untruncated result never contains '=', so the two forms cannot collide.
   return part.substr(0, part_bytes_max - 33) + "=" + content_hash(text);
 }
 

@@ -1,4 +1,5 @@
-// Names of files: patterns, names made from templates, names of archived files. Pure.
+// Helpers for file names: matching patterns, filling templates, and naming archived files. They
+// have no side effects.
 #pragma once
 
 #include <optional>
@@ -11,34 +12,36 @@
 
 namespace mainstay::adapters {
 
-// `*`: any run of characters, `?`: one. Windows writes ORDERS.CSV for orders.csv, and so letter
-// case counts only where it is asked for.
+// Matches a glob pattern, in which `*` matches any sequence of characters and `?` matches one. Case
+// is ignored by default, because Windows programs may write ORDERS.CSV for orders.csv.
 bool matches(std::string_view pattern, std::string_view name, bool with_case = false);
 
-// Whether the name tells that somebody still writes to it, or that it is no file of a counterpart:
-// "orders.csv.part", those of WinSCP, and what Office lays beside a file that is open.
+// Returns true if the name marks a temporary or auxiliary file. Examples are "orders.csv.part",
+// WinSCP's partial uploads and the lock files of Microsoft Office.
 bool is_unfinished(std::string_view name);
 
-// The name with '_' for each byte that belongs to no character of UTF-8: the same patterns match.
+// Replaces each byte that is not valid UTF-8 with '_'. The result still matches the same patterns.
 std::string utf8_name(std::string name);
 
-// "orders.csv" -> "orders.<first 16 digits of the hash>.csv"; and back, but for a very long name,
-// which is cut. nullopt: no such name.
+// archive_name() turns "orders.csv" into "orders.<first 16 digits of the hash>.csv", and truncates
+// a very long name. name_of_archived() reverses this, or returns nullopt if the name does not have
+// that form.
 std::string archive_name(std::string_view name, std::string_view hash);
 std::optional<std::string> name_of_archived(std::string_view archived);
-// Those digits. REQUIRES: name_of_archived() finds a name.
+// Returns the 16 hash digits in an archived name. REQUIRES: name_of_archived() accepts the name.
 std::string digits_of_archived(std::string_view archived);
 
-// One text as a part of a file name: different texts give different parts, whatever they hold.
-// '/' becomes '_', everything but letters, digits, '.' and '-' becomes %xx; a long one ends in its
-// hash.
+// Escapes a text for use in a file name, so that different texts give different results. '/'
+// becomes '_'. All other characters except letters, digits, '.' and '-' become %xx. A long result
+// is truncated and ends with a hash of the text.
 std::string file_name_part(std::string_view text);
 
-// "{key}.json", with {key}, {type}, {subject} and {/pointer/into/the/document}.
+// A template is a file name such as "{key}.json". Its placeholders are {key}, {type}, {subject}
+// (the ordering key) and {/pointer/into/the/document}.
 Result<void> check_template(std::string_view text);
 Result<std::string> fill_template(std::string_view text, const integration::Effect& effect);
 
-// 32 hexadecimal digits.
+// Returns a hash of the content as 32 hexadecimal digits.
 std::string content_hash(std::string_view content);
 
 }  // namespace mainstay::adapters

@@ -29,7 +29,7 @@ Result<std::string> SftpFolder::read(const std::string& path, std::size_t bytes_
 
 Result<void> SftpFolder::write(const std::string& path, std::string_view content) {
   auto done = sftp_.write(path, content, path + ".tmp");
-  // Then it was written before.
+  // An earlier attempt has already written the file.
   if (!done && done.error().code == Errc::already_exists) return {};
   if (!done) made_.clear();  // The directory may have been removed.
   if (!done && done.error().code == Errc::storage_full)

@@ -1,4 +1,4 @@
-// A directory of a server that speaks SFTP as a Folder.
+// The implementation of Folder for a directory on an SFTP server.
 #pragma once
 
 #include <set>
@@ -12,7 +12,7 @@ namespace mainstay::adapters {
 
 class SftpFolder final : public Folder {
  public:
-  // REQUIRES: the url is one.
+  // REQUIRES: the URL is a valid SFTP URL.
   explicit SftpFolder(files::SftpPlace place) : url_{place.url}, sftp_{std::move(place)} {}
 
   Result<std::vector<FolderEntry>> list(const std::string& directory) override;
@@ -35,8 +35,9 @@ class SftpFolder final : public Folder {
 
   const std::string url_;
   files::Sftp sftp_;
-  std::set<std::string> made_;  // directories; only to be fast
-  // The file that was read last, and when it had been changed. A listing has only the minute.
+  std::set<std::string> made_;  // A cache of the directories that are known to exist.
+  // The path and modification time of the file that was read last. move() uses them to detect a
+  // change, because the stamp from a listing is accurate only to the minute.
   std::pair<std::string, std::int64_t> read_;
   IgnoredEntries ignored_;
 };

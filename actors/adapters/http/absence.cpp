@@ -1,10 +1,14 @@
-// A gateway without a route responds with 404 to every lookup, in any format. So the best evidence
-// is that the same lookup still finds an applied operation. The next best is that another request
-// reaches the API, and then that the response is like the one before the operation was sent. The
-// wording decides alone only if there is no other evidence.
+// A gateway that has lost its route responds to every lookup with 404, in any format. This file
+// distinguishes that from the external system's own 404. It uses the following evidence, strongest
+// first:
 //
-// The external system's own 404 is no proof either if that system removes finished objects. Then
-// only a call that it has declined may be repeated.
+// - The same lookup still finds an operation that is known to be applied.
+// - Another request reaches the API.
+// - The response matches the one from before the operation was sent.
+// - The text of the response, if there is no other evidence.
+//
+// Even the external system's own 404 proves nothing if that system removes finished objects. In
+// that case, a call may be retried only if the system has explicitly rejected it.
 #include "actors/adapters/http/absence.hpp"
 
 #include <algorithm>
@@ -27,13 +31,14 @@ bool is_not_found(const http::Reply& reply) {
   return reply.status == 404 || reply.status == 410;
 }
 
-// Traefik has the same text as every application that is written in Go.
+// "404 page not found" may come from the Traefik proxy, although any Go application sends the same
+// text.
 bool looks_like_gateway(const http::Reply& reply) {
   return names_gateway(reply) || is_page(reply.body) ||
          reply.body.starts_with("404 page not found");
 }
 
-// The status and the words of a response, without times, IDs and the operation's key.
+// Normalizes a response to its status and words, without times, IDs and the operation's key.
 std::string form_of_reply(const http::Reply& reply, const Effect& effect) {
   constexpr std::size_t compared_bytes_max = 1'024;
   const std::string_view body = reply.body;
@@ -48,7 +53,8 @@ std::string form_of_reply(const http::Reply& reply, const Effect& effect) {
   return form;
 }
 
-// Whether the external system reports a key that nobody has used in another way than `reply`.
+// Looks up a made-up key. Returns true if the external system reports that absence in a different
+// way than `reply`, which makes `reply` suspect.
 Result<bool> reports_absence_otherwise(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                                        const http::Reply& reply) {
   const Fillings real = as_text(fillings_of(effect));
@@ -64,7 +70,8 @@ Result<bool> reports_absence_otherwise(HttpCalls& calls, const HttpOut& out, con
   return other.status == 200 && !was_applied(out, effect, other.body).value_or(true);
 }
 
-// A shrunk operation has lost its document, and possibly its ordering key.
+// Returns true if enough of the operation remains to build its lookup. To save space, the hub
+// removes the document of an old operation, and possibly its ordering key.
 bool can_look_up(const HttpOut& out, const Effect& applied) {
   const std::string lookup = out.lookup + json::to_text(out.lookup_body);
   return !applied.document.is(json::Type::null) ||
@@ -72,7 +79,8 @@ bool can_look_up(const HttpOut& out, const Effect& applied) {
           (!applied.subject.empty() || lookup.find("{subject}") == std::string::npos));
 }
 
-// A proxy can also send 503, after the external system has processed the request.
+// Returns true for a 503 from the external system itself. A proxy can also send 503, even after the
+// external system has processed the request.
 bool is_own_refusal(const http::Reply& reply) {
   const std::string text = lower(reply.body);
   constexpr std::array proxy_words{"upstream", "gateway", "proxy",
@@ -83,7 +91,8 @@ bool is_own_refusal(const http::Reply& reply) {
          });
 }
 
-// Only a search for the operation's key is empty for no other reason than absence.
+// Returns true if the response shows that the operation is absent. An empty result with status 200
+// counts only if the lookup searches for the operation's key.
 bool shows_absence(const HttpOut& out, const Effect& effect, const http::Reply& reply) {
   if (reply.status != 200) return is_not_found(reply);
   return out.lookup_done.empty() &&
@@ -96,7 +105,9 @@ bool was_declined(const Effect& effect, const LookupEvidence& evidence) {
   return call != evidence.failed.end() && call->second.was_declined;
 }
 
-// REQUIRES: the lookup has a route. Errors: outcome_unknown; those of the calls.
+// Fails if the external system removes finished objects, unless it rejected this operation's last
+// call. REQUIRES: the lookup reaches the external system. Errors: outcome_unknown, and those of the
+// HTTP calls.
 Result<void> check_not_removed(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                                const LookupEvidence& evidence) {
   if (!evidence.find_applied) return {};
@@ -120,7 +131,8 @@ Result<void> check_not_removed(HttpCalls& calls, const HttpOut& out, const Effec
               "is missing, replay the dead letter. Otherwise, discard it");
 }
 
-// Returns nothing if no operation is known to be applied.
+// Returns whether the lookup finds another operation that is known to be applied. Returns nullopt
+// if there is no such operation.
 Result<std::optional<bool>> finds_applied(HttpCalls& calls, const HttpOut& out,
                                           const Effect& effect, const LookupEvidence& evidence) {
   std::optional<Effect> stored;
@@ -138,18 +150,21 @@ Result<std::optional<bool>> finds_applied(HttpCalls& calls, const HttpOut& out,
   return found;
 }
 
+// Returns true if the evidence shows that `reply` came from the external system, not from a
+// gateway.
 Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                        const http::Reply& reply, const LookupEvidence& evidence) {
   TRY_ASSIGN(const std::optional<bool> found, finds_applied(calls, out, effect, evidence));
   if (found == true) return true;
   const bool is_as_before = evidence.absent_form == form_of_reply(reply, effect);
-  // The applied operations may have been removed. An empty response is too common to recognize.
+  // The applied operations may have been removed, so a response that matches the earlier one is
+  // accepted too. An empty response is too common to be recognized.
   if (is_as_before &&
       (was_declined(effect, evidence) || (!reply.body.empty() && !looks_like_gateway(reply))))
     return true;
   const bool has_changed = found.has_value() || (!evidence.absent_form.empty() && !is_as_before);
   const bool is_familiar = is_as_before && !has_changed && !names_gateway(reply);
-  // Most searches report absence with an empty list.
+  // Most searches report absence with an empty list, so an unfamiliar 404 from a search is suspect.
   if (!out.lookup_items.empty() && !is_familiar) return false;
   const bool is_suspect = looks_like_gateway(reply) && !is_familiar;
   const std::string& probe = calls.place().probe;
@@ -166,7 +181,7 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
 
 void learn_absence(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                    LookupEvidence& evidence) {
-  // Retries do not ask, so that a slow lookup cannot use up the time of every attempt.
+  // Retries skip this extra lookup, so that a slow lookup cannot use up the time of every attempt.
   if (effect.attempt > 1 || !evidence.find_applied || !evidence.absent_form.empty()) return;
   const auto call = lookup_call(out, effect);
   if (!call) return;
@@ -190,7 +205,8 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
     is_declined = false;
   if (reply != nullptr && is_own_refusal(*reply)) {
     is_declined = wait_asked_by(result).has_value();
-    // An immediate lookup leaves no time to finish and remove the object.
+    // An immediate lookup is reliable, because the external system has had no time to finish and
+    // remove the object.
     if (const auto call = lookup_call(out, effect); call && !is_declined) {
       const auto now = calls.call(*call);
       is_declined = now && shows_absence(out, effect, *now) &&
@@ -207,7 +223,8 @@ Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& o
   const Answers& answers = calls.place().answers;
   const bool is_search = !out.lookup_items.empty();
   TRY_ASSIGN(const http::Call call, lookup_call(out, effect));
-  // The lookup is repeated after the checks, because the route may have returned just before them.
+  // The lookup is repeated after the checks, because the gateway's route may have been restored
+  // just before them.
   for (bool is_checked = false;; is_checked = true) {
     TRY_ASSIGN(http::Reply reply, calls.call(call));
     const Said said = what_it_says(reply.body, answers);

@@ -1,4 +1,6 @@
-// Decides whether a lookup's 404 proves that an operation was not applied. One thread.
+// Decides whether a lookup's "not found" response proves that an outbound operation (an Effect) was
+// not applied. A lookup is the HTTP request that checks for an operation's result. Use the
+// functions from one thread.
 #pragma once
 
 #include <deque>
@@ -14,33 +16,40 @@ namespace mainstay::adapters {
 
 struct HttpOut;
 
-// What a worker knows about the lookup of one type of operation.
+// The evidence that one worker has collected about lookups for one type of operation.
 struct LookupEvidence {
-  integration::FindApplied find_applied;       // Empty without a hub.
+  // Finds an applied operation in the hub's records. It is empty if there is no hub.
+  integration::FindApplied find_applied;
   std::optional<integration::Effect> applied;  // The latest operation known to be applied.
-  std::string list_path;                       // A list that the definition reads, or "".
-  std::string absent_form;  // Of the response to a lookup that preceded its operation, or "".
-  bool has_asked = false;   // For that form, although an applied operation was known.
+  // The path of a list that the adapter polls, or "". It is used to test that the API is reachable.
+  std::string list_path;
+  // The normalized response to a lookup that was made before its operation was sent, or "".
+  std::string absent_form;
+  // A lookup to obtain `absent_form` was already tried while an applied operation was known.
+  bool has_asked = false;
 
   struct FailedCall {
-    std::optional<integration::Effect> earlier;  // The latest applied operation at that time.
-    bool was_declined = false;                   // The external system itself turned the call down.
+    // The latest applied operation when the call failed.
+    std::optional<integration::Effect> earlier;
+    bool was_declined = false;  // The external system itself rejected the call.
   };
-  std::map<std::string, FailedCall> failed = {};  // The last call of each operation, by its key.
-  mutable bool removes = false;  // An applied operation has vanished from the external system.
+  std::map<std::string, FailedCall> failed = {};  // The last failed call of each operation, by key.
+  // The external system removes finished objects, since an applied operation has vanished from it.
+  mutable bool removes = false;
 
   // An operation that got a 2xx status, and that the lookup has not found yet.
   struct Unconfirmed {
     integration::Effect effect;
-    std::string wording;  // Of its response.
+    std::string wording;  // The normalized text of the response.
     MonotonicTime sent, due;
   };
-  std::deque<Unconfirmed> unconfirmed = {};  // The oldest is first.
-  std::set<std::string> successes = {};  // The wordings of responses that a lookup has confirmed.
+  std::deque<Unconfirmed> unconfirmed = {};  // The oldest operation comes first.
+  // The normalized texts of responses whose success a lookup has confirmed.
+  std::set<std::string> successes = {};
 };
 
-// Call this before an operation is sent. The first call records
-// how the external system responds to a lookup for something that it does not have.
+// Call this before sending an operation. The first call records how the external system responds to
+// a lookup for a missing object.
 void learn_absence(HttpCalls& calls, const HttpOut& out, const integration::Effect& effect,
                    LookupEvidence& evidence);
 
@@ -49,9 +58,9 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const integration::Effe
                    const integration::EffectResult& result, const http::Reply* reply,
                    LookupEvidence& evidence);
 
-// Returns the response to a lookup, or nothing if its status proves that the object is absent.
-// Errors: those of the call; unavailable if a gateway may have responded; outcome_unknown if the
-// operation may have been applied and removed.
+// Performs the lookup. Returns its response, or nullopt if the status proves that the object is
+// absent. Errors: those of the HTTP call, unavailable if a gateway may have sent the response, and
+// outcome_unknown if the operation may have been applied and later removed.
 Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& out,
                                               const integration::Effect& effect,
                                               const LookupEvidence& evidence);

@@ -1,5 +1,6 @@
-// What a counterpart's answers mean: its status (RFC 9110), and what the body says, since many
-// interfaces answer 200 and tell in the body that they failed. Pure.
+// Interprets the HTTP responses of an external system. It uses both the status (RFC 9110) and the
+// body, because many APIs report failures in a response with status 200. The functions have no side
+// effects.
 #pragma once
 
 #include <cstdint>
@@ -15,24 +16,26 @@
 
 namespace mainstay::adapters {
 
-// It fits a body if each pointer has one of its values there: {"/code" = [0, 200]}. "true" is true
-// and "0" is 0; in a text `*` stands for any characters, and alone for whatever is there.
+// A rule that matches a JSON body if each pointer has one of its listed values, as in {"/code" =
+// [0, 200]}. The string "true" matches true, and "0" matches 0. In a string, `*` matches any
+// characters. A lone `*` matches any value that is present.
 using BodySays = std::vector<std::pair<std::string, std::vector<json::Value>>>;
-bool fits(std::string_view body, const BodySays& says);  // REQUIRES: json::check(body)
+bool fits(std::string_view body, const BodySays& says);  // REQUIRES: json::check(body) succeeds.
 
-// [settings.answers]. Of each kind one that fits is enough.
+// The rules in [settings.answers]. A category applies if any one of its rules matches.
 struct Answers {
-  std::vector<BodySays> success;  // none: whatever says nothing else
+  // If this is empty, a body that matches no other category is a success.
+  std::vector<BodySays> success;
   std::vector<BodySays> refused;
-  std::vector<BodySays> exists;   // what was to be made is there already
-  std::vector<BodySays> missing;  // what was asked for is not there
-  std::vector<BodySays> busy;     // nothing happened, later it may
+  std::vector<BodySays> exists;   // The object to be created already exists.
+  std::vector<BodySays> missing;  // The requested object does not exist.
+  std::vector<BodySays> busy;     // The request had no effect, but a retry may succeed.
   std::vector<BodySays> session_lost;
-  std::vector<std::string> message;  // pointers to what it says for people
+  std::vector<std::string> message;  // JSON pointers to the human-readable message in a body.
 };
 
-// `page`: for people, in HTML, such as a login's or of maintenance. Whoever asked for JSON knows
-// nothing by it.
+// The category of a response body. `page` is an HTML page, such as a login or maintenance page. It
+// gives no information about the outcome of a request that expected JSON.
 enum class Said : std::uint8_t {
   success,
   refused,
@@ -45,29 +48,32 @@ enum class Said : std::uint8_t {
 };
 Said what_it_says(std::string_view body, const Answers& answers);
 bool is_page(std::string_view body);
-// Whether something stands at `error`, `errors` or `errcode`, and no setting says what success is.
-// Beside what was asked for it may be a warning; alone it is a failure.
+// Returns true if the body has a value in `error`, `errors` or `errcode`, and there are no rules
+// for success. Next to the requested data, this may be only a warning. On its own, it is a failure.
 bool tells_error(std::string_view body, const Answers& answers);
-// For people: the message, or the body's beginning.
+// Returns a text for error messages. It is the body's message field, or else the start of the body.
 std::string quoted(std::string_view body, const Answers& answers);
 
-// What an outcome means for an effect. `done` leaves the receipt to the caller; one that may be
-// repeated says in it how long the counterpart asks to be left alone.
+// Converts the result of an HTTP call into the result of an outbound operation. For `done`, the
+// caller must fill in the receipt. A retryable result includes any pause that the external system
+// requested.
 integration::EffectResult judge(const Result<http::Reply>& reply, bool sent, const Answers& answers,
                                 WallTime now);
 
-// What a poll, a look or an observation may go on with. Errors: not_found (the body says that there
-// is nothing), unauthorized, unavailable, invalid_argument; `what` names the question.
+// Checks that the response to a poll, lookup or reconciliation read is usable. `what` names the
+// request in the error message. Errors: not_found (the body reports that nothing exists),
+// unauthorized, unavailable, invalid_argument.
 Result<void> check_answer(const http::Reply& reply, const Answers& answers,
                           const std::string& what);
 
-// How long the counterpart asks to be left alone, by Retry-After or because a limit is used up
-// (X-RateLimit-Remaining: 0): seconds, a moment, or a date in any of the three forms of RFC 9110,
-// 5.6.7, measured by the answer's own clock if it tells its time. At most a day.
+// Returns the pause that the external system requests, up to one day. It comes from Retry-After or
+// from an exhausted rate limit (X-RateLimit-Remaining: 0). The value may be a number of seconds, a
+// timestamp, or a date in any form of RFC 9110, 5.6.7. A point in time is compared with the
+// response's own date, if it has one.
 std::optional<Millis> retry_after(const http::Headers& headers, WallTime now);
 std::optional<WallTime> parse_http_date(std::string_view text);
 
-// The text of the string or number that a pointer names; "" if there is none.
+// Returns the text of the string or number at a JSON pointer, or "" if there is none.
 std::string text_at(const json::Value& value, std::string_view pointer);
 
 }  // namespace mainstay::adapters
