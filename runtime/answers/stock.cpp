@@ -1,10 +1,6 @@
-// The stock query, which returns the quantities on hand. Current stock is read from the ledger's
-// balances, and past stock is summed from its entries. Quantities are first added per item and
-// unit, then converted between units, and then added up to the result rows.
-//
-// A "position" is the key of a balance, which lists the values of all dimensions, each ended by a
-// zero byte. A "factor" converts an item's unit, such as a box, to its base unit. Factors can
-// change over time, and a "period" is the time in which one factor applies.
+// The stock query. Current stock comes from the ledger's balances, and past stock from its entries.
+// Quantities are added per item and unit, then converted, then added up to the result rows. A
+// "position" is a balance's key, and a "period" is the time in which one unit factor applies.
 #include <algorithm>
 #include <chrono>
 #include <unordered_map>
@@ -59,12 +55,11 @@ class Stock final : public Question {
     std::string item;
     integration::DatedAmounts amounts;
     bool has_periods = false;
-    // If `has_periods` is set, the amounts by lot and by whether their location is outside the
-    // plant.
+    // With `has_periods`, the amounts by lot and by whether their location is outside the plant.
     std::map<std::pair<std::string, bool>, integration::DatedAmounts> lots;
-    std::string undated;  // The ID of an entry without a time that was committed after the cut-off.
+    std::string undated;  // An undated entry that was committed after the cut-off.
     bool lacks_opening = false;
-    bool is_loaded = false;  // True if it has opening stock, or entries that no adapter posted.
+    bool is_loaded = false;  // It has opening stock, or entries that no adapter posted.
     Millis first_move = Millis::max(), last_opening = Millis::min();
   };
   // The earliest dated entry of opening stock for one lot at one location.
@@ -123,8 +118,7 @@ class Stock final : public Question {
     set_columns(columns);
   }
 
-  // Adds up the balances for one time slice of the query, and returns true when all are done. A
-  // slice ends only between two items, so that goods that move between slices count exactly once.
+  // A time slice ends only between two items, so that goods that move meanwhile count exactly once.
   bool sum_balances() {
     const std::string& wanted = dimensions_.front().wanted;
     const bool may_pause = dimensions_.front().name == "item";
@@ -144,8 +138,7 @@ class Stock final : public Question {
     return after_.empty();
   }
 
-  // A balance does not record when its goods moved. An item whose factor has changed is therefore
-  // marked in `recounted_`, to be summed again from its entries.
+  // Balances have no times, so an item whose factor has changed must be summed from its entries.
   void add_balance(std::string_view position, const Decimal& quantity) {
     Holding* holding = holding_at(position);
     if (holding != nullptr && may_net_places_ && !quantity.is_zero())
@@ -158,8 +151,7 @@ class Stock final : public Question {
       recounted_.emplace(item_);
   }
 
-  // Schedules the scans of the ledger's entries. Entries are immutable, so the entries up to
-  // `revision_` are the same in the read view of every slice.
+  // Entries are immutable, so every time slice reads the same entries up to `revision_`.
   void plan_entries() {
     revision_ = view().counters().revision;
     times_ = record::read_time_state(view());
@@ -212,16 +204,14 @@ class Stock final : public Question {
       if (recounted_.contains(move_.dimension(end, "item"))) add_end(end, entry);
   }
 
-  // Adds the "from" or "to" end of the current entry to its Holding. Returns null if that end is
-  // not part of the result.
+  // Adds one end of the current entry. Returns null if that end is not part of the result.
   Holding* add_end(std::string_view end, const record::Record& entry) {
     Holding* holding = holding_at(position_at(end));
     if (holding == nullptr) return nullptr;
     WallTime period = WallTime::max();
     const Decimal change = end == "to" ? move_.quantity() : move_.quantity().negated();
     if (holding->has_periods) {
-      // A reversal uses the factor at the time of its original, so that it cancels exactly the same
-      // number of pieces.
+      // A reversal uses its original's factor, so that it cancels the same number of pieces.
       const record::Record& fact = original_ ? *original_ : entry;
       const Raw data = Raw{fact.value.view()}["data"];
       period = units().period_of(holding->item, integration::fact_time(data["time"].text(), fact));
@@ -242,8 +232,7 @@ class Stock final : public Question {
            (holding_at(position_at("from")) != nullptr || holding_at(position_at("to")) != nullptr);
   }
 
-  // Returns the time that the entry states, or nullopt if its commit time applies. A date without a
-  // time zone is interpreted in the plant's zone.
+  // Returns the entry's stated time, if any. A plain date is interpreted in the plant's time zone.
   std::optional<TimeParts> time_of_entry(std::string_view id, Raw data) {
     if (query_.by_commit_time) return std::nullopt;
     Raw given, day;
@@ -260,8 +249,7 @@ class Stock final : public Question {
       add_gap(
           {"unreadable_times", "These entries have an invalid time and count from their commit"},
           id);
-    // Entries from earlier example mappings store a date as midnight UTC. They can be recognized by
-    // their field `original`.
+    // Earlier example mappings stored a date as midnight UTC, and also set the field `original`.
     if (!time || !given.source().ends_with("T00:00:00Z\"") || !data["original"].is_object())
       return time;
     TimeParts local = *time;
@@ -284,8 +272,7 @@ class Stock final : public Question {
                               : committed;
     if (original_) {
       const auto own = time_of_entry(id, Raw{original_->value.view()}["data"]);
-      // A reversal uses its original's time if it has none itself. It also must not count before an
-      // undated original does.
+      // If the original has no time, its reversal must not count before the original's commit.
       if (!time || (!own && posted >= cut_off_.until)) time = own;
     }
     if ((time ? cut_off_.moment_of(*time) : posted) >= cut_off_.until) {
@@ -309,8 +296,7 @@ class Stock final : public Question {
            move_.dimension(end, "location");
   }
 
-  // Returns the latest moment that `time` can mean. A time of exactly midnight may stand for the
-  // whole day.
+  // Returns the latest moment that `time` can mean. Exactly midnight may stand for the whole day.
   Millis latest_moment(const TimeParts& time) const {
     constexpr Millis day = std::chrono::days{1};
     return cut_off_.moment_of(time) +
@@ -335,9 +321,8 @@ class Stock final : public Question {
     }
   }
 
-  // Schedules a scan for entries that are dated before the opening stock. They would count twice,
-  // because opening stock already includes all earlier moves. No gap is reported if the hub posted
-  // the later of the two entries, because a person has then decided to count both.
+  // Reports entries dated before the opening stock, which already includes them. If the hub posted
+  // the later of the two entries, a person has decided to count both, so nothing is reported.
   void plan_earlier_moves() {
     then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
       if (entry.revision > revision_) return;
@@ -392,8 +377,7 @@ class Stock final : public Question {
     return position_;
   }
 
-  // Returns the Holding for a position, or null if the position is not part of the result. Also
-  // sets `item_` and `unit_`.
+  // Returns null if the position is not part of the result. Also sets `item_` and `unit_`.
   Holding* holding_at(std::string_view position) {
     std::string location;
     group_.clear();
@@ -445,8 +429,7 @@ class Stock final : public Question {
       for (const auto& one : amounts)
         sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
       if (std::ranges::all_of(sums, [](const auto& one) { return one.second.is_zero(); })) continue;
-      // Skips a lot whose units cancel out, such as a lot that was repacked into another size and
-      // then issued.
+      // Skips a lot whose units cancel out, as when it was repacked and then issued in full.
       if (const auto left = units().total(holding.item, amounts, base);
           sums.size() > 1 && left && left->is_zero())
         continue;
@@ -462,8 +445,7 @@ class Stock final : public Question {
     }
   }
 
-  // Adds a gap if the total depends on a factor that was replaced before the item's first entry was
-  // committed. Such a factor may have been a data error that was then corrected.
+  // Reports a factor that was replaced before the item's first entry, as it may have been an error.
   void check_factors(const Holding& holding, const std::string& unit, const Decimal& total) {
     integration::DatedAmounts corrected = holding.amounts;
     for (auto& one : corrected) one.at = std::max(one.at, first_commits_[holding.item]);
@@ -514,8 +496,7 @@ class Stock final : public Question {
               holding.undated);
   }
 
-  // Sorts `sums_` and merges the sums of each row. The last of them gets the total, and the others
-  // become 0.
+  // Merges the sums of each result row. The last sum gets the total, and the others become 0.
   void add_up_rows() {
     std::ranges::sort(sums_, {}, &Sum::first);
     for (std::size_t i = 1; i < sums_.size(); ++i) {
@@ -526,7 +507,6 @@ class Stock final : public Question {
     }
   }
 
-  // Returns true if stock at the location is part of the result. The decision is cached.
   bool counts(const std::string& location) {
     const auto [at, is_new] = counted_.try_emplace(location);
     if (!is_new) return at->second;
@@ -563,12 +543,11 @@ class Stock final : public Question {
   Locations locations_;
   std::unordered_map<std::string, bool> counted_;
   bool converts_ = false, reads_entries_ = false;
-  bool may_net_places_ = false;  // True if a row may add up locations inside and outside the plant.
+  bool may_net_places_ = false;  // A row may mix locations inside and outside the plant.
   std::optional<integration::ItemUnits> units_;
   Holdings holdings_;
   std::vector<Holdings::value_type*> order_;
-  // Items whose current stock must be summed from their entries.
-  std::unordered_set<std::string> recounted_;
+  std::unordered_set<std::string> recounted_;  // Items that must be summed from their entries.
   Packs packs_;
   Reversals reversals_;
   std::map<std::string, Opening> openings_;  // By lot_place().

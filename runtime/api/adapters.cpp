@@ -1,4 +1,5 @@
-// Adapters of the integration hub: what they do, and pause, resume, move, backfill, reconcile.
+// The routes for the integration hub's adapters. They show an adapter's status, and run the
+// operator commands such as pause, resume, move, backfill and reconcile.
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/purge.hpp"
@@ -34,7 +35,7 @@ Value number(std::uint64_t value) {
   return Value::number(value);
 }
 
-// --- what an adapter does ---
+// --- Adapter status ---
 
 Value traffic_value(const integration::Traffic& traffic, bool counted) {
   Value value = Value::object();
@@ -51,7 +52,8 @@ Value traffic_value(const integration::Traffic& traffic, bool counted) {
   return value;
 }
 
-// How each of its paths lives, by its newest heartbeat.
+// Returns the status of each of the adapter's paths (data flows), taken from the path's latest
+// heartbeat.
 Value paths_value(const integration::AdapterHealth& health) {
   json::Array paths;
   for (const auto& [row, age, overdue] : health.paths) {
@@ -78,7 +80,8 @@ void add_notices(Value& value, const record::StateReader& view, const std::strin
   const auto notices = integration::notices_of(view, adapter, counted_max);
   if (notices.empty()) return;
   json::Array first;
-  // Each kind comes once before any comes twice. The character after '/' skips a kind's other IDs.
+  // The list first gets one notice of each kind, and only then further notices. IDs have the form
+  // "kind/…", and '0' is the character after '/', so the cursor "kind0" skips the rest of a kind.
   for (std::string after = "/"; !after.empty() && first.size() < shown_max;)
     integration::scan_notices(view, adapter, std::exchange(after, ""),
                               [&](std::string_view id, const integration::Notice& notice) {
@@ -132,7 +135,8 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
   return value;
 }
 
-// Like dead letters, they name the records of any collection.
+// Notices require the same permission as dead letters, because both can name records of any
+// collection.
 bool sees_notices(const Call& call) {
   return need_flows(call.principal, {hub::letters}).has_value();
 }
@@ -162,8 +166,9 @@ void show_adapter(const CallPtr& call) {
   });
 }
 
-// --- commands ---
+// --- Commands ---
 
+// A parsed command for an adapter. `what` is its description in the audit log.
 struct Asked {
   std::string adapter, command, what;
   Value arguments = Value::object();
@@ -175,7 +180,7 @@ Result<void> take_text(Members& members, const char* name, Value& arguments) {
   return {};
 }
 
-// A command whose arguments are texts, none of which must be given.
+// Completes `asked` from a request whose body may have the optional string fields in `names`.
 Result<Asked> with_texts(Asked asked, std::initializer_list<const char*> names, const Call& call,
                          std::string& wrong_at) {
   TRY_ASSIGN(asked.adapter, placed_name_of(call.request, placement::adapters));
@@ -188,7 +193,7 @@ Result<Asked> with_texts(Asked asked, std::initializer_list<const char*> names, 
 }
 
 Result<Asked> backfill_of(const Call& call, std::string& wrong_at) {
-  TRY(body_of(call.request));  // what to read again must be said, everything is a sweep
+  TRY(body_of(call.request));  // A backfill needs a body. A full resync uses the route /sweep.
   return with_texts({"", "backfill", "backfill"}, {"type", "from", "to"}, call, wrong_at);
 }
 
@@ -257,13 +262,14 @@ PlannedChange plan_reconciliation(const record::StateReader& view, const Asked& 
 
 using AskedOf = Result<Asked> (*)(const Call& call, std::string& wrong_at);
 
+// Stores a command, which the node that runs the adapter executes later.
 template <AskedOf asked_of, bool has_plan = false>
 void ask_command(const CallPtr& call) {
   std::string wrong_at;
   const auto asked = [&]() -> Result<Asked> {
     TRY(has_plan ? check_query(call->request, {"dry_run"}) : check_query(call->request, {}));
     TRY(need_flows(call->principal, {hub::commands}));
-    // The plan of a repair lists discrepancies.
+    // A dry run of a repair lists discrepancies, so it needs access to them.
     TRY_ASSIGN(const bool is_plan, asks_for_plan(call->request));
     if (is_plan) TRY(need_flows(call->principal, {hub::discrepancies}));
     return asked_of(*call, wrong_at);
@@ -299,8 +305,9 @@ void ask_command(const CallPtr& call) {
                : nullptr);
 }
 
-// People know that the counterpart cannot have anything from the lost time that is still to be
-// sent.
+// Ends an adapter's verification after a restore. With this call, an operator confirms that the
+// external system did not receive any of the still pending operations during the period that the
+// restore lost.
 void trust_adapter(const CallPtr& call) {
   std::string wrong_at;
   const auto name = [&]() -> Result<std::string> {

@@ -1,4 +1,4 @@
-// Converts a command of the API to the request that nodes send to each other. Pure.
+// Converts an AdminCommand of the HTTP API to the wire request that nodes send to each other.
 #pragma once
 
 #include <utility>

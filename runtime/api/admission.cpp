@@ -1,4 +1,6 @@
-// From a request to a call: deadline, token, role and grant, before any handler sees it.
+// Turns an HTTP request into a Call before any handler sees it. This includes reading the deadline,
+// authenticating the token, and checking the role and the access to the collection. The file also
+// registers all routes.
 #include "runtime/api/admission.hpp"
 
 #include <algorithm>
@@ -21,10 +23,11 @@ using http::Responder;
 
 constexpr std::size_t target_bytes_max = 256;
 
+// The data needed to admit requests for one route.
 struct Admission {
   ContextPtr context;
   const Access& access;
-  Role role;  // that is needed here
+  Role role;  // The required role. It can be lower than `access.role`.
   Handler handler;
 };
 
@@ -35,8 +38,8 @@ void answer_refused(const Request& request, const Responder& responder, const Er
   responder.answer(std::move(response));
 }
 
-// Denied administrative calls are in the trail, as those that were carried out; not every one of
-// them, or whoever has no token could fill it.
+// Writes a denied administrative call to the audit log. The rate is limited, because clients
+// without a token could otherwise fill the audit log.
 void tell_denial(const ContextPtr& context, const Request& request, const Responder& responder,
                  Principal principal, const Error& error) {
   const MonotonicTime now = context->clock.monotonic();
@@ -54,8 +57,8 @@ void tell_denial(const ContextPtr& context, const Request& request, const Respon
   write_audit(call, entry, [] {});
 }
 
-// For callers that have not authenticated. A token's ID is no secret, and it is all that remains
-// of a revoked token.
+// Logs a rejected request of an unauthenticated client. The token's ID is included, because it is
+// not secret and is the only way to identify a revoked token.
 void log_rejection(const Context& context, const Request& request, const Responder& responder,
                    const Error& error) {
   const auto left_out = context.rejections->tell_denial(context.clock.monotonic());
@@ -66,7 +69,7 @@ void log_rejection(const Context& context, const Request& request, const Respond
                                  request.path().substr(0, target_bytes_max), request.from,
                                  id ? " with token " : "", id.value_or(""), error.message);
   if (*left_out != 0) line += fmt::format(" ({} earlier rejections were not logged)", *left_out);
-  // Writing to the log may wait.
+  // Writing to the log may block, so it is posted to an HTTP thread.
   responder.post([line = std::move(line)] { log_info("api", "{}", line); });
 }
 
@@ -89,20 +92,21 @@ void deny(const Admission& admission, const Request& request, const Responder& r
     tell_denial(admission.context, request, responder, std::move(principal), error);
 }
 
-// Applications declare their collections at each start. The handler denies a writer any change.
+// Applications declare their collections at each start, so a writer may use this route. The handler
+// rejects a writer's declaration if it differs from the stored one.
 bool may_repeat_declaration(const Principal& principal, const Access& access) {
   return principal.role == Role::writer && access.pattern == "/v1/collections/{collection}" &&
          access.method != http::Method::remove;
 }
 
-// A node that is in no cluster yet knows no tokens. All it can tell is its own state, which
-// `mainstay member add` needs.
+// Returns true for GET /v1/cluster on a node that has not joined a cluster yet. Such a node has no
+// tokens, so it accepts any. It can only report its own state, which `mainstay member add` needs.
 bool asks_a_new_node(const Admission& admission) {
   return admission.access.pattern == "/v1/cluster" && !admission.context->backend.cluster().formed;
 }
 
-// Browsers and proxies change paths that contain "..", "." or "%2F". A client can therefore put "-"
-// in the place of {key} or {letter}, and send the name in the query.
+// Browsers and proxies alter paths that contain "..", "." or "%2F". A client can therefore put "-"
+// in the path instead of {key} or {letter}, and send the name as a query parameter.
 void take_name_from_query(std::string_view pattern, Request& request) {
   if (request.captures.empty() || request.captures.back() != "-") return;
   const std::string_view last = pattern.substr(pattern.rfind('{'));
@@ -116,6 +120,7 @@ void take_name_from_query(std::string_view pattern, Request& request) {
   request.query.erase(given);
 }
 
+// Checks the principal's permissions for the route, and then calls the route's handler.
 void hand_over(const Admission& admission, Request request, const Responder& responder,
                Principal principal, MonotonicTime deadline) {
   auto allowed = principal.enter(admission.access);
@@ -127,7 +132,7 @@ void hand_over(const Admission& admission, Request request, const Responder& res
       principal.enters_by_calls(admission.access, request.captures.front()))
     allowed = {};
   if (!allowed) {
-    // Writing to the log may wait.
+    // Writing to the log may block, so it is posted to an HTTP thread.
     responder.post([admission, request = std::move(request), responder,
                     principal = std::move(principal), error = allowed.error()] {
       log_info("api", "rejected {} {} from {}: {}", http::to_string(request.method), request.path(),
@@ -147,9 +152,11 @@ AuthOptions auth_options(const Context& context) {
           context.provider};
 }
 
+// Whether the token lookup may block. With `none`, it fails with busy instead.
 enum class Patience : std::uint8_t { none, usual };
 
-// With each request, so that what it needs must not wait for a commit.
+// Authenticates the token against this node's local data. This runs for every request, so it must
+// not wait for a commit.
 Result<Principal> principal_of(const Context& context, const std::string& token,
                                Patience patience) {
   const auto look_up = [&](const std::string& id) -> Result<std::optional<record::Record>> {
@@ -162,9 +169,9 @@ Result<Principal> principal_of(const Context& context, const std::string& token,
   return authenticate(look_up, token, auth_options(context));
 }
 
-// A token that this node has not seen yet may have been made through another one a moment ago: the
-// node looks again when it knows all that is committed. A few at a time and not for long, since
-// whoever has no token makes the node ask the leader so.
+// Retries the lookup of an unknown token after a linearizable read barrier, because the token may
+// have just been created through another node. The number of concurrent retries and their duration
+// are limited. Otherwise, unauthenticated clients could flood the leader with read requests.
 void look_again(const Admission& admission, Request request, const Responder& responder,
                 std::string token, MonotonicTime deadline) {
   const ContextPtr& context = admission.context;

@@ -1,4 +1,4 @@
-// POST /v1/alerts/test.
+// The route POST /v1/alerts/test, which sends a test message to every alert channel.
 #include "runtime/api/monitoring.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/base/log.hpp"
@@ -7,7 +7,8 @@ namespace mainstay::api {
 
 namespace {
 
-// It changes nothing in the cluster and must work without a quorum, so it writes no audit entry.
+// The test writes no audit entry, because it changes nothing in the cluster and must work without a
+// quorum.
 void test_alerts(const CallPtr& call) {
   if (const auto valid = check_query(call->request, {}); !valid) return call->refuse(valid.error());
   const auto& test = call->context->options.test_alerts;

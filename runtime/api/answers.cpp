@@ -18,7 +18,8 @@ using answers::QuestionPtr;
 
 constexpr std::size_t question_value_bytes_max = 400;
 
-// An empty value is refused, because it would silently turn a filter off.
+// Validates the query parameters. An empty value is rejected, because it would silently disable a
+// filter.
 Result<void> check_question(const http::Request& request,
                             std::initializer_list<std::string_view> known) {
   TRY(check_query(request, known));

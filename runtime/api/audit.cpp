@@ -19,16 +19,17 @@ namespace {
 using record::system_collection::audit;
 
 constexpr std::size_t trim_records_max = 16;
-// Longer than any write takes that is going to happen at all.
+// This is longer than any write takes if it succeeds at all.
 constexpr Millis trim_deadline{5000};
-// Without a majority the call goes on, without its entry.
+// Without a quorum, the call continues after this time without its audit entry.
 constexpr Millis entry_deadline{2000};
 
 std::string key_of(std::uint64_t millis, const std::string& operation) {
   return fmt::format("{:013}-{}", millis, operation);
 }
 
-// Made again by a repetition of the call, wherever it arrives: the deduplication table lets in one.
+// Returns the idempotency key for the entry's write. A retry of the call computes the same key on
+// any node, so deduplication stores the entry only once.
 std::string operation_of(const AuditEntry& entry) {
   return std::string{audit_operation_prefix} +
          hex_of(xxh3_128(entry.operation + '\n' + entry.outcome));
@@ -49,7 +50,8 @@ record::Command audit_command(const Call& call, const AuditEntry& entry, std::ui
   return command;
 }
 
-// Another node may remove the same ones at this moment: then this refuses, and a later one goes on.
+// Deletes a few expired entries. If another node deletes the same entries concurrently, this
+// command is rejected, and a later call continues the work.
 void trim(const Call& call, std::uint64_t now) {
   constexpr std::uint64_t kept_ms = audit_days * 24 * 3600 * 1000;
   const auto view = call.backend().view();

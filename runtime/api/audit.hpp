@@ -1,5 +1,5 @@
-// The audit trail: a record in _audit and a log line for every administrative call. Internal to
-// runtime/api.
+// The audit log. Every administrative call is recorded as a record in the collection _audit and as
+// a line in the node's log. Internal to runtime/api.
 #pragma once
 
 #include <functional>
@@ -11,24 +11,27 @@
 namespace mainstay::api {
 
 struct AuditEntry {
-  std::string what;     // "declare collection"
-  std::string target;   // "orders"
-  std::string outcome;  // "done", "asked", or the error
-  // Of the call, which stands in the trail once under it with each outcome, however often it is
-  // repeated; "": it has none.
+  std::string what;     // The action, such as "declare collection".
+  std::string target;   // The object of the action, such as "orders".
+  std::string outcome;  // "done", "asked" (requested), or the error.
+  // The call's idempotency key, or "" if it has none. With a key, each outcome is recorded only
+  // once, however often the call is retried.
   std::string operation;
 };
 
-// What an outcome is called in the trail; "" for one that changed nothing and is not told. One from
-// a repetition is: the first answer may have been lost before its entry was written.
+// Returns the outcome's text for the audit log, or "" if the write changed nothing and needs no
+// entry. The outcome of a retry does get a text, because the first attempt may have ended before
+// its entry was written.
 std::string outcome_text(const Result<record::Outcome>& outcome);
 
-// Writes the entry, then calls `then`, whether or not it could be written: the log line always is.
-// On any thread. Entries older than audit_days go, a few with each that is written.
+// write_audit() writes the entry and then calls `then`, even if the record could not be stored. The
+// line in the node's log is always written. Any thread may call it. Each call also deletes a few
+// entries that are older than `audit_days`.
 inline constexpr std::uint64_t audit_days = 400;
 void write_audit(const CallPtr& call, const AuditEntry& entry, std::function<void()> then);
 
-// For submit(): the outcome goes into the trail before the client is answered.
+// Returns a callback for submit() that writes the outcome to the audit log before the client gets
+// its response.
 Afterwards audited(const CallPtr& call, std::string what, std::string target);
 
 }  // namespace mainstay::api

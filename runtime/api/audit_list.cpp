@@ -1,5 +1,6 @@
-// The audit trail, newest first. Its keys begin with the time in milliseconds, and the store scans
-// only forwards. So the trail is read backwards in time windows, whose width adapts to its density.
+// The route that lists the audit log, newest entry first. The keys begin with the time in
+// milliseconds, and the store can scan only forwards. The log is therefore read in time windows
+// from newest to oldest, and the window width adapts to the density of the entries.
 #include <algorithm>
 #include <charconv>
 
@@ -37,8 +38,8 @@ std::optional<std::uint64_t> audit_time_of(std::string_view key) {
   return millis;
 }
 
-// The keys from the time `from` on that are less than `before`, in order. Returns nothing if there
-// are more than `keys_max`.
+// Returns the keys that have at least the time `from` and are less than `before`, in ascending
+// order. Returns nullopt if there are more than `keys_max`.
 std::optional<std::vector<std::string>> audit_keys(const record::StateReader& view,
                                                    std::uint64_t from, const std::string& before,
                                                    std::size_t keys_max) {
@@ -53,10 +54,11 @@ std::optional<std::vector<std::string>> audit_keys(const record::StateReader& vi
   return keys;
 }
 
-// Visits the keys that are less than `cursor`, or all if it is "", until `visit` returns false.
+// Visits the keys that are less than `cursor` in descending order, until `visit` returns false. An
+// empty `cursor` starts at the newest key.
 void scan_audit_backwards(const record::StateReader& view, const std::string& cursor,
                           const std::function<bool(const std::string&)>& visit) {
-  std::string before = cursor.empty() ? ":" : cursor;  // ':' follows the digits.
+  std::string before = cursor.empty() ? ":" : cursor;  // ':' sorts after all digits.
   std::uint64_t end = audit_time_of(cursor).value_or(audit_time_end - 1) + 1;
   std::uint64_t width = 1;
   while (end > 0) {

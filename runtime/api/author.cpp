@@ -37,7 +37,7 @@ record::AuthorKind kind_of_caller(const Call& call) {
   return call.principal.is_person ? record::AuthorKind::person : record::AuthorKind::token;
 }
 
-// The same JSON value, with an escape for each character that a header cannot hold.
+// Returns the same JSON text with a \u escape for each character that an HTTP header cannot hold.
 std::string json_in_ascii(std::string text) {
   const auto is_plain = [](char c) { return static_cast<unsigned char>(c) < 0x7f; };
   if (std::ranges::all_of(text, is_plain)) return text;

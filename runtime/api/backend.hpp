@@ -1,6 +1,6 @@
-// What the HTTP API needs of a node beside the cluster itself: what it shows of it, and
-// administration. Implemented by actors/gateway, and by a fake in the API's tests; the rules for
-// calls are those of cluster::Cluster.
+// The interface through which the HTTP API uses a node. It extends cluster::Cluster with status
+// information and administration, and has the same calling rules. It is implemented in
+// actors/gateway, and by a fake in the API's tests.
 #pragma once
 
 #include <cstdint>
@@ -40,19 +40,21 @@ struct AdminCommand {
     set_version
   };
   Kind kind = Kind::transfer;
-  NodeId node;                // transfer: none = the most caught-up voter
-  Incarnation incarnation;    // add_member
-  std::string peer_address;   // add_member
-  std::string api_address;    // add_member
-  std::uint32_t version = 0;  // set_version: of the cluster
-  bool accept_loss = false;   // set_version: though an earlier one cannot hold all that is stored
+  NodeId node;                // For transfer, an unset ID selects the most up-to-date voter.
+  Incarnation incarnation;    // Only for add_member.
+  std::string peer_address;   // Only for add_member.
+  std::string api_address;    // Only for add_member.
+  std::uint32_t version = 0;  // For set_version, the target cluster version.
+  // For set_version, permits a downgrade that cannot keep all stored data.
+  bool accept_loss = false;
 };
 
-// What a change of the cluster's version would meet and do now.
+// The result of a dry run for a change of the cluster version.
 struct VersionPlan {
-  std::vector<std::string> obstacles;  // each by its name; it is refused while there are any
-  std::uint64_t rows = 0;              // records and old versions that are read and converted
-  std::uint64_t lossy = 0;             // of these, which the version cannot hold whole
+  std::vector<std::string> obstacles;  // The change is rejected unless this list is empty.
+  // The number of records and old versions that would be read and converted.
+  std::uint64_t rows = 0;
+  std::uint64_t lossy = 0;  // The number of those rows that would lose data.
 };
 
 // Small and bulk requests of clients wait in separate queues.
@@ -60,26 +62,28 @@ enum class WriteSize : std::uint8_t { small, bulk };
 
 class Backend : public cluster::Cluster {
  public:
-  // For a thread that must not wait (is_brief() in api.hpp). As look_up(), but busy where that
-  // would wait or take long.
+  // Like look_up(), but fails with busy instead of blocking or taking long. It is for threads that
+  // must not block (see is_brief() in api.hpp).
   virtual Result<record::Lookup> glance(const std::string& collection, const std::string& key) {
     return look_up(collection, key);
   }
-  // Decides on a client's whole request, before its body is parsed. Errors: busy.
+  // Decides whether to accept a client's whole write request, before its body is parsed. Errors:
+  // busy.
   virtual Result<void> admit_write(WriteSize) { return {}; }
-  // Counts a rejection because of overload, and returns its error.
+  // Counts a write that is rejected because of overload, and returns the error for it.
   virtual Error reject_write() {
     return {Errc::busy,
             "the cluster is overloaded: writes arrive faster than it can apply them. This request "
             "was not run. Retry later"};
   }
-  // As submit(), but the write waits with those of clients.
+  // Like submit(), but the write waits in the queue for clients' writes of this size.
   virtual void submit_for_client(WriteSize, record::Command command, MonotonicTime deadline,
                                  std::function<void(Result<record::Outcome>)> done) {
     submit(std::move(command), deadline, std::move(done));
   }
-  // The same for a small write. It takes `command` and `done`, unless that could wait or take long:
-  // then false.
+  // Like submit_for_client() for a small write, but never blocks. It moves from `command` and
+  // `done` and returns true. If submitting could block or take long, it leaves both untouched and
+  // returns false.
   virtual bool submit_briefly(record::Command& command, MonotonicTime deadline,
                               std::function<void(Result<record::Outcome>)>& done) {
     submit(std::move(command), deadline, std::move(done));
@@ -89,32 +93,33 @@ class Backend : public cluster::Cluster {
   virtual void administer(AdminCommand command, MonotonicTime deadline,
                           std::function<void(Result<std::string>)> done) = 0;
 
-  // Reads all records where the version is an earlier one. Errors: busy; unsupported: no node.
+  // Computes a dry run of a change to the given cluster version. For a downgrade, it reads all
+  // records. Errors: busy, or unsupported if the backend is not a cluster node.
   virtual Result<VersionPlan> plan_version(std::uint32_t) {
     return fail(Errc::unsupported, "only a cluster node can plan a change of the cluster version");
   }
 
-  // Tells the nodes of the zone to drop their links to the other zones for this time. The caller
-  // checks that this is safe. Errors: unsupported: no node.
+  // Makes the zone's nodes drop their connections to the other zones for `seconds`. The caller must
+  // check that this is safe. Errors: unsupported if the backend is not a cluster node.
   virtual Result<void> isolate_zone(const std::string& /*zone*/, std::uint32_t /*seconds*/) {
     return fail(Errc::unsupported, "only a cluster node can isolate a zone");
   }
 
   virtual ClusterView cluster() = 0;
-  // What this node and its peers have last reported. Never null.
+  // Returns the latest status reports of this node and its peers. The result is never null.
   virtual std::shared_ptr<const cluster::NodeReports> node_reports() {
     return std::make_shared<const cluster::NodeReports>();
   }
   virtual std::vector<Check> liveness() = 0;
   virtual std::vector<Check> readiness() = 0;
-  // Prometheus text format, from the metrics actor.
+  // Gets the metrics from the metrics actor, in the Prometheus text format.
   virtual void metrics(MonotonicTime deadline, std::function<void(Result<std::string>)> done) = 0;
-  // The current values of some metrics, as metrics::Registry::samples() gives them.
+  // Returns the current values of the named metrics, like metrics::Registry::samples().
   virtual std::map<std::string, double, std::less<>> samples(std::span<const std::string_view>) {
     return {};
   }
 
-  // Errors: not_ready: for several seconds, this node has had no proof that it receives all
+  // Fails with not_ready if this node has had no proof for several seconds that it is receiving all
   // changes.
   virtual Result<void> check_current() { return {}; }
 };

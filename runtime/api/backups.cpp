@@ -1,5 +1,5 @@
-// Backups: what the services that make them have saved, what came of restoring them as a test, and
-// asking for a set.
+// The routes for backups. They show the status of the backup services and the results of restore
+// drills, and request a backup.
 #include "runtime/cluster/backups.hpp"
 
 #include <set>
@@ -23,7 +23,8 @@ using json::Value;
 using placement::services;
 namespace backups = cluster::backups;
 
-// After a restore, a row describes the old cluster until the service runs again.
+// Returns the status row that the service has reported. Returns an empty object if the row is from
+// another cluster, as it is after a restore until the service runs again.
 Value reported_row(const record::StateReader& view, const ClusterView& cluster,
                    const char* collection, const std::string& name) {
   Value row = record::find_value(view, collection, name).value_or(Value::object());
@@ -40,7 +41,7 @@ void add_exposure(Value& item, const backups::SavedState& saved, std::optional<W
     item.set("restorable_until", Value::string(mainstay::time_text(*until)));
 }
 
-// The backup or drill services, each with its row.
+// Lists the backup services, or the drill services, each with its reported status.
 template <bool is_backup>
 void list_reports(const CallPtr& call) {
   static constexpr const char* collection = is_backup ? backups::states : backups::drills;
@@ -54,7 +55,7 @@ void list_reports(const CallPtr& call) {
              [now, cluster, context = call->context](const record::StateReader& view,
                                                      const ListRequest& list) {
                // Only a linearizable read proves that the view has every write that was
-               // acknowledged by now.
+               // acknowledged before `now`.
                const bool is_new = list.need.level == ReadLevel::linearizable;
                Page page{is_backup ? "backups" : "drills", list.limit};
                std::string last;
@@ -165,7 +166,8 @@ void run_backup(const CallPtr& call) {
       {}, [run = *run](const record::StateReader& view) { return plan_backup_run(view, run); });
 }
 
-// Removes what a service that no longer exists has reported.
+// Returns the write that deletes the stored state of a backup or drill service that is no longer
+// defined.
 Result<Write> forgetting(const record::StateReader& view, const std::string& name) {
   const std::string kind = services_in(view)[name].kind;
   if (kind == backups::kind || kind == backups::drill_kind)
@@ -177,7 +179,8 @@ Result<Write> forgetting(const record::StateReader& view, const std::string& nam
        {backups::states, backups::requests, backups::listings, backups::drills})
     if (record::find_value(view, collection, name))
       write.command.actions.push_back({record::ActionKind::remove, collection, name, {}});
-  // Another kind of service may have taken the name, and then keeps its placement.
+  // If another kind of service has taken over the name, forget_write() fails and its placement is
+  // kept.
   if (!write.command.actions.empty()) return forget_write(view, services, name).value_or(write);
   return fail(Errc::not_found,
               "the cluster has no stored state for a backup or drill service named '" + name + "'");
@@ -212,7 +215,7 @@ backups::SavedState backup_status(const record::StateReader& view, const Cluster
   auto saved = backups::saved_state_of(reported_row(view, cluster, backups::states, name));
   saved.name = name;
   saved.state = service.cause;
-  // The row of a removed node stays, so only members count.
+  // A removed node's row remains in the store, so only current members are compared.
   std::set<std::string> hashes;
   for (const MemberView& member : cluster.members)
     if (const auto host = service.hosts.find(member.id.value); host != service.hosts.end())

@@ -1,4 +1,7 @@
-// Balances of a ledger: one by one, or summed over some dimensions.
+// The route that lists a ledger's balances, either individually or summed over some dimensions.
+//
+// A "position" is the key of a balance. It lists the values of all dimensions, each ended by a zero
+// byte. A "group" has the same form, but only the dimensions that the result keeps.
 #include <algorithm>
 #include <map>
 
@@ -19,11 +22,13 @@ using http::Response;
 using record::Balance;
 using record::LedgerDeclaration;
 
-// A total is exact only if it comes from one view, so it cannot be continued on another page. These
-// limits bound its memory and its time. A balance that a filter skips costs no memory.
+// A total is exact only if it is computed from one read view, so it cannot be continued on another
+// page. These limits bound the memory and the time for a total. A balance that a filter skips is
+// examined but not summed, and costs no memory.
 constexpr std::size_t summed_rows_max = 200'000;
 constexpr std::size_t examined_rows_max = 2'000'000;
-// A page of groups in stored order ends with the first group that reaches this number of rows.
+// If the groups are in stored order, a page ends with the group during which this many balances
+// have been read.
 constexpr std::size_t ordered_page_rows = 200'000;
 
 class SumBudget {
@@ -44,8 +49,8 @@ class SumBudget {
 
 constexpr std::string_view own_parameters[] = {"by", "after", "limit", "level"};
 
-// A dimension can have the name of a query parameter or of a field of a balance. It is then written
-// as "dimensions[NAME]", which no dimension can be called.
+// A dimension may have the same name as a query parameter or as a field of a balance. It is then
+// written as "dimensions[NAME]", which is not a valid dimension name itself.
 constexpr std::string_view qualifier = "dimensions[";
 
 std::string_view unqualified(std::string_view parameter) {
@@ -53,12 +58,13 @@ std::string_view unqualified(std::string_view parameter) {
   return parameter.substr(qualifier.size(), parameter.size() - qualifier.size() - 1);
 }
 
-// A declaration cannot name a dimension "quantity", so only "revision" can collide.
+// Returns the JSON field name for a dimension. A dimension cannot be named "quantity", so only
+// "revision" can collide with a balance's own fields.
 std::string field_of(const std::string& dimension) {
   return dimension == "revision" ? std::string{qualifier} + dimension + "]" : dimension;
 }
 
-// Extends the error for an invalid parameter, which may have been meant as a filter.
+// Adds a hint to the error for an invalid parameter, which the client may have meant as a filter.
 template <class T>
 Result<T> with_filter_hint(Result<T> parsed, const std::string& parameter) {
   if (parsed) return parsed;
@@ -69,11 +75,11 @@ Result<T> with_filter_hint(Result<T> parsed, const std::string& parameter) {
 
 struct BalanceRequest {
   std::string collection;
-  http::Query wanted;           // dimension and value
-  std::vector<std::string> by;  // empty: all
-  std::string after;            // the group of the page before
+  http::Query wanted;           // The filters, as pairs of dimension and value.
+  std::vector<std::string> by;  // The dimensions to group by. If empty, all are kept.
+  std::string after;            // The last group of the previous page.
   std::size_t limit = 0;
-  bool wants_all = false;  // The request gives no limit, or the highest one.
+  bool wants_all = false;  // True if the request gives no limit, or the highest limit.
   ReadNeed need;
 };
 
@@ -107,8 +113,8 @@ Result<BalanceRequest> balance_request_of(const Request& request) {
   return balances;
 }
 
-// The request in terms of the ledger: for each dimension whether it is kept, and the value it must
-// have.
+// The request, resolved against the ledger's dimensions. For each dimension, it states whether the
+// result keeps it (groups by it), and which value a filter requires.
 struct Plan {
   struct Dimension {
     std::string name;
@@ -116,8 +122,10 @@ struct Plan {
     const std::string* wanted = nullptr;
   };
   std::vector<Dimension> dimensions;
-  bool in_order = true;  // those that are kept come first: groups are next to each other
-  std::size_t kept = 0;  // the number of kept dimensions
+  // True if the kept dimensions come first, so that the balances of each group are stored
+  // consecutively.
+  bool in_order = true;
+  std::size_t kept = 0;  // The number of kept dimensions.
 };
 
 Result<Plan> plan_of(const LedgerDeclaration& ledger, const BalanceRequest& request) {
@@ -155,7 +163,8 @@ Result<Plan> plan_of(const LedgerDeclaration& ledger, const BalanceRequest& requ
   return plan;
 }
 
-// The positions that can fit begin with the values that are given for the first dimensions.
+// Returns the prefix of all positions that can match. It consists of the filter values for the
+// leading dimensions.
 std::string prefix_of(const Plan& plan) {
   std::string prefix;
   for (const Plan::Dimension& dimension : plan.dimensions) {
@@ -166,7 +175,8 @@ std::string prefix_of(const Plan& plan) {
   return prefix;
 }
 
-// The part of a position that names its group; nothing if the position does not fit.
+// Returns the group that the position belongs to, or nullopt if the position does not match the
+// filters.
 std::optional<std::string> group_of(const Plan& plan, std::string_view position) {
   std::string group;
   for (const Plan::Dimension& dimension : plan.dimensions) {
@@ -203,10 +213,10 @@ std::string_view unit_of(const Plan& plan, std::string_view position) {
 }
 
 struct GroupTotal : Balance {
-  std::string unit;  // Of its first balance.
+  std::string unit;  // The unit of the group's first balance.
 };
 
-// Sets `mixes_units` if the balance has another unit than the total.
+// Adds the balance to the total, and sets `mixes_units` if their units differ.
 Result<void> add(GroupTotal& sum, const Balance& balance, std::string_view unit,
                  bool& mixes_units) {
   mixes_units = mixes_units || unit != sum.unit;
@@ -215,15 +225,15 @@ Result<void> add(GroupTotal& sum, const Balance& balance, std::string_view unit,
   return {};
 }
 
-// The first `count` values of a position, or all of them if it has fewer.
+// Returns the first `count` values of a position, or all of them if it has fewer.
 std::string_view leading_values(std::string_view position, std::size_t count) {
   std::size_t size = 0;
   while (count != 0 && size < position.size()) count -= position[size++] == '\0' ? 1 : 0;
   return position.substr(0, size);
 }
 
-// A cursor of another grouping would start in the middle of a total. A cursor past the filter would
-// give an empty last page.
+// Returns true if the cursor can come from this query. A cursor from a different grouping would
+// start in the middle of a total. A cursor beyond the filtered range would give an empty last page.
 bool is_own_cursor(const Plan& plan, std::string_view cursor) {
   if (!cursor.ends_with('\0') ||
       static_cast<std::size_t>(std::count(cursor.begin(), cursor.end(), '\0')) != plan.kept)
@@ -237,13 +247,14 @@ bool is_own_cursor(const Plan& plan, std::string_view cursor) {
   return cursor.substr(0, start.size()) <= start;
 }
 
-// Groups that come one after the other: a page of them needs only its own rows.
+// Sums groups whose balances are stored consecutively. A page then needs to read only the balances
+// of its own groups.
 class OrderedGroups {
  public:
   OrderedGroups(const Plan& plan, Page& page, bool& mixes_units)
       : plan_{plan}, page_{page}, mixes_units_{mixes_units} {}
 
-  // False: enough. A page ends only between two groups.
+  // Adds one balance. Returns false if the scan must stop. A page ends only between two groups.
   bool take(std::string_view position, const Balance& balance) {
     if (const std::string_view group = leading_values(position, plan_.kept); group != group_) {
       close();
@@ -269,7 +280,7 @@ class OrderedGroups {
     sum_.reset();
     finished_ = group_;
   }
-  // The last group that was read to its end, whether or not the filter matched it.
+  // Returns the last group that was read to its end, whether or not it matched the filters.
   const std::string& last() const { return finished_; }
   const Result<void>& result() const { return failed_; }
 
@@ -287,7 +298,7 @@ class OrderedGroups {
 Result<std::string> ordered_page(const record::StateReader& view, const BalanceRequest& request,
                                  const Plan& plan, Page& page, bool& mixes_units) {
   OrderedGroups groups{plan, page, mixes_units};
-  // No value holds the byte 0xff: this is behind every position of the group.
+  // No value contains the byte 0xff, so this key sorts after every position of the cursor's group.
   const std::string after = request.after.empty() ? "" : request.after + '\xff';
   view.scan_balances(request.collection, prefix_of(plan), after,
                      [&](std::string_view position, const Balance& balance) {
@@ -298,7 +309,8 @@ Result<std::string> ordered_page(const record::StateReader& view, const BalanceR
   return groups.last();
 }
 
-// Each page costs a pass over all balances, so it carries as many groups as the request allows.
+// Builds a page for groups that are not stored consecutively. Each such page costs a pass over all
+// balances, so it holds as many groups as the request allows.
 Result<std::string> summed_page(const record::StateReader& view, const BalanceRequest& request,
                                 const Plan& plan, Page& page, bool& mixes_units) {
   std::map<std::string, GroupTotal> sums;
@@ -354,7 +366,8 @@ Result<Response> balance_page(const record::StateReader& view, const Request& re
   return balances_response(view, balances);
 }
 
-// For a ledger with a dimension named "format", the parameter remains a filter.
+// Returns true for format=csv. If the ledger has a dimension named "format", the parameter is a
+// filter instead.
 bool wants_balance_sheet(const Call& call) {
   const std::string* format = call.request.parameter("format");
   if (format == nullptr || *format != "csv") return false;

@@ -1,4 +1,5 @@
-// Many independent writes in one request, each with its own operation id and outcome.
+// The route POST /v1/batch. It runs many independent writes in one request, each with its own
+// idempotency key and outcome.
 #include <algorithm>
 #include <chrono>
 #include <memory>
@@ -17,10 +18,10 @@ namespace mainstay::api {
 
 namespace {
 
-// In which the writes of a batch are handed on. It is enough for any number of them, unless a
-// schema takes long to check.
+// The total time for submitting a batch's writes. It is enough for the largest batch, unless schema
+// validation is slow.
 constexpr Millis handing_on_max{1000};
-constexpr Millis turn_max{50};  // then the thread serves others
+constexpr Millis turn_max{50};  // After this time, the thread serves other requests first.
 
 Result<Write> item_of(const json::Value& item, const Place& place, const Principal& principal,
                       const std::string& operation) {
@@ -30,7 +31,7 @@ Result<Write> item_of(const json::Value& item, const Place& place, const Princip
   TRY_ASSIGN(auto given, members.optional_text("operation"));
   TRY(add_operation(write, members, principal));
   TRY(members.finish());
-  write.actions = {""};  // the problem of one write is about that write
+  write.actions = {""};  // Each write has its own error, so its JSON pointer is the root.
   json::Value rest = item;
   rest.erase("operation");
   write.command.request_hash = request_hash({"batch", json::to_text(rest)});
@@ -86,8 +87,8 @@ std::string outcome_json(const Write& write, const Result<record::Outcome>& outc
          ",\"changed\":" + (result.changed ? "true" : "false") + "}";
 }
 
-// Collects the outcomes, which come on any thread; with the last one the answer is written, on the
-// request's own thread.
+// Submits the writes of a batch and collects their outcomes, which may arrive on any thread. After
+// the last outcome, the response is written on the request's own thread.
 class Batch : public std::enable_shared_from_this<Batch> {
  public:
   Batch(CallPtr call, std::string operation, std::vector<Write> writes)
@@ -97,7 +98,8 @@ class Batch : public std::enable_shared_from_this<Batch> {
         outcomes_(writes_.size()),
         left_{writes_.size()} {}
 
-  // From the write `next` on, within the time that is left.
+  // Submits the writes from index `next` on. Writes that cannot be submitted within the time `left`
+  // fail with busy.
   void hand_on(std::size_t next, Millis left) {
     const sys::Clock& clock = call_->context->clock;
     const WriteSize size = write_size_of(*call_);

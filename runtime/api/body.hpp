@@ -1,5 +1,5 @@
-// Reads the objects of a request's body member by member: what nobody asks for is refused, and
-// every error knows the place in the body that it is about. Pure.
+// Reads the JSON objects in a request body field by field. Unknown fields are rejected, and each
+// error records the JSON pointer of the value that caused it. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -13,12 +13,13 @@
 
 namespace mainstay::api {
 
-// A place in the body, and where to write down the place of the first error.
+// A location in the request body, as a JSON pointer. When an error is created through this class,
+// the pointer is stored in the caller's string `wrong_at`.
 class Place {
  public:
   explicit Place(std::string& wrong_at) : wrong_at_{&wrong_at} {}
 
-  Place at(std::string_view member) const;  // escaped as JSON pointers are
+  Place at(std::string_view member) const;  // The name is escaped as in a JSON pointer.
   Place at(std::size_t position) const;
   const std::string& pointer() const { return pointer_; }
 
@@ -26,7 +27,7 @@ class Place {
     return wrong(Errc::invalid_argument, std::move(message));
   }
   Failure wrong(Errc code, std::string message) const;
-  // Passes a result through; its error is about this place.
+  // Returns `result` unchanged. If it is an error, this location is recorded as its cause.
   template <class T>
   Result<T> check(Result<T> result) const {
     if (!result) *wrong_at_ = pointer_;
@@ -38,7 +39,8 @@ class Place {
   std::string* wrong_at_;
 };
 
-// One object. Holds pointers into the value, which must outlive it.
+// Reads the fields of one JSON object, and remembers which of them were read. It points into the
+// value, which must outlive it.
 class Members {
  public:
   static Result<Members> of(const json::Value& value, Place place);
@@ -47,15 +49,15 @@ class Members {
   Place at(std::string_view name) const { return place_.at(name); }
   bool has(std::string_view name) const { return value_->find(name) != nullptr; }
 
-  const json::Value* take(std::string_view name);  // null: absent
+  const json::Value* take(std::string_view name);  // Returns null if the field is absent.
   Result<const json::Value*> need(std::string_view name);
   Result<std::string> text(std::string_view name);
   Result<std::optional<std::string>> optional_text(std::string_view name);
   Result<std::optional<std::uint64_t>> optional_number(std::string_view name, std::uint64_t low,
                                                        std::uint64_t high);
-  Result<bool> flag(std::string_view name);  // true, or absent
+  Result<bool> flag(std::string_view name);  // The field must be true or absent.
   Result<const json::Array*> array(std::string_view name, std::size_t most);
-  // Nothing is left. Errors name it.
+  // Fails if the object has a field that was not read, and names that field in the error.
   Result<void> finish() const;
 
  private:
@@ -66,9 +68,11 @@ class Members {
   std::vector<std::string_view> taken_;
 };
 
-// The body as a JSON value of the right media type. Errors also: unsupported.
+// Parses the request body as JSON. Besides the errors for an invalid body, it fails with
+// unsupported if the media type is wrong.
 Result<json::Value> body_of(const http::Request& request);
-// There is no body, or an empty object. `wrong_at` as Place has it.
+// Checks that the body is absent or an empty object. `wrong_at` receives the JSON pointer of an
+// error.
 Result<void> check_no_members(const http::Request& request, std::string& wrong_at);
 
 }  // namespace mainstay::api

@@ -1,4 +1,5 @@
-// The change feed over HTTP: pages with long poll, lines, server-sent events.
+// The route for the change feed. It delivers the changes as pages with long polling, as a stream of
+// JSON lines, or as server-sent events.
 #include <algorithm>
 #include <utility>
 
@@ -15,18 +16,21 @@ namespace {
 using http::Response;
 
 constexpr Millis heartbeat{5000};
-// A reader that wants few of many changes looks for them this often, not at each of them.
+// If the feed's filter discarded all recent changes, the next read waits for this time or for this
+// many revisions, instead of running for every change.
 constexpr Millis look_interval{20};
 constexpr record::Revision look_revisions = 64;
 
-// A feed that has nothing to send claims that nothing has changed. A node that is cut off or far
-// behind cannot know that, so it ends the feed, unless the client asked for local data.
+// Checks that the feed may stay silent, which implies that nothing has changed. A node that is
+// disconnected or lags far behind cannot guarantee that. It therefore ends the feed with an error,
+// unless the client requested local data.
 Result<void> check_silence(const Call& call, ReadLevel level) {
   return level == ReadLevel::local ? Result<void>{} : call.backend().check_current();
 }
 
-// Waits until there may be more to read; `then` runs on the HTTP thread, unless the client has
-// gone. `empty`: changes came last time, but none that the feed wants.
+// Waits until there may be more changes to read. `then` runs on the HTTP thread, unless the client
+// has disconnected. `empty` means that the last read found changes, but none that passed the feed's
+// filter.
 void wait_for_more(const CallPtr& call, record::Revision after, bool empty, MonotonicTime until,
                    std::function<void(const Result<record::Revision>&)> then) {
   const MonotonicTime now = call->context->clock.monotonic();
@@ -40,7 +44,8 @@ void wait_for_more(const CallPtr& call, record::Revision after, bool empty, Mono
       });
 }
 
-// A stream's pieces, read when the client has taken those before.
+// The body of a streamed feed. It reads the next chunk of changes only after the client has
+// received the previous chunk.
 class ChangeStream final : public http::BodySource,
                            public std::enable_shared_from_this<ChangeStream> {
  public:
@@ -53,7 +58,8 @@ class ChangeStream final : public http::BodySource,
 
   void next(std::function<void(Bytes)> give) override {
     if (ended_) return give({});
-    // A busy node always has something new, and it paces only the readers that wait.
+    // After catching up, the stream waits first even if there are further changes. A busy node
+    // always has some, and it can limit the rate only of readers that wait.
     if (std::exchange(caught_up_, false) && now() < idle_end()) return wait(give, false);
     look(give);
   }
@@ -87,7 +93,8 @@ class ChangeStream final : public http::BodySource,
     wait(give, feed_.after() != before);
   }
 
-  // The time when a stream with `wait` ends for want of changes.
+  // Returns the time at which the stream ends if no change arrives. Only a request with the
+  // parameter `wait` has such a limit.
   MonotonicTime idle_end() const {
     return request_.wait ? data_at_ + *request_.wait : MonotonicTime::max();
   }
@@ -122,10 +129,10 @@ class ChangeStream final : public http::BodySource,
   const CallPtr call_;
   const FeedRequest request_;
   Feed feed_;
-  MonotonicTime given_at_;  // a piece of any kind
-  MonotonicTime data_at_;   // a change, or the beginning
+  MonotonicTime given_at_;  // When the last chunk of any kind was sent.
+  MonotonicTime data_at_;   // When the last change was sent, or the stream began.
   bool ended_ = false;
-  bool caught_up_ = false;  // by the last piece
+  bool caught_up_ = false;  // True if the last chunk reached the newest revision.
 };
 
 std::string history_of(const Call& call) {
@@ -138,13 +145,13 @@ void begin_stream(const CallPtr& call, const FeedRequest& request, record::Revis
   head.content_type =
       request.form == FeedForm::events ? "text/event-stream" : "application/x-ndjson";
   head.headers.emplace_back("Cache-Control", "no-store");
-  head.headers.emplace_back("X-Accel-Buffering", "no");  // or nginx holds the changes back
+  head.headers.emplace_back("X-Accel-Buffering", "no");  // Otherwise, nginx buffers the stream.
   head.headers.emplace_back(session_header, session);
   head.headers.emplace_back(history_header, history_of(*call));
   call->responder.stream(std::move(head), std::make_shared<ChangeStream>(call, request, after));
 }
 
-// One page, which may wait for its first change.
+// The state of a request for one page, which may wait for its first change.
 struct PageWait {
   CallPtr call;
   Feed feed;
@@ -186,7 +193,8 @@ void read_page(const std::shared_ptr<PageWait>& page) {
   call.answer(std::move(response));
 }
 
-// What can be refused is refused before a stream begins.
+// Returns the revision after which the feed starts. All checks run here, so that an invalid request
+// gets an HTTP error before a stream begins.
 Result<record::Revision> start_of(const record::StateReader& view, const FeedRequest& request,
                                   const std::string& history) {
   const record::Revision newest = view.counters().revision;
@@ -219,14 +227,15 @@ void begin(const CallPtr& call, const FeedRequest& request) {
   if (!after) return refuse_feed(*call, feed, after.error(), **view);
   if (request.form != FeedForm::page)
     return begin_stream(call, request, *after, session_of((*view)->counters().revision));
-  view->reset();  // read_page() takes one of its own
+  view->reset();  // read_page() opens its own view.
   read_page(std::make_shared<PageWait>(PageWait{
       call, std::move(feed), call->context->clock.monotonic() + request.wait.value_or(Millis{0}),
       request.need.level}));
 }
 
-// A long poll that is nearly up to date takes its turn with the other readers. Waiting for a
-// revision that exists already ends at once, unless the node is pacing its feeds.
+// Makes a long poll that is nearly up to date subject to the same rate limit as the waiting
+// readers. To do so, it waits for a revision that already exists. That wait ends immediately unless
+// the node is throttling its feeds.
 void begin_in_turn(const CallPtr& call, const FeedRequest& request) {
   const auto go = [call, request](const Result<record::Revision>&) {
     call->responder.post([call, request] { begin(call, request); });

@@ -1,4 +1,5 @@
-// The cluster: its state, its members, transfer of leadership, drain.
+// The routes that show the cluster's state, change its members and its version, transfer the
+// leadership, and drain a node.
 #include <charconv>
 
 #include "runtime/api/audit.hpp"
@@ -29,7 +30,7 @@ Result<NodeId> node_of_text(std::string_view text) {
   return NodeId{id};
 }
 
-// 0 if absent.
+// Returns the node ID in the JSON field `name`, or 0 if the field is absent.
 Result<NodeId> node_member(Members& members, std::string_view name) {
   TRY_ASSIGN(const auto id, members.optional_number(name, 1, node_id_max));
   return NodeId{id.value_or(0)};
@@ -84,7 +85,7 @@ Result<AdminCommand> version_of(const Request& request, std::string& wrong_at) {
   return command;
 }
 
-// Commands whose node is in the path and that take no body, or an empty object.
+// Parses a command that names its node in the path. The body must be absent or an empty object.
 template <AdminCommand::Kind kind>
 Result<AdminCommand> of_path(const Request& request, std::string& wrong_at) {
   AdminCommand command;
@@ -127,7 +128,7 @@ void answer_done(const CallPtr& call, const Result<std::string>& done) {
   call->answer(http::json_response(200, "{\"result\":" + json_string(*done) + "}"));
 }
 
-// The trail is written first where the node takes no writes afterwards.
+// The audit entry is written before the drain, because a drained node no longer accepts writes.
 void run_drain(const CallPtr& call, const AdminCommand& command) {
   write_audit(call, {"drain node", target_of(command), "asked", {}}, [call, command] {
     call->backend().administer(command, call->deadline, [call](const Result<std::string>& done) {
@@ -146,7 +147,8 @@ void run(const CallPtr& call, const AdminCommand& command) {
       });
 }
 
-// An upgrade takes the cluster to the version that its nodes can read.
+// Rejects a manual change of the cluster version during an upgrade. The upgrade itself sets the
+// version that its nodes can read.
 Result<void> check_no_upgrade(Backend& backend) {
   TRY_ASSIGN(const auto view, backend.view());
   const auto row = record::find_value(*view, upgrade::rows, upgrade::plan_key);
@@ -158,7 +160,7 @@ Result<void> check_no_upgrade(Backend& backend) {
               "automatically when you finalize the upgrade");
 }
 
-// The checks read this node's data, so the node first applies every change that has finished.
+// The checks read this node's local data, so a linearizable read barrier comes first.
 void run_version_change(const CallPtr& call, const AdminCommand& command) {
   const auto check_and_run = [call, command] {
     if (const auto free = check_no_upgrade(call->backend()); !free)
@@ -177,7 +179,7 @@ void administer(const CallPtr& call) {
   std::string wrong_at;
   bool is_dry_run = false;
   const auto command = [&]() -> Result<AdminCommand> {
-    // A change of the version has its own route for the plan.
+    // A change of the version has no `dry_run`, because GET /v1/cluster/version returns its plan.
     TRY(reader == version_of ? check_query(call->request, {})
                              : check_query(call->request, {"dry_run"}));
     TRY_ASSIGN(is_dry_run, switch_parameter(call->request, "dry_run"));

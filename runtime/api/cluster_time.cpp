@@ -1,4 +1,4 @@
-// The cluster time: its state, and the reset after wrong clocks.
+// The routes that show the cluster time, and reset it after the nodes' clocks were wrong.
 #include <algorithm>
 
 #include "runtime/api/audit.hpp"
@@ -25,7 +25,8 @@ json::Value uncertain_span(std::uint64_t from, std::uint64_t until) {
       {{"from", json::Value::string(time_text(from))}, {"until", time_or_null(until)}});
 }
 
-// The recorded spans, and what is wrong now although no write has recorded it.
+// Returns the time spans in which commit times are unreliable. These are the recorded spans, plus
+// an open span for a current clock problem that no write has recorded yet.
 json::Array uncertain_spans(const record::StateReader& view, const record::TimeState& state,
                             const ClusterView& cluster, std::uint64_t ahead_ms) {
   json::Array spans;

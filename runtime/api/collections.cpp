@@ -1,4 +1,4 @@
-// Collections: declare, patch, look at, remove.
+// The routes that declare, patch, show, list and remove collections.
 #include <fmt/format.h>
 
 #include "runtime/api/admission.hpp"
@@ -20,7 +20,8 @@ using http::Response;
 
 constexpr std::string_view collection_path = "/v1/collections/{collection}";
 
-// Sets the action's value, and returns the text by which a retry is recognized.
+// Sets the action's value from the request body. Returns the normalized text that is hashed to
+// recognize a retry.
 Result<std::string> take_declaration(const Request& request, record::Action& action) {
   const bool is_patch = request.method == Method::patch;
   TRY(is_patch ? check_value(request, merge_patch_type) : check_value(request));
@@ -60,8 +61,9 @@ Result<Write> write_of(const Call& call) {
   return write;
 }
 
-// An earlier cluster version can only replace a declaration. The command therefore gets the whole
-// result, on the condition that the parts which were read for it have not changed.
+// An earlier cluster version can only replace a whole declaration. For such a cluster, this
+// function computes the complete resulting declaration. It adds the condition that the stored parts
+// it has used are unchanged.
 Result<void> resolve_declaration(Backend& backend, record::Command& command) {
   if (backend.cluster().cluster_version >= record::declaration_change_version) return {};
   record::Action& action = command.actions.front();
@@ -83,7 +85,8 @@ Result<void> resolve_declaration(Backend& backend, record::Command& command) {
   return {};
 }
 
-// The version check keeps the repetition from undoing an operator's concurrent change.
+// Handles a declaration from a client with only the role writer, which may only repeat the stored
+// declaration. The version condition keeps that write from undoing an operator's concurrent change.
 void repeat_declaration(const CallPtr& call, Result<Write> write, Error denial) {
   denial.message += ". A writer can only repeat the stored declaration";
   if (!write) return deny(call, denial);
@@ -112,7 +115,8 @@ void write_collection(const CallPtr& call) {
   if (call->request.method == Method::remove)
     return submit(call, std::move(*write), written_response,
                   audited(call, "remove collection", call->request.captures.at(0)));
-  // The cost guard, too, must see the declaration that a patch changes.
+  // The node must be up to date, because resolve_declaration() and the cost check on submission
+  // both read the stored declaration that a patch changes.
   when_shown(call, {ReadLevel::linearizable, 0}, [call, write = *std::move(write)]() mutable {
     if (const auto resolved = resolve_declaration(call->backend(), write.command); !resolved)
       return call->refuse(resolved.error(), write.command.operation);

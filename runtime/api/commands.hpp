@@ -1,4 +1,5 @@
-// Conditions and writes as transactions and batches say them in JSON; internal to runtime/api.
+// Parses the JSON form of conditions and writes, which transactions and batches share. Internal to
+// runtime/api.
 #pragma once
 
 #include "runtime/api/access.hpp"
@@ -7,16 +8,16 @@
 
 namespace mainstay::api {
 
-// One condition, of a record or of a balance, added to the command. Errors: invalid_argument;
-// forbidden, when `principal` may not see the collection.
+// Parses one condition on a record or a balance, and adds it to the command. Errors:
+// invalid_argument, or forbidden if `principal` may not read the collection.
 Result<void> add_condition(Write& write, const json::Value& condition, const Place& place,
                            const Principal& principal);
-// All of an array; null: none.
+// Adds each condition in the array `conditions`, which may be null.
 Result<void> add_conditions(Write& write, const json::Value* conditions, const Place& place,
                             const Principal& principal);
 
-// {"put":{…}}, {"patch":{…}}, {"delete":{…}} or {"post":{…}}: the one of them that `members` has,
-// which is taken from it.
+// Parses one write and adds it to the command. `members` must have exactly one of the fields "put",
+// "patch", "delete" and "post", which is marked as read.
 Result<void> add_operation(Write& write, Members& members, const Principal& principal);
 
 }  // namespace mainstay::api

@@ -1,4 +1,5 @@
-// Conflicts between regions. A token sees and settles only those of its own collections.
+// The routes that list and resolve write conflicts between regions. A token can see and resolve
+// only the conflicts in collections that it may access.
 #include <limits>
 
 #include "runtime/api/body.hpp"
@@ -16,11 +17,12 @@ namespace mainstay::api {
 
 namespace {
 
-// Sorts after the ids of all conflicts that expire, and before those that need a decision.
+// This cursor sorts after the IDs of all conflicts that expire on their own, and before the IDs of
+// conflicts that need a decision.
 constexpr std::string_view before_undecided = "open";
 
 struct ConflictQuery : ListRequest {
-  std::string collection;  // empty: all
+  std::string collection;  // If it is empty, all collections are listed.
 };
 
 Result<ConflictQuery> conflict_query_of(const Call& call) {
@@ -76,7 +78,8 @@ Result<record::Conflict> visible_conflict(const record::StateReader& view, const
   return *std::move(conflict);
 }
 
-// Clients do not write declarations or the hub's records, so they do not discard those either.
+// Resolving a conflict in an internal collection requires the role operator. Clients cannot write
+// declarations or the hub's records, so they must not discard versions of them either.
 Result<record::Conflict> conflict_to_settle(const record::StateReader& view, const std::string& id,
                                             const Principal& principal) {
   TRY_ASSIGN(record::Conflict conflict, visible_conflict(view, id, principal));

@@ -1,4 +1,5 @@
-// What every handler of the API is given; internal to runtime/api.
+// The context and the request data that every handler of the HTTP API receives. Internal to
+// runtime/api.
 #pragma once
 
 #include <memory>
@@ -13,6 +14,7 @@
 
 namespace mainstay::api {
 
+// The dependencies and caches that all requests share.
 struct Context {
   Backend& backend;
   const sys::Clock& clock;
@@ -23,44 +25,47 @@ struct Context {
       std::make_shared<integration::LetterCounter>();
   std::shared_ptr<integration::LetterIndex> letter_index =
       std::make_shared<integration::LetterIndex>();
-  // Limits the log lines about rejected requests, which must not use up the audit log's entries.
+  // The rate limit for log lines about rejected requests. It is separate from `strangers`, so that
+  // these lines do not use up the allowance for audit entries.
   std::shared_ptr<StrangerLimits> rejections = std::make_shared<StrangerLimits>();
   std::shared_ptr<integration::OrderLinks> order_links =
       std::make_shared<integration::OrderLinks>();
 };
 using ContextPtr = std::shared_ptr<const Context>;
 
-// A request that was admitted: who asks, until when, and where the answer goes. Shared by the
-// callbacks that its handling leads to; immutable.
+// An admitted request, with its client, its deadline and the responder that sends the response. It
+// is immutable, and shared by all callbacks that handle the request.
 struct Call {
   ContextPtr context;
   http::Request request;
   http::Responder responder;
   Principal principal;
-  Role role = Role::open;  // that was needed
+  Role role = Role::open;  // The role that the route requires.
   MonotonicTime deadline;
 
   Backend& backend() const { return context->backend; }
   std::string instance() const { return std::string{request.path()}; }
   void answer(http::Response response) const { responder.answer(std::move(response)); }
-  // Answers with a problem. `operation`: of a write; `pointer`: the part of the body it is about.
+  // Responds with a problem document for `error`. `operation` is the idempotency key of a write.
+  // `pointer` is the JSON pointer to the part of the request body that caused the error.
   void refuse(const Error& error, const std::string& operation = {},
               const std::string& pointer = {}) const;
 };
 using CallPtr = std::shared_ptr<const Call>;
 using Handler = void (*)(const CallPtr& call);
 
-// Whether the token of a call that goes on for long still admits it. Errors: unauthorized,
-// forbidden.
+// Checks that the token of a long-running call is still valid and has the required role. Errors:
+// unauthorized, forbidden.
 Result<void> still_admitted(const Call& call, const record::StateReader& view);
 
-// Adds routes whose handlers are called only with what access_table asks for.
+// Registers routes. Each handler is called only for requests that meet the route's requirements in
+// access_table().
 class Routes {
  public:
   Routes(http::Router& router, ContextPtr context)
       : router_{router}, context_{std::move(context)} {}
 
-  // REQUIRES: access_table has the route.
+  // REQUIRES: access_table() contains the route.
   void add(http::Method method, std::string_view pattern, Handler handler);
   const Context& context() const { return *context_; }
 

@@ -1,5 +1,5 @@
-// An adapter's definition as this node has loaded it, and the test of a sample file against it.
-// Neither needs a quorum.
+// The routes that show an adapter's definition as this node has loaded it, and test a sample file
+// against it. Neither route needs a quorum.
 #include <algorithm>
 
 #include "runtime/api/body.hpp"

@@ -1,4 +1,4 @@
-// GET /v1/doctor: the findings that need no access to a host.
+// The route GET /v1/doctor, which runs the doctor's checks that need no access to the host machine.
 #include "runtime/api/doctor.hpp"
 
 #include <deque>
@@ -17,8 +17,8 @@ namespace mainstay::api {
 
 namespace {
 
-// Takes the response to a request that the node sends to itself. Local reads wait for nothing, so
-// the calling thread can do all the work.
+// Captures the response to a request that the node sends to itself. Local reads never wait for the
+// cluster, so finish() can run all posted work on the calling thread.
 class LocalExchange final : public http::Exchange {
  public:
   void answer(http::Response response) override {
@@ -31,7 +31,8 @@ class LocalExchange final : public http::Exchange {
     if (!finished_) work_.push_back(std::move(work));
   }
 
-  // Empty if the handler is waiting for something else.
+  // Runs the posted work and returns the response. Returns nullopt if the handler is still waiting
+  // for something else.
   std::optional<http::Response> finish() {
     while (const auto work = take_work()) work();
     const std::lock_guard lock{mutex_};
@@ -48,14 +49,14 @@ class LocalExchange final : public http::Exchange {
     return work;
   }
 
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // It guards the members below.
   std::deque<std::function<void()>> work_;
   std::optional<http::Response> response_;
   bool finished_ = false;
 };
 
-// Reads through the public routes with the caller's own token. So the findings cannot reveal
-// anything that these routes would refuse to show.
+// Reads data through the public routes with the caller's own token. The findings therefore cannot
+// reveal anything that these routes would deny to the caller.
 class LocalReader {
  public:
   explicit LocalReader(const Call& call) : headers_{call.request.headers} {
@@ -86,9 +87,10 @@ class LocalReader {
   const http::Headers& headers_;
 };
 
-// Only an admin may list tokens, but monitoring runs as a reader and must see an expiry coming. So
-// every caller learns IDs and times, and those who may read the audit log also learn the names.
-// The token of a sign-in, and one that was created for less than a day, is meant to expire.
+// Collects the tokens' expiry times. Only an admin may list tokens, but monitoring runs as a reader
+// and must be warned before a token expires. Every caller therefore gets the IDs and times, and a
+// caller that may read the audit log also gets the names. Sign-in tokens and tokens with a lifetime
+// below one day are skipped, because they are meant to expire.
 void collect_tokens(const Call& call, doctor::Evidence& evidence) {
   const auto view = call.backend().view();
   if (!view) return evidence.unseen.push_back({"/v1/tokens", view.error().message});
@@ -140,7 +142,8 @@ void show_diagnosis(const CallPtr& call) {
 
 }  // namespace
 
-// The routes of this context need no token, and only this function can reach them.
+// This private Context has authentication disabled. That is safe, because only the returned
+// function can reach its routes.
 std::function<doctor::Diagnosis()> own_doctor(Backend& backend, const sys::Clock& clock,
                                               ApiOptions options) {
   const bool uses_tokens = std::exchange(options.auth_enabled, false);
@@ -149,7 +152,7 @@ std::function<doctor::Diagnosis()> own_doctor(Backend& backend, const sys::Clock
     const Call call{
         context,   {},           http::Responder{std::make_shared<LocalExchange>()},
         anybody(), Role::reader, context->clock.monotonic() + context->options.deadline_default};
-    call.answer({});  // Nobody waits for a response.
+    call.answer({});  // The call has no client, so it gets an empty response at once.
     return diagnosis_for(call, true, uses_tokens);
   };
 }

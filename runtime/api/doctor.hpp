@@ -1,4 +1,4 @@
-// The doctor for the node's own use.
+// Lets a node run the doctor's checks on itself, without an HTTP request.
 #pragma once
 
 #include <functional>
@@ -8,8 +8,8 @@
 
 namespace mainstay::api {
 
-// The function returns what GET /v1/doctor?strict=true shows to an admin. It may wait for the disk.
-// `backend` and `clock` must outlive it.
+// Returns a function that computes the same diagnosis as GET /v1/doctor?strict=true does for an
+// admin. That function may block on the disk. `backend` and `clock` must outlive it.
 std::function<doctor::Diagnosis()> own_doctor(Backend& backend, const sys::Clock& clock,
                                               ApiOptions options);
 

@@ -1,4 +1,4 @@
-// Ledgers: entries posted and listed.
+// The routes that post entries to a ledger and list them.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -25,7 +25,7 @@ using http::Response;
 
 constexpr std::string_view path = "/v1/collections/{collection}/entries";
 
-// One entry, with its id as a member.
+// Adds one entry to the write. The entry's field "id" becomes the key of its record.
 Result<void> add_entry(Write& write, const std::string& collection, const json::Value& entry,
                        const Place& place) {
   TRY_ASSIGN(Members members, Members::of(entry, place));
@@ -50,7 +50,8 @@ Result<Write> write_of(const Call& call, std::string& wrong_at) {
   TRY_ASSIGN(const json::Value body, body_of(request));
   const Place place{wrong_at};
   TRY_ASSIGN(Members members, Members::of(body, place));
-  // A single entry has an ID, and may have a dimension that is named "entries".
+  // The body is a list only if it has no "id", because a single entry may have a dimension named
+  // "entries".
   if (members.has("entries") && !members.has("id")) {
     TRY_ASSIGN(const json::Array* entries,
                members.array("entries", limits::transaction_actions_max));
@@ -92,7 +93,8 @@ void post_entries(const CallPtr& call) {
 
 struct EntryList {
   std::string collection, prefix, after;
-  record::Dimensions wanted;  // of the balances whose entries are listed
+  // Only entries that affect balances with these dimension values are listed.
+  record::Dimensions wanted;
   std::size_t limit = 0;
   ReadNeed need;
   bool authors = false;
@@ -129,7 +131,8 @@ Result<void> check_entry_filter(const record::LedgerDeclaration& ledger, const E
   return {};
 }
 
-// By how much the entry changes the sum of the wanted balances. Empty if it touches none of them.
+// Returns the amount by which the entry changes the sum of the balances that match `wanted`.
+// Returns nullopt if it affects none of them.
 std::optional<Decimal> change_by_entry(const record::LedgerDeclaration& ledger,
                                        const record::Dimensions& wanted, std::string_view id,
                                        std::string_view stored) {

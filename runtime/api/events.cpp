@@ -1,4 +1,4 @@
-// The list of recent events.
+// The route GET /v1/events, which lists this node's recent events.
 #include <algorithm>
 #include <charconv>
 #include <limits>
@@ -22,7 +22,7 @@ struct EventQuery {
   std::size_t limit = 0;
 };
 
-// A cursor is "MILLIS-ID".
+// Parses a cursor of the form "MILLIS-ID".
 Result<events::Position> event_position_of(const std::string* cursor) {
   events::Position position{std::numeric_limits<std::uint64_t>::max(), 0};
   if (cursor == nullptr || cursor->empty()) return position;

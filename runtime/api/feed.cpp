@@ -15,9 +15,9 @@ namespace mainstay::api {
 
 namespace {
 
-// A piece of a stream ends at this size; one change may go beyond it.
+// A chunk of a stream ends once it reaches this size. Its last change may exceed the limit.
 constexpr std::size_t piece_bytes = 256 * limits::kib;
-// A commit of a page is not cut; one larger than this needs a stream.
+// A page never splits a commit. A commit that is larger than this can be read only as a stream.
 constexpr std::size_t commit_bytes_max = 16 * limits::mib;
 
 FeedForm form_of(const http::Request& request) {
@@ -43,7 +43,8 @@ Result<std::vector<std::string>> collections_of(const std::string& list,
   return names;
 }
 
-// Last-Event-ID of a browser that comes back, else ?after=.
+// Returns the revision to start after. A reconnecting browser's header Last-Event-ID takes
+// precedence over the parameter `after`.
 Result<std::optional<record::Revision>> after_of(const http::Request& request, FeedForm form) {
   const std::string* after = request.parameter("after");
   if (form == FeedForm::events)
@@ -57,7 +58,8 @@ Result<std::optional<record::Revision>> after_of(const http::Request& request, F
   return std::optional{revision.value_or(0)};
 }
 
-// Line ends in JSON are white space between its parts: a line of the feed must have none.
+// Appends JSON text with its line breaks replaced by spaces, because each change must be on one
+// line. This is safe, because a line break in JSON can only be white space between tokens.
 void append_on_one_line(std::string& out, std::string_view json) {
   const std::size_t begin = out.size();
   out += json;
@@ -89,7 +91,8 @@ Result<FeedRequest> feed_request_of(const Call& call) {
   return feed;
 }
 
-// Programs ask for revision 0 to learn the floor.
+// Revision 0 is always compared with the floor (the oldest retained revision), because clients
+// request it to learn the floor from the error.
 bool has_expired(const record::StateReader& view, const FeedRequest& request,
                  record::Revision after) {
   if (!request.collections || after == 0) return after < view.counters().floor;
@@ -105,7 +108,8 @@ bool Feed::wants(const std::string& collection) const {
   return !collection.starts_with('_') && principal_.may_see(collection);
 }
 
-// `whole`: the next change begins a commit.
+// Returns true if the page or chunk must end. `whole` means that the next change starts another
+// commit.
 bool Feed::full(const std::string& text, bool whole, std::size_t items, std::size_t scanned) const {
   if (request_.form != FeedForm::page)
     return text.size() >= piece_bytes || scanned >= page_scanned_max;
@@ -194,7 +198,7 @@ Result<std::string> Feed::read(const record::StateReader& view) {
 }
 
 std::string Feed::snapshot_json(const record::StateReader& view) const {
-  std::set<std::string> names;  // in order, each once
+  std::set<std::string> names;  // The set sorts the names and removes duplicates.
   if (request_.collections) {
     for (const std::string& name : *request_.collections)
       if (collection_in(view, name)) names.insert(name);

@@ -1,4 +1,5 @@
-// The change feed: which changes a request wants, and how far it has come; internal to runtime/api.
+// Reads the change feed for one request, with the request's filter and its current position.
+// Internal to runtime/api.
 #pragma once
 
 #include <optional>
@@ -10,44 +11,50 @@
 
 namespace mainstay::api {
 
+// The response format: one JSON page, a stream of JSON lines, or server-sent events.
 enum class FeedForm { page, lines, events };
 
 struct FeedRequest {
   FeedForm form = FeedForm::page;
-  std::optional<record::Revision> after;                // nothing: only what is new
-  std::optional<std::string> history;                   // that `after` is of
-  std::optional<std::vector<std::string>> collections;  // nothing: all that may be seen
+  // If it is unset, the feed starts at the current revision.
+  std::optional<record::Revision> after;
+  // The cluster ID that `after` belongs to (see history_header).
+  std::optional<std::string> history;
+  // If it is unset, the feed includes all readable collections.
+  std::optional<std::vector<std::string>> collections;
   std::optional<Millis> wait;
   std::size_t limit = 0;
   ReadNeed need;
 };
 
-// A cluster that is made anew counts its revisions from 1 again. The id of the cluster tells one
-// history from another; it comes with every answer and is given back with `after`.
+// A recreated cluster counts its revisions from 1 again, so a revision is meaningful only together
+// with the cluster's ID. Every response carries the ID in this header, and the client sends it back
+// along with `after`.
 inline constexpr const char* history_header = "Mainstay-History";
 
 // Errors: invalid_argument, forbidden.
 Result<FeedRequest> feed_request_of(const Call& call);
 
-// Whether changes that the request wants after this revision may have expired.
+// Returns true if changes that the request selects after this revision may no longer be retained.
 bool has_expired(const record::StateReader& view, const FeedRequest& request,
                  record::Revision after);
 
-// Where a reader of the feed is, and what it wants. Not thread-safe.
+// The position and the filter of one reader of the feed. The class is not thread-safe.
 class Feed {
  public:
   Feed(const FeedRequest& request, const Principal& principal, record::Revision after)
       : request_{request}, principal_{principal}, after_{after} {}
 
-  // The next changes, in the form of the request, up to a size. Errors: compacted, too_large (one
-  // commit is larger than a page may be).
+  // Returns the next changes in the requested format, up to a size limit. Errors: compacted, or
+  // too_large if a single commit exceeds the size limit of a page.
   Result<std::string> read(const record::StateReader& view);
 
-  // Everything up to this revision was read.
+  // Returns the revision up to which all changes have been read.
   record::Revision after() const { return after_; }
 
-  // The answer to an error of the feed. Who cannot go on (compacted) is told where the feed begins,
-  // where the records of what it wants are, and from where to go on behind them.
+  // Returns the response for an error of the feed. For compacted, it contains the oldest revision
+  // of the feed, the URLs of the current records, and the revision at which to resume after reading
+  // them.
   http::Response failure(const Error& error, const record::StateReader& view,
                          const std::string& instance) const;
 
@@ -61,7 +68,8 @@ class Feed {
   const FeedRequest request_;
   const Principal principal_;
   record::Revision after_;
-  std::size_t skip_ = 0;  // changes of the commit behind `after_` that were read
+  // The number of changes already read from the commit that follows `after_`.
+  std::size_t skip_ = 0;
 };
 
 }  // namespace mainstay::api

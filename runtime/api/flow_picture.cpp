@@ -1,4 +1,5 @@
-// The flows of all adapters at a glance, and the outbound operations that one of them has queued.
+// The routes that give an overview of all adapters' message flows, and list the outbound operations
+// that one adapter has queued. An EffectRow is one outbound operation.
 #include "runtime/integration/hub/status/flow_picture.hpp"
 
 #include "runtime/api/flows.hpp"

@@ -1,4 +1,4 @@
-// The read position of an adapter's source: shown, set and reset.
+// The routes that show, set and reset the position up to which an adapter has read its source.
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
@@ -19,7 +19,8 @@ using http::Method;
 using json::Value;
 namespace hub = integration::hub;
 
-// The command holds both the new and the previous position, and must fit into one record.
+// The limit keeps the command within one record, because it holds both the requested and the
+// previous position.
 constexpr std::size_t set_position_bytes_max = 128 * limits::kib;
 
 Value position_document(const record::StateReader& view, const std::string& adapter) {
@@ -57,7 +58,8 @@ Result<integration::CommandRow> position_request_of(const Call& call, std::strin
   return row;
 }
 
-// A new request replaces the one that waits, so that at most one is open and the last one wins.
+// Returns the write that queues the position command. It marks a pending position command as
+// failed, so that at most one is open and the latest request wins.
 Result<Write> position_write(const record::StateReader& view, integration::CommandRow row,
                              const std::string& operation) {
   TRY(check_placed(view, placement::adapters, row.adapter));

@@ -83,7 +83,7 @@ void change_rows(const CallPtr& call, std::string what, std::string target, Plan
     if (!write) return call->refuse(write.error(), operation);
     if (describe) return call->answer(dry_run_response(*call, **view, *write, describe));
     write->command.operation = operation;
-    // The same for a repetition, whatever the rows say by then.
+    // The hash covers only the request, so that a retry matches even if the rows have changed.
     write->command.request_hash =
         request_hash({"flow", what, call->request.target, call->request.body.view()});
     submit(call, std::move(*write), render ? render : written_response,

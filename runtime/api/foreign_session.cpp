@@ -7,7 +7,9 @@ namespace mainstay::api {
 
 namespace {
 
-// Before the first page, the first region knows only that the peer's revisions are higher.
+// Returns true if the token's revision comes from the other region. Until it has merged any changes
+// from its peer, the original region can rely only on the peer's revisions being higher than its
+// own.
 bool is_of_peer(const record::Pairing& pairing, record::Revision own, record::Revision token) {
   if (!pairing.is_paired()) return false;
   if (pairing.position == 0) return token > own;

@@ -1,5 +1,6 @@
-// Session tokens from the other region. The revisions of two regions never overlap, because a
-// region joins by a restore, so a token shows where it comes from. Internal to runtime/api.
+// Handles reads with a session token that was issued by the other region. A region joins by a
+// restore, which moves its revisions to a separate range. The revision in a token therefore
+// identifies its region. Internal to runtime/api.
 #pragma once
 
 #include <functional>
@@ -8,15 +9,17 @@
 
 namespace mainstay::api {
 
-// Whether the need may stem from another region or from before a restore. Never waits.
+// Returns true if the session token in `need` may come from the other region or from before a
+// restore. It never blocks.
 bool is_foreign_session(const Call& call, const ReadNeed& need);
 
-// As Backend::read_barrier. For a token from the other region, it waits until that region's commits
-// have been merged up to the token. Errors also: wrong_region, at the deadline.
+// Like Backend::read_barrier(). For a token from the other region, it waits until that region's
+// commits up to the token have been merged here. It additionally fails with wrong_region if the
+// deadline passes.
 void await_foreign_session(const CallPtr& call, ReadNeed need,
                            std::function<void(Result<void>)> done);
 
-// The read barrier for a need that a client has stated.
+// Waits until this node meets the consistency level that a client requested, and then calls `done`.
 template <class Done>
 void await_need(const CallPtr& call, ReadNeed need, Done done) {
   if (is_foreign_session(*call, need)) return await_foreign_session(call, need, std::move(done));

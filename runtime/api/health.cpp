@@ -1,4 +1,4 @@
-// Health, metrics, and the documents that a node serves about itself.
+// The routes for health probes and metrics, and for the OpenAPI document and the error pages.
 #include <fmt/format.h>
 
 #include "runtime/api/context.hpp"
@@ -16,10 +16,10 @@ namespace {
 using http::Method;
 using http::Response;
 
-// Longer than a scrape interval would only pile up scrapes.
+// A deadline longer than the scrape interval would only let scrapes pile up.
 constexpr Millis metrics_deadline{5000};
 
-// These take no parameters.
+// Wraps the handler of a route that accepts no query parameters.
 template <Handler handler>
 void plain(const CallPtr& call) {
   if (auto query = check_query(call->request, {}); !query) return call->refuse(query.error());
@@ -37,7 +37,7 @@ void serve_metrics(const CallPtr& call) {
                           });
 }
 
-// The page that a problem's `type` leads to.
+// Serves the page that the field `type` of a problem document links to.
 void serve_error_page(const CallPtr& call) {
   const std::string& name = call->request.captures.at(0);
   const auto code = errc_of(name);
@@ -56,7 +56,8 @@ void serve_readiness(const CallPtr& call) {
   call->answer(checks_response(call->backend().readiness()));
 }
 
-// A lease ends before the peer can take over, so even a node that is cut off stops passing in time.
+// Checks that this region is the primary and holds its lease. The lease ends before the other
+// region can take over, so even a disconnected node fails this check in time.
 Check primary_check(const Call& call) {
   const auto view = call.backend().view();
   if (!view) return {"primary", false, view.error().message};
@@ -78,6 +79,7 @@ bool has_unusable_certificate(const cluster::NodeReports& reports, NodeId node) 
   return status && !status->faults.certificate.empty();
 }
 
+// Serves /sparez, which reports whether this node is safe to stop.
 void serve_sparing(const CallPtr& call) {
   using json::Value;
   const ClusterView view = call->backend().cluster();

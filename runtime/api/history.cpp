@@ -1,4 +1,4 @@
-// The versions of a record that are still held.
+// The route that lists the retained versions of a record.
 #include "runtime/api/reading.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/record/author_json.hpp"

@@ -1,4 +1,4 @@
-// Who the caller is, and which routes the caller may use.
+// The route GET /v1/identity, which shows the caller's identity and the routes that it may use.
 #include <fmt/format.h>
 
 #include "runtime/api/monitoring.hpp"
@@ -16,8 +16,9 @@ namespace {
 
 using json::Value;
 
-// The handlers of these routes require grants for collections of Mainstay itself. The first rule
-// whose text begins "METHOD PATTERN" or "PATTERN" applies. A test compares them with the handlers.
+// A GrantRule lists the built-in collections whose access a route's handler checks. A route uses
+// the first rule whose text is a prefix of "METHOD PATTERN" or of "PATTERN". A test compares the
+// rules with the handlers.
 struct GrantRule {
   std::string_view route;
   std::vector<const char*> collections;
@@ -63,7 +64,8 @@ std::string route_name(const Access& access) {
   return fmt::format("{} {}", http::to_string(access.method), access.pattern);
 }
 
-// `asked` is the collection that the caller asks about, or "".
+// Returns the collections that the route needs access to. `asked` is the collection in the caller's
+// query, or "".
 std::vector<std::string> collections_needed(const Access& access, const std::string& asked) {
   if (access.collection && !asked.empty()) return {asked};
   for (const GrantRule& rule : grant_rules())

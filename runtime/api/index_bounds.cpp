@@ -17,7 +17,8 @@ namespace {
 constexpr char number_key_tag = '\x04', text_key_tag = '\x05';
 constexpr std::size_t day_key_bytes = 11, minute_key_bytes = 17;
 constexpr int samples_per_digit = 16, years_sampled_max = 200;
-// No two zones are further apart, so the form of a more distant value does not matter.
+// No two time zones differ by more than this, so a more distant time compares correctly in any
+// format.
 constexpr std::chrono::hours zone_distance_max{26};
 
 std::optional<TimeParts> time_in_key(std::string_view key) {
@@ -41,7 +42,8 @@ Millis clock_as_written(const TimeParts& time) {
   return time.unix_time() + time.offset;
 }
 
-// The start of all keys in this second. A time may omit zero seconds.
+// Returns the common prefix of all index keys for times in this second. Zero seconds are left out,
+// because a stored time may omit them.
 std::string key_of_clock(Millis clock) {
   const auto day = std::chrono::floor<std::chrono::days>(clock);
   const std::chrono::year_month_day date{std::chrono::sys_days{day}};
@@ -54,27 +56,31 @@ std::string key_of_clock(Millis clock) {
   return key.substr(0, second % 60 == 0 ? minute_key_bytes : key.size());
 }
 
-// A third offset could be anywhere within two days of keys, which is too much to scan. A bound
-// without a time of day stays text, because programs use it to end a range before that day.
+// Returns true if the two values are compared as times, and false if they are compared as text. The
+// stored offset must be UTC or the bound's offset. With any other offset, matching keys could lie
+// anywhere within two days, which is too much to scan. A bound without a time of day is compared as
+// text, because programs use it to end a range before that day.
 bool compares_as_time(const TimeParts& stored, const TimeParts& bound) {
   return has_iso_clock(bound) && (has_iso_clock(stored) || is_plain_day(stored)) &&
          stored.zone.empty() == bound.zone.empty() &&
          (stored.offset.count() == 0 || stored.offset == bound.offset);
 }
 
-// Whether comparing the text can give another result than comparing the times.
+// Returns true if comparing the two values as text can give a different result than comparing them
+// as times.
 bool spelling_misleads(const TimeParts& stored, const TimeParts& bound, bool is_upper) {
   if (stored.zone.empty() != bound.zone.empty() || stored.offset != bound.offset) return true;
   return stored.date == bound.date && stored.separators != bound.separators &&
          (is_upper || !is_plain_day(bound));
 }
 
-// Whether the index has text that cannot be an ISO 8601 date. One step passes a whole year.
+// Returns true if the index has text that cannot be an ISO 8601 date. Each iteration skips all keys
+// of one year.
 bool has_undated_text(const SeekIndex& seek) {
   std::string key = seek({text_key_tag, '\x01'});
   for (int i = 0; i < years_sampled_max && !key.empty(); ++i) {
     if (key.size() < 6 || key[5] != '-' || !all_digits(key.substr(1, 4))) return true;
-    // A month without its leading zero sorts at one of these places.
+    // A date whose month lacks the leading zero sorts directly after one of these prefixes.
     for (const char* month : {"-", "-1", "-2"})
       if (const std::string one = seek(key.substr(0, 5) + month);
           !one.empty() && text::is_local_date(std::string_view{one}.substr(1)))

@@ -1,6 +1,8 @@
-// What the bounds of an index query mean. An index sorts by type and then by spelling, while people
-// mean amounts and times. Only the node sees both the bounds and the values, so all rules are here.
-// The tool and the clients pass the warning on. Internal to runtime/api. Pure.
+// Interprets the bounds of an index query, and warns if they may not select what the user intends.
+// An index sorts values by type and then as text, whereas users expect amounts and times to compare
+// by value. All rules are here, because only the node has both the bounds and the stored values.
+// The command-line tool and the client libraries only display the warning. Internal to runtime/api.
+// This code does no I/O.
 #pragma once
 
 #include <compare>
@@ -16,7 +18,7 @@ namespace mainstay::api {
 
 inline constexpr const char* warning_header = "Mainstay-Warning";
 
-// Returns the first key of the index that is not less than the given one, or "".
+// A function that returns the first key of the index that is not less than its argument, or "".
 using SeekIndex = std::function<std::string(const std::string&)>;
 
 // One inclusive end of a range. A key is a value as record::index_key() encodes it.
@@ -24,21 +26,26 @@ class IndexBound {
  public:
   explicit IndexBound(json::Value scalar);
 
-  // All keys before the first are below the bound, and all keys after the last are above it.
+  // These return the key range in which order_of() is needed. All keys before first_key() are below
+  // the bound, and all keys after last_key() are above it.
   std::string first_key() const;
   std::string last_key() const;
-  // Compares a stored value with the bound. It calls `whole` only if the key is cut.
+  // Compares a stored value, given by its key, with the bound. If the key is truncated, `whole` is
+  // called to get the complete value.
   std::strong_ordering order_of(std::string_view key,
                                 const std::function<json::Value()>& whole) const;
 
-  // Returns "", "mismatch: TEXT" if the values need a bound of another form, or "doubt: TEXT" if
-  // some of them may be misjudged. It takes a bounded number of samples. The text is ASCII.
+  // Returns a warning in ASCII, based on a limited number of samples from the index, or "". The
+  // form "mismatch: TEXT" means that the stored values need a bound of another form. The form
+  // "doubt: TEXT" means that some values may be compared wrongly.
   std::string warning(const SeekIndex& seek, bool is_equality, bool is_upper) const;
-  // Whether the bound is a number written as text.
+  // Returns true if the bound is a string that contains a number.
   bool is_digits() const;
-  // A doubt if the bound and the key have another order as text than as amounts, or "".
+  // Returns a "doubt:" warning if the bound and the key compare differently as text than as
+  // numbers, and otherwise "".
   std::string order_warning(std::string_view key) const;
-  // For the upper end of a range that has no lower end.
+  // Returns a warning if the range includes empty or null values. Call it for the upper bound of a
+  // range without a lower bound.
   std::string blank_warning(const SeekIndex& seek) const;
 
  private:

@@ -14,7 +14,8 @@ namespace {
 
 using record::IndexState;
 
-// A JSON scalar, or text as it is: ACME is the same as "ACME".
+// Parses a JSON scalar. Text that is not valid JSON is taken as a string, so ACME means the same as
+// "ACME".
 Result<json::Value> scalar_of(const std::string& text, std::string_view name) {
   auto value = json::parse(text);
   if (!value) return json::Value::string(text);
@@ -25,7 +26,8 @@ Result<json::Value> scalar_of(const std::string& text, std::string_view name) {
   return value;
 }
 
-// A place in an index: the encoded value, ended by its length, and the key.
+// Encodes a position in an index. It consists of one byte with the length of the encoded value,
+// that value, and the record's key.
 std::string place_of(std::string_view value, std::string_view key) {
   std::string place;
   place += static_cast<char>(value.size());
@@ -67,7 +69,7 @@ Result<const IndexState*> index_in(const std::string& collection,
                                  : ". Its indexes are: " + names));
 }
 
-// The pointer that the index was declared with.
+// Returns the JSON pointer of the indexed field, from the collection's declaration.
 Result<std::string> pointer_of(const record::StateReader& view, const std::string& collection,
                                const std::string& index) {
   const auto record = view.find_record(record::system_collection::collections, collection);
@@ -145,7 +147,8 @@ Result<void> scan_query(const record::StateReader& view, const std::string& coll
   std::pair<std::string, std::string> begin{from ? from->first_key() : "", ""};
   if (!query.after.empty()) {
     TRY_ASSIGN(const auto place, split_place(query.after));
-    // An empty last page would claim that the query has no results.
+    // A cursor beyond the range is rejected, because an empty last page would wrongly suggest that
+    // the query has no results.
     if (place.first > end) return foreign_cursor();
     begin = std::max(begin, place);
   }

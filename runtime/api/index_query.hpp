@@ -1,4 +1,4 @@
-// Lists of records through a declared index; internal to runtime/api.
+// Lists records through a declared secondary index. Internal to runtime/api.
 #pragma once
 
 #include <functional>
@@ -10,30 +10,32 @@
 
 namespace mainstay::api {
 
-// ?index=NAME&from=&to= (both inclusive) or &value=
+// The parsed query ?index=NAME, with either the inclusive bounds &from= and &to=, or &value=.
 struct IndexQuery {
   std::string index;
-  std::optional<json::Value> from, to;  // scalars; the same one for `value`
-  std::string after;                    // of the page before: a place as bytes; "" for the first
+  std::optional<json::Value> from, to;  // Scalar values. For &value=, both are that value.
+  std::string after;  // The decoded cursor from the previous page, or "" for the first page.
 };
 
-// Nothing when the request names no index. Errors: invalid_argument.
+// Returns nullopt if the request names no index. Errors: invalid_argument.
 Result<std::optional<IndexQuery>> index_query_of(const http::Request& request);
 
-// Adds a live record to the page, if it belongs there.
+// A callback that adds a live record to the page if the record passes the caller's filter.
 using AddRecord = std::function<void(std::string_view key, const record::Record& record)>;
 
-// Fills the page in the order of values; `next` is its last place, as JSON. Errors:
-// invalid_argument (no such index), not_ready (it is being built).
+// Fills the page in the order of the indexed values, and sets `next` to the cursor of the last
+// entry, as JSON. Errors: invalid_argument if there is no such index, or not_ready if it is still
+// being built.
 Result<void> scan_query(const record::StateReader& view, const std::string& collection,
                         const std::optional<record::Collection>& row, const IndexQuery& query,
                         Page& page, std::string& next, const AddRecord& add);
 
-// What the first page says about bounds that do not fit the stored values, or "".
+// Returns a warning if the query's bounds do not fit the stored values, and otherwise "". Only the
+// first page gets a warning.
 std::string warning_about(const record::StateReader& view, const record::Collection& row,
                           const IndexQuery& query);
 
-// {"key":…,"version":…,"revision":…,"value":…}
+// Appends the record as {"key":…,"version":…,"revision":…,"value":…}.
 void append_record(std::string& out, std::string_view key, const record::Record& record,
                    bool with_author = false);
 

@@ -1,4 +1,5 @@
-// The routes that show an item's replaced conversion factors, and drop a mistyped one.
+// The routes that show the history of an item's unit conversion factors, and delete a factor that
+// was entered wrongly.
 #include "runtime/integration/canonical/item_factors.hpp"
 
 #include "runtime/api/flows.hpp"
@@ -57,7 +58,8 @@ void drop_item_factor(const CallPtr& call) {
               });
 }
 
-// A cluster without adapters may lack the collection, and a declaration needs its own command.
+// First declares the hub's collection for the factors if it is missing, as it can be in a cluster
+// without adapters. The declaration needs a command of its own.
 void provide_rows_and_drop_factor(const CallPtr& call) {
   const bool lacks_rows = [&call] {
     const auto view = call->backend().view();

@@ -1,4 +1,5 @@
-// Dead letters in groups with the same reason: listed, replayed and discarded.
+// The routes that list, replay and discard groups of dead letters. A group consists of the dead
+// letters ("letters") of one adapter that have the same reason.
 #include "runtime/integration/hub/letters/letter_groups.hpp"
 
 #include <algorithm>
@@ -26,10 +27,10 @@ using integration::LetterGroup;
 using json::Value;
 namespace hub = integration::hub;
 
-// --- the list ---
+// --- Listing ---
 
 struct GroupListRequest {
-  std::string adapter;  // "": all
+  std::string adapter;  // If it is empty, the groups of all adapters are listed.
   ListRequest page;
   ReadNeed need;
 };
@@ -42,7 +43,7 @@ Result<GroupListRequest> group_list_request_of(const Call& call) {
   return GroupListRequest{adapter, page, page.need};
 }
 
-// Sorts larger groups first.
+// Returns a cursor that sorts larger groups first.
 std::string cursor_of(const LetterGroup& group) {
   return fmt::format("{:08x}-{}-{}", UINT32_MAX - group.count, group.adapter, group.id);
 }
@@ -95,12 +96,13 @@ void list_letter_groups(const CallPtr& call) {
              });
 }
 
-// --- replaying and discarding ---
+// --- Replaying and discarding ---
 
 struct GroupRequest {
   std::string adapter, group;
   bool is_replay = false, is_plan = false;
-  record::Revision revision = UINT64_MAX;  // letters that changed later are left alone
+  // Dead letters that changed after this revision are skipped.
+  record::Revision revision = UINT64_MAX;
 
   std::string verb() const { return is_replay ? "replay" : "discard"; }
 };
@@ -128,7 +130,8 @@ Result<GroupRequest> group_request_of(const Call& call, bool is_replay, std::str
 
 struct GroupSelection {
   std::vector<std::string> names;
-  std::size_t skipped = 0;  // are being retried, or cannot be replayed
+  // The number of dead letters that are being retried or cannot be replayed.
+  std::size_t skipped = 0;
 };
 
 GroupSelection select_group(const Context& context, const record::StateReader& view,
@@ -183,9 +186,10 @@ Result<http::Response> plan_group_change(const Context& context, const record::S
   return plan.response();
 }
 
-// Changes the letters in several commits. It is done here and not by a command to the adapter,
-// because an adapter of release 0.5 would ignore the group and replay every letter. Repeating the
-// request is safe, because a letter that has been changed is newer than the request's revision.
+// Replays or discards the dead letters of a group, in several commits. This is not delegated to the
+// adapter as a command, because an adapter of release 0.5 would ignore the group and replay every
+// dead letter. A retry of the request is safe, because each changed dead letter is newer than the
+// request's revision and is skipped.
 class GroupChange : public std::enable_shared_from_this<GroupChange> {
  public:
   GroupChange(CallPtr call, GroupRequest asked)
@@ -213,7 +217,7 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
   struct Batch {
     record::Command command;
     std::size_t letters = 0;
-    std::size_t end = 0;  // in names_
+    std::size_t end = 0;  // The index in `names_` after the batch.
   };
 
   Result<Batch> next_batch() {
@@ -227,7 +231,8 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
       const integration::LetterName name{asked_.adapter, names_[batch.end]};
       const auto stored = view->find_record(hub::letters, name.key());
       if (!stored || stored->revision > asked_.revision) continue;
-      // An outbound operation is about as large as its letter, and is read too.
+      // The size counts twice, because the dead letter's outbound operation is also read and is
+      // about as large.
       bytes += 2 * stored->value.size();
       if (batch.letters != 0 && bytes > integration::commit_bytes_max) break;
       TRY_ASSIGN(record::Command change,
@@ -293,7 +298,8 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
 
   const CallPtr call_;
   const GroupRequest asked_;
-  const MonotonicTime stop_at_;  // leaves time for the audit entry and the answer
+  // Half of the time to the deadline is reserved for the audit entry and the response.
+  const MonotonicTime stop_at_;
   std::vector<std::string> names_;
   std::size_t next_ = 0, changed_ = 0;
   int conflicts_ = 0;

@@ -1,5 +1,5 @@
-// Dead letters: listed, shown, edited, replayed, discarded. A letter is named by its key behind the
-// adapter: "in/order-17", "out/shipment%2FS-1".
+// The routes that list, show, edit, replay and discard dead letters ("letters"). A dead letter's
+// name is its key without the adapter's prefix, such as "in/order-17" or "out/shipment%2FS-1".
 #include "runtime/integration/hub/letters/letters.hpp"
 
 #include "runtime/api/body.hpp"
@@ -29,7 +29,8 @@ namespace hub = integration::hub;
 constexpr std::string_view letters_path = "/v1/adapters/{adapter}/letters";
 constexpr std::string_view letter_path = "/v1/adapters/{adapter}/letters/{letter}";
 
-// With its name, and without what only the hub needs.
+// Returns the dead letter's JSON for a response. It adds the name and removes the hub's internal
+// field "open".
 Value shown(std::string_view letter, Value row, bool with_body) {
   Value value = Value::object({{"letter", Value::string(std::string{letter})}});
   const std::size_t body_bytes = text_of(row, "body").size();
@@ -43,7 +44,7 @@ Value shown(std::string_view letter, Value row, bool with_body) {
 struct LetterList {
   std::string adapter, state;
   std::string group, search;
-  Value wanted = Value::object();  // as the arguments of a replay
+  Value wanted = Value::object();  // The filters, in the same form as a replay's arguments.
   ListRequest page;
 };
 
@@ -96,7 +97,8 @@ bool wanted(const LetterList& list, const Value& row) {
           has_text(letter->reason) || has_text(letter->body));
 }
 
-// The index knows the members of a group, so the other letters are not read.
+// Lists the dead letters of one group. The in-memory index has each dead letter's group, so the
+// other dead letters are not read.
 Response group_members_page(const Context& context, const record::StateReader& view,
                             const LetterList& list) {
   Page page{"letters", list.page.limit};
@@ -168,7 +170,8 @@ Result<LetterName> bare_change_of(const Call& call, std::string& wrong_at) {
 using PlanLetterChange =
     std::function<Result<record::Command>(const record::StateReader& view, const std::string& now)>;
 
-// The command checks the state too, but its refusal cannot tell a person what to do.
+// Checks that the dead letter is waiting for an operator (state `parked`). The command has the same
+// condition, but its error would not explain what to do.
 Result<void> check_parked(const record::StateReader& view, const LetterName& name) {
   TRY_ASSIGN(const Value row, integration::letter_named(view, name));
   const auto state = integration::letter_state_of(row);
@@ -239,7 +242,7 @@ void discard_letter(const CallPtr& call) {
 
 struct EditRequest {
   integration::LetterEdit edit;
-  std::optional<std::uint64_t> revision;  // of the body that was edited
+  std::optional<std::uint64_t> revision;  // The revision of the body that the client edited.
 };
 
 Result<EditRequest> edit_of(const Call& call, std::string& wrong_at) {
@@ -272,7 +275,7 @@ void edit_letter(const CallPtr& call) {
                 });
 }
 
-// Empty: the preview is of the stored body.
+// Returns the edit to preview, or nullopt if the request has none and the stored body is previewed.
 Result<std::optional<integration::LetterEdit>> previewed_edit_of(const Call& call,
                                                                  std::string& wrong_at) {
   TRY(check_query(call.request, {}));

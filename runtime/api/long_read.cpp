@@ -17,7 +17,8 @@ namespace mainstay::api {
 
 namespace {
 
-// Other requests wait for one slice of each long read, and each holds its answer in memory.
+// The number of concurrent long reads is limited, because each one delays other requests by a slice
+// and holds its result in memory.
 constexpr int long_reads_max = 4;
 std::atomic<int> long_reads{0};
 
@@ -40,7 +41,7 @@ class WholeList final : public answers::Question {
   }
 
  private:
-  // Returns whether it was the last one.
+  // Reads one page, and returns true if it was the last page.
   bool take_page() {
     const auto response = list_.page(view(), request_);
     if (!response) {
@@ -54,7 +55,8 @@ class WholeList final : public answers::Question {
     page[list_.field].items([this](answers::Raw item) {
       ++total_;
       if (!asker().wants_csv) return;
-      // A record can be nested as deeply as the parser allows, so each field is parsed alone.
+      // Each field is parsed separately. A record may already be nested as deeply as the parser
+      // allows, so the enclosing item could exceed that limit.
       json::Value row = json::Value::object();
       item.fields([&row](std::string_view name, answers::Raw value) {
         row.set(std::string{name},
@@ -119,7 +121,7 @@ class LongRead : public std::enable_shared_from_this<LongRead> {
 
   http::Response response() const {
     http::Response made = http::json_response(200, question_->body());
-    // Compression cannot be divided into slices.
+    // Large results are not compressed, because compression cannot be split into slices.
     made.compressible = made.body.size() <= page_bytes_max;
     made.headers.emplace_back(session_header, session_of(revision_));
     if (question_->asker().wants_csv) {

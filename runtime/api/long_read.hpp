@@ -1,5 +1,5 @@
-// Reads that take many views, and let the HTTP thread serve other requests in between. Internal to
-// runtime/api.
+// Runs long reads in slices, each with its own read view, so that the HTTP thread can serve other
+// requests in between. Internal to runtime/api.
 #pragma once
 
 #include <functional>
@@ -13,23 +13,26 @@
 
 namespace mainstay::api {
 
-// Returns "" if the parameter is absent. Errors: invalid_argument.
+// Returns the value of a query parameter that must be one of `choices`, or "" if it is absent.
+// Errors: invalid_argument.
 Result<std::string> choice_parameter(const http::Request& request, std::string_view name,
                                      std::initializer_list<std::string_view> choices);
 
-// Makes the question with the first view, and responds with its answer. It handles the parameters
+// A Pose creates the query (an answers::Question) from the request and the first view.
+// answer_question() runs that query and responds with its result. It also handles the parameters
 // `level` and `format`.
 using Pose = std::function<Result<answers::QuestionPtr>(
     const Call& call, const record::StateReader& view, answers::Asker asker)>;
 void answer_question(const CallPtr& call, Pose pose);
 
-// A list that responds in pages.
+// Describes a paginated list route.
 struct PagedList {
-  std::string field;                 // It holds the items of a page.
+  std::string field;                 // The JSON field that holds the items of a page.
   std::vector<std::string> columns;  // The first columns of the CSV file.
   Result<http::Response> (*page)(const record::StateReader& view, const http::Request& request);
 };
-// Responds with the items of all pages as CSV. Without format=csv, it responds with their number.
+// Reads all pages of the list, and responds with their items as CSV. Without format=csv, it
+// responds with the number of items.
 void answer_whole_list(const CallPtr& call, PagedList list);
 
 void add_answer_routes(Routes& routes);

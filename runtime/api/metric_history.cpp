@@ -1,4 +1,5 @@
-// The metric history as columns for charts.
+// The route that returns the recent history of the metrics, with one array of values per metric for
+// use in charts.
 #include <fmt/format.h>
 
 #include "runtime/api/monitoring.hpp"

@@ -1,4 +1,5 @@
-// The routes that show who the caller is and what has happened recently. Internal to runtime/api.
+// The routes that show the caller's identity, recent metrics and events, service levels and the
+// audit log, and that test the alerts. Internal to runtime/api.
 #pragma once
 
 #include "runtime/api/context.hpp"
@@ -12,10 +13,10 @@ void add_event_routes(Routes& routes);
 void add_alert_routes(Routes& routes);
 void add_audit_list_routes(Routes& routes);
 
-// The query parameter `since`, or the epoch if it is not given. Errors: invalid_argument.
+// Returns the query parameter `since`, or the Unix epoch if it is absent. Errors: invalid_argument.
 Result<WallTime> since_parameter(const http::Request& request);
 
-// The result of GET /v1/cluster/time.
+// Returns the response body of GET /v1/cluster/time.
 json::Value cluster_time_value(const record::StateReader& view, const ClusterView& cluster);
 
 }  // namespace mainstay::api

@@ -1,4 +1,4 @@
-// GET /v1/nodes, and the plans of actions on nodes.
+// The route GET /v1/nodes, and the dry runs of administrative actions on nodes.
 #include "runtime/api/nodes.hpp"
 
 #include <map>
@@ -19,7 +19,8 @@ namespace {
 using doctor::Params;
 using json::Value;
 
-// The names of the adapters or services on each node. Empty if they cannot or may not be read.
+// The names of the adapters or services that run on each node. It is nullopt if they cannot be
+// read, or if the caller may not read them.
 using Workloads = std::optional<std::map<std::uint64_t, std::vector<std::string>>>;
 
 Workloads workloads_of(const Call& call, const placement::Tables& tables) {
@@ -123,7 +124,7 @@ Value text_or_null(std::string_view text) {
   return text.empty() ? Value{} : Value::string(std::string{text});
 }
 
-// A node that has never reported is assumed to use TLS if the observer does.
+// A node that has never sent a status report is assumed to use TLS if this node does.
 Value api_url_of(const doctor::SurveyedNode& node, const ClusterView& own) {
   if (node.member.api_address.empty()) return {};
   const bool uses_tls = (node.report ? node.report->view : own).api_certificate_expires != 0;

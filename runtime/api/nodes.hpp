@@ -1,4 +1,5 @@
-// All nodes as this node knows them; internal to runtime/api.
+// Helpers for the routes that report on all nodes, based on this node's information about them.
+// Internal to runtime/api.
 #pragma once
 
 #include "runtime/api/context.hpp"
@@ -9,13 +10,15 @@ namespace mainstay::api {
 
 doctor::Survey survey_nodes(const Context& context);
 
-// Answers with the plan of the command, and changes nothing. REQUIRES: it is not set_version.
+// Responds with a dry run of the command, and changes nothing. REQUIRES: the command is not
+// set_version.
 void answer_with_plan(const Call& call, const AdminCommand& command);
 
-// A query parameter that is "true" or "false"; false if it is absent. Errors: invalid_argument.
+// Returns the value of a query parameter that must be "true" or "false". The default is false.
+// Errors: invalid_argument.
 Result<bool> switch_parameter(const http::Request& request, std::string_view name);
 
-// The member "rtt_ms", which is null for 0.
+// Returns the JSON field "rtt_ms" for a round-trip time. Its value is null if `rtt_us` is 0.
 doctor::Param rtt_param(std::uint64_t rtt_us);
 
 void add_node_routes(Routes& routes);

@@ -1,4 +1,5 @@
-// The notices of an adapter, which name doubtful documents: listed and dismissed.
+// The routes that list and dismiss an adapter's notices. A notice flags a document that may be
+// wrong and needs a person's attention.
 #include "runtime/integration/hub/status/notices.hpp"
 
 #include "runtime/api/body.hpp"

@@ -1,4 +1,6 @@
-// What became of a write; and the fence, after which it is certain.
+// The routes that look up the outcome of a write by its idempotency key, and that fence a key.
+// Fencing guarantees that a write that has not been applied yet never will be, which makes its
+// outcome certain.
 #include <algorithm>
 #include <charconv>
 
@@ -21,9 +23,10 @@ namespace {
 
 using http::Response;
 
-// An operation may have been on collections that the token has no grant for, and who asked for it
-// is not kept. Which ones a commit changed stands in the timeline; what a refused one met is told
-// to those only who may see all.
+// Returns true if the caller may see the outcome's details. The operation may have affected
+// collections that the token cannot read, and its sender is not stored. For a committed write, the
+// commit lists these collections. For a rejected write they are unknown, so only a token that may
+// read all collections gets the details.
 bool may_see_whole(const Principal& principal, const record::StateReader& view,
                    const record::Outcome& outcome) {
   if (principal.covers_reading("*")) return true;
@@ -43,7 +46,8 @@ std::uint64_t time_of_operation(const record::StateReader& view, const record::O
   return record::read_time_state(view).time_of(row.outcome.revision, row.recorded_millis);
 }
 
-// What the token could have written or called. It is empty for a token without a restriction.
+// Returns the patterns of all collections that the token could have written, and of all actor
+// methods that it could have called. The result is empty for an unrestricted token.
 record::FenceScope fence_scope_of(const Principal& principal) {
   if (!principal.collections) return {};
   const bool only_calls = principal.role == Role::reader && !principal.calls.empty();
@@ -63,8 +67,9 @@ record::FenceScope fence_scope_of(const Principal& principal) {
   return scope;
 }
 
-// The result of a call is in the mail of its kind. One key can have reached several actors, and a
-// call that has taken effect counts first.
+// Looks up the idempotency key among the calls to durable actors, whose results are stored in each
+// kind's mail collection. One key may have reached several actors. A call that took effect is then
+// preferred to a rejected one.
 std::optional<record::Operation> find_call_of(const Principal& principal,
                                               const record::StateReader& view,
                                               const std::string& id) {
@@ -89,7 +94,7 @@ std::optional<record::Operation> find_call_of(const Principal& principal,
   return found;
 }
 
-// Whether the row belongs to a write that no token with this scope can have sent.
+// Returns true if the row belongs to a write that no token with this scope could have sent.
 bool is_outside_scope(const record::FenceScope& scope, const record::StateReader& view,
                       const record::Operation& row) {
   bool is_outside = false;
@@ -101,8 +106,8 @@ bool is_outside_scope(const record::FenceScope& scope, const record::StateReader
   return is_outside;
 }
 
-// What has become of this caller's request with the key. A limited fence counts only for a caller
-// whose whole scope it covers.
+// Returns the outcome of this caller's request with the idempotency key `id`. A fence that is
+// limited to some collections counts only if it covers the caller's whole scope.
 std::optional<record::Operation> operation_for_caller(const Principal& principal,
                                                       const record::StateReader& view,
                                                       const std::string& id) {
@@ -123,9 +128,10 @@ std::optional<record::Operation> operation_for_caller(const Principal& principal
   return row;
 }
 
-// A missing outcome proves nothing about a write that is as old as expired ones. The clients and
-// the tool generate keys from a prefix and at least 32 hexadecimal digits, of which 12 are the
-// time.
+// Fails if the key was fenced too late to prove that the write never happened, because its outcome
+// may already have expired. The age is taken from the key. The client libraries and the
+// command-line tool generate keys from a prefix and at least 32 hexadecimal digits, of which the
+// first 12 are the Unix time in milliseconds.
 Result<void> check_fence_in_time(const record::StateReader& view, std::string_view id,
                                  const record::Outcome& outcome) {
   if (outcome.refused != Errc::operation_fenced) return {};
@@ -143,7 +149,8 @@ Result<void> check_fence_in_time(const record::StateReader& view, std::string_vi
   return {};
 }
 
-// A region cannot rule out that its peer applies the write, and says so.
+// With paired regions, a rejection gets the field "only_in_region", because the other region may
+// still apply the write.
 Response operation_response(const record::StateReader& view, const record::Outcome& outcome,
                             std::string object) {
   if (const record::Pairing pairing = record::read_pairing(view);
@@ -152,8 +159,8 @@ Response operation_response(const record::StateReader& view, const record::Outco
   return http::json_response(200, std::move(object));
 }
 
-// Always linearizable: an operation that is not found then has not happened, though a copy of the
-// request may still be under way.
+// The read is always linearizable. An operation that is not found has therefore not been applied,
+// although a copy of the request may still be in transit.
 void read_operation(const CallPtr& call) {
   if (auto query = check_query(call->request, {}); !query) return call->refuse(query.error());
   read(call, {ReadLevel::linearizable, 0},
@@ -176,8 +183,9 @@ void read_operation(const CallPtr& call) {
        });
 }
 
-// Released clients replace a fenced write. If the lost peer has applied it, only a recent cluster
-// version reports that as a conflict.
+// Returns true if confirming a fence could hide a duplicate write. Released clients send a
+// replacement for a fenced write. If the lost peer region has applied the original, only a recent
+// cluster version reports the duplicate as a conflict.
 bool would_hide_duplicate(const Call& call, const record::StateReader& view) {
   return record::read_pairing(view).awaits_return() &&
          call.backend().cluster().cluster_version < record::distinct_histories_version;
@@ -200,7 +208,8 @@ void answer_fence(const CallPtr& call, const std::string& id, record::Outcome ou
     call->refuse(timely.error(), id);
   else
     call->answer(std::move(response));
-  // A key has no owner, so this may have cancelled the write of another client.
+  // An idempotency key has no owner, so a restricted token may have cancelled another client's
+  // write. That is recorded in the audit log.
   if (outcome.refused == Errc::operation_fenced && !call->principal.covers("*"))
     write_audit(call, {"fence operation", id, "done", id}, [] {});
 }
@@ -212,7 +221,7 @@ void fence_operation(const CallPtr& call) {
   }();
   if (!checked) return call->refuse(checked.error());
   const bool has_scopes = call->backend().cluster().cluster_version >= record::fence_marks_version;
-  // A token that may only call must not be able to stop every write.
+  // Without scoped fences, a token that may only call actors could cancel any write.
   if (!has_scopes && !call->principal.need(Role::writer))
     return call->refuse({Errc::conflict,
                          "fencing a call requires cluster version 5. Retry the call with the same "
@@ -224,7 +233,8 @@ void fence_operation(const CallPtr& call) {
     return call->refuse(named.error());
   if (auto valid = record::validate(command); !valid) return call->refuse(valid.error());
   const std::string id = command.operation;
-  // A refusal is the answer here: of the operation, or the fence itself.
+  // A rejection in the outcome is a normal result here. It is either the original operation's
+  // rejection, or the fence itself.
   call->backend().submit(std::move(command), call->deadline,
                          [call, id](const Result<record::Outcome>& told) {
                            call->responder.post([call, id, outcome = told] {

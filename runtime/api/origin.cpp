@@ -7,8 +7,9 @@ namespace mainstay::api {
 
 namespace {
 
-// Before a browser sends such a request to another origin, it asks for permission, which a node
-// never gives. The request therefore comes from the node's own origin, or a proxy has allowed it.
+// Returns true if a browser would send a CORS preflight before sending this request to another
+// origin. A node never approves a preflight. Such a request therefore comes from the node's own
+// origin, or a proxy has allowed it.
 bool needs_preflight(const http::Request& request) {
   return request.method != http::Method::post || request.headers.find("Idempotency-Key") ||
          request.headers.find("Mainstay-Console") ||
@@ -23,7 +24,7 @@ bool is_cross_origin_change(const http::Request& request) {
   if (request.headers.find("Sec-Fetch-Mode") == "cors" && needs_preflight(request)) return false;
   if (const auto site = request.headers.find("Sec-Fetch-Site"))
     return *site != "same-origin" && *site != "none";
-  // Browsers send that header only over HTTPS and to loopback addresses. Comparing hosts is the
+  // Browsers send Sec-Fetch-Site only over HTTPS and to loopback addresses. Comparing hosts is the
   // last resort, because a proxy may replace the Host header.
   const auto origin = request.headers.find("Origin");
   if (!origin || needs_preflight(request)) return false;

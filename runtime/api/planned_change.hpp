@@ -1,5 +1,5 @@
-// What an action would do, as the answer to its request with ?dry_run=true. Internal to
-// runtime/api.
+// The response to a dry run (?dry_run=true), which describes the effects of an action without
+// performing it. Internal to runtime/api.
 #pragma once
 
 #include <initializer_list>
@@ -15,31 +15,33 @@
 namespace mainstay::api {
 
 struct PlannedChange {
-  std::string command;  // the equivalent command of the tool
+  std::string command;  // The equivalent `mainstay` command line.
   std::vector<cluster::CodedText> effects;
   std::vector<cluster::CodedText> warnings = {};
-  json::Object more = {};  // further fields of the answer
+  json::Object more = {};  // Additional JSON fields of the response.
 
   http::Response response() const;
 };
 
-// Errors: invalid_argument.
+// Returns true if the request has ?dry_run=true. Errors: invalid_argument.
 Result<bool> asks_for_plan(const http::Request& request);
 
-// Quoted for a POSIX shell, if necessary.
+// Returns `text`, quoted for a POSIX shell if necessary.
 std::string shell_argument(std::string_view text);
-// "mainstay" and the quoted arguments.
+// Returns a command line that consists of "mainstay" and the quoted arguments.
 std::string tool_command(std::initializer_list<std::string_view> arguments);
 
-// Warns that the adapter or service would not act on the change until it is resumed.
+// Adds a warning to `plan` if the adapter or service is paused, and would not act on the change
+// until it is resumed.
 void warn_if_paused(const record::StateReader& view, const placement::Tables& tables,
                     const std::string& name, PlannedChange& plan);
-// Warns about what discarding dead letters of this direction gives up.
+// Returns the warning that a discarded dead letter is never applied (inbound) or never sent
+// (outbound).
 cluster::CodedText discard_warning(bool is_inbound);
 
 PlannedChange plan_pause(const record::StateReader& view, const placement::Tables& tables,
                          const std::string& name, bool paused);
-// `to` is 0 for any node.
+// `to` is the target node, or 0 for any node.
 PlannedChange plan_move(const record::StateReader& view, const placement::Tables& tables,
                         const std::string& name, std::uint64_t to);
 

@@ -1,4 +1,5 @@
-// The routes that show what the hub would do, and change nothing; internal to runtime/api.
+// The routes that preview the integration hub's reaction to a change, without changing anything.
+// Internal to runtime/api.
 #pragma once
 
 #include "runtime/api/context.hpp"
@@ -9,7 +10,7 @@ namespace mainstay::api {
 
 json::Value replay_preview_value(const integration::ReplayPreview& preview);
 
-// Parts of add_letter_routes().
+// add_letter_routes() calls these functions.
 void add_preview_routes(Routes& routes);
 void add_definition_routes(Routes& routes);
 

@@ -1,5 +1,9 @@
-// A client asks for each page of a purge twice. The first response has the records. The second
-// request has the digest of what the client has archived, and deletes the page if it is the same.
+// The routes that purge old records, erase personal data, and set the age at which an adapter's
+// rows are shrunk.
+//
+// A client requests each page of a purge twice. The first response contains the records, which the
+// client archives. The second request carries the digest of the archived data, and the node deletes
+// the page only if the digest still matches.
 #include "runtime/api/purge.hpp"
 
 #include <algorithm>
@@ -52,8 +56,10 @@ Result<void> check_may_remove(const Call& call, const record::StateReader& view)
   return {};
 }
 
-// A peer that has not seen the purge could change the record, and thereby bring all of it back.
-// After a take-over, the peer may never return, and the merge reports a purge that loses.
+// Rejects a purge while the link to the other region is down. That region could change a record
+// before it learns of the purge, which would bring the whole record back. After a takeover, the
+// purge is allowed, because the other region may never return. If it does, the merge reports any
+// purge that loses a conflict.
 Result<void> check_peer_follows(const Call& call, const record::StateReader& view) {
   const region::Status status = region::status_of(view, sys::millis_of(call.context->clock.wall()));
   if (!status.pairing.is_paired() || status.pairing.awaits_return() ||
@@ -64,7 +70,8 @@ Result<void> check_peer_follows(const Call& call, const record::StateReader& vie
                                   "Run `mainstay region status`");
 }
 
-// Calls `Serve` with the request's fields, once this node shows all committed writes.
+// Calls `Serve` with the fields of the request body, once this node has applied all committed
+// writes.
 template <Result<void> (*Serve)(const CallPtr&, Members&)>
 void serve_page(const CallPtr& call) {
   when_shown(call, {ReadLevel::linearizable, 0}, [call] {
@@ -152,7 +159,8 @@ Result<integration::PurgePage> purge_page_in(const Call& call, const record::Sta
   std::set<std::string> adapters;
   for (const auto& definition : definitions->usable) adapters.insert(definition->name);
   for (const auto& [name, mistake] : definitions->mistakes) adapters.insert(name);
-  // A definition may be missing by accident, so only a pause shows that its adapter is retired.
+  // An adapter without a definition counts as retired only if it is paused, because the definition
+  // may be missing by accident.
   std::set<std::string> undefined;
   for (const auto& [name, health] : adapter_health_in(*call.context, view)) {
     if (health.kind.empty() && health.hosting.placed.paused) continue;
@@ -219,7 +227,8 @@ Result<void> check_one_holder(const record::StateReader& view, const std::string
                                           fmt::join(names, "', '")));
 }
 
-// Only the sign-ins link a person's names, and the erasure removes that link.
+// A person's former names must be erased first. Only the sign-in records link the names, and this
+// erasure removes that link.
 Result<void> check_no_former_names(const record::StateReader& view, const std::string& account) {
   const auto names = integration::former_names(view, account);
   if (names.empty()) return {};
@@ -229,7 +238,8 @@ Result<void> check_no_former_names(const record::StateReader& view, const std::s
                           fmt::join(names, "', '")));
 }
 
-// Programs may depend on these tokens, so an erasure does not revoke them.
+// The person's tokens must be revoked explicitly first. An erasure does not revoke them, because
+// programs may depend on them.
 Result<void> check_no_tokens(const record::StateReader& view, const std::string& account) {
   const auto made = integration::tokens_made_by(view, account);
   if (made.empty()) return {};
@@ -253,7 +263,8 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
                 "erasing a record's history needs cluster version 5. Run `mainstay upgrade "
                 "finalize` first");
   TRY_ASSIGN(auto view, call->backend().view());
-  // The first page may already have erased the account.
+  // A short text is checked only on the first page, because that page may erase the account that
+  // makes it valid.
   if (const std::size_t size = trimmed(wanted, " \\").size();
       size == 0 || (size < integration::erased_text_bytes_min && after.empty() &&
                     !integration::is_account(*view, wanted)))
@@ -272,7 +283,7 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
   }
   integration::ErasePage page =
       integration::plan_erase(*view, wanted, after, ends_history && !is_dry_run);
-  // Each region has its own audit log, so a standby may erase from it.
+  // Each region has its own audit log, so a standby region may erase text from it.
   const auto is_audit = [](const record::Action& action) {
     return action.collection == record::system_collection::audit;
   };
@@ -292,11 +303,12 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
       matches.back().set("in_author", Value::boolean(true));
   }
   view.reset();
-  // The audit log must not keep the text.
+  // The audit entry must not contain the erased text.
   const std::string target = fmt::format("{} of the hub's records", page.command.actions.size());
   const Value answer = Value::object({{"matches", Value::array(std::move(matches))},
                                       {"next", cluster::string_or_null(page.next)}});
-  // A later restore must learn of the erasure, even if only old versions have the text.
+  // The erasure is audited even if no current record has the text. Old versions may have it, so a
+  // later restore must be able to detect the erasure.
   if (!is_dry_run && after.empty() && page.command.actions.empty())
     write_audit(call, {"erase text", target, "done", ""}, [call, body = json::to_text(answer)] {
       call->answer(http::json_response(200, body));

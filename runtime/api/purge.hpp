@@ -12,12 +12,13 @@ namespace mainstay::api {
 void add_purge_routes(Routes& routes);
 void add_actor_deletion_routes(Routes& routes);
 
-// Commits the command, audits it and responds with `page`. A page is planned again when its request
-// is repeated, so it takes no idempotency key.
+// Commits one page of deletions, writes the audit entry, and responds with `page`. The client's
+// idempotency key is not used, because a retry computes the page again from the current data.
 void commit_page(const CallPtr& call, record::Command command, const json::Value& page,
                  const char* what, const std::string& target);
 
-// Adds the risks of running `release` on the data that was purged or shrunk.
+// Adds warnings about the risks of running `release`, if it predates purging and data has been
+// purged or shrunk.
 void warn_about_removed_data(const record::StateReader& view, const std::string& release,
                              std::vector<cluster::CodedText>& warnings);
 

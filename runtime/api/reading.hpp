@@ -1,4 +1,5 @@
-// Reads of one view, with the level that the client asks for; internal to runtime/api.
+// Helpers for routes that read from one view of the store, at the consistency level that the client
+// requests. Internal to runtime/api.
 #pragma once
 
 #include <functional>
@@ -11,20 +12,24 @@
 
 namespace mainstay::api {
 
-// A page ends at these, so that one request can neither hold a view for long nor fill memory.
+// A page ends at either limit, so that one request can neither hold a view open for long nor
+// exhaust the memory.
 inline constexpr std::size_t page_bytes_max = 4 * limits::mib;
 inline constexpr std::size_t page_scanned_max = 20'000;
 
-// Makes the answer; called on the HTTP thread. Errors become problems.
+// A function that builds the response from a view. It is called on the HTTP thread. An error is
+// sent as a problem document.
 using Reading = std::function<Result<http::Response>(const record::StateReader& view)>;
 
-// Waits until this node shows what `need` promises, then works on the HTTP thread.
+// Waits until this node's data meets the consistency level `need`, and then runs `work` on the HTTP
+// thread. If the wait fails, the call is rejected.
 void when_shown(const CallPtr& call, ReadNeed need, std::function<void()> work);
-// Reads and answers, with Mainstay-Session.
+// Opens a view, calls `reading`, and sends its response with the header Mainstay-Session.
 void read_view(const Call& call, const Reading& reading);
-// One after the other.
+// Waits until this node's data meets `need`, and then calls read_view().
 void read(const CallPtr& call, ReadNeed need, Reading reading);
-// Reads what was asked for, which has a `need`, or answers what is wrong with the request.
+// Handles a parsed request. If `asked` is an error, the call is rejected. Otherwise, `respond`
+// builds the response from a view that meets `asked->need`.
 template <class Asked, class Respond>
 void read_asked(const CallPtr& call, const Result<Asked>& asked, Respond respond) {
   if (!asked) return call->refuse(asked.error());
@@ -34,28 +39,32 @@ void read_asked(const CallPtr& call, const Result<Asked>& asked, Respond respond
        });
 }
 
-// A collection's row; nothing for those of Mainstay itself. Errors: not_found, with what to do.
+// Returns the collection's metadata, or nullopt for a built-in system collection without any.
+// Errors: not_found, with a message on how to declare the collection.
 Result<std::optional<record::Collection>> collection_in(const record::StateReader& view,
                                                         const std::string& name);
-// What the collection's declaration says of its balances (dimensions and scale). Errors: not_found,
-// conflict (it holds documents).
+// Returns the dimensions and the scale from a ledger's declaration. Errors: not_found, or conflict
+// if the collection is not a ledger.
 Result<record::LedgerDeclaration> ledger_in(const record::StateReader& view,
                                             const std::string& name);
 
-// The error for a cursor that cannot have come from the query that it is sent with.
+// Returns the error for a cursor that cannot belong to the query that it was sent with.
 Failure foreign_cursor();
 
-// The rows of a page, as JSON: an array under `name` and `next`.
+// Builds one page of a list, as a JSON object with the items in the array `name` and the cursor in
+// `next`.
 class Page {
  public:
   Page(std::string_view name, std::size_t limit);
 
-  // False: the page is full, and this row is the first of the next one.
+  // Call it for each scanned row. Returns false if the page is full, and the row then belongs to
+  // the next page.
   bool take_row();
-  std::string& begin_item();          // to append the item's JSON to
-  void end_early() { full_ = true; }  // More rows follow, so the page gets a cursor.
+  std::string& begin_item();  // Starts an item, and returns the string to append its JSON to.
+  void end_early() { full_ = true; }  // Marks the page as full, so that it gets a cursor.
   bool full() const { return full_; }
-  // `next` as JSON: null when the page is not full.
+  // Returns the response. `next` is the cursor as JSON text. If the page is not full, null is sent
+  // instead.
   http::Response finish(const std::string& next) &&;
 
  private:

@@ -1,5 +1,6 @@
-// What reconciliation found: its totals and marks, and the differences one by one, which people
-// explain.
+// The routes that show the results of reconciliations, which compare records with an external
+// system. They list the totals and the individual discrepancies. An operator can mark a discrepancy
+// as explained, or reopen it.
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
@@ -21,7 +22,7 @@ namespace hub = integration::hub;
 
 struct FlowList {
   std::string adapter, state;
-  std::string prefix;  // of the keys
+  std::string prefix;  // The prefix of the keys to list.
   ListRequest page;
 };
 
@@ -77,11 +78,11 @@ void list_discrepancies(const CallPtr& call) {
   });
 }
 
-// --- explaining, and taking it back ---
+// --- Explaining and reopening ---
 
 struct Explanation {
   std::string adapter, name, key;
-  std::string reason;  // "": it is taken back
+  std::string reason;  // If it is empty, the discrepancy is reopened.
   bool holds() const { return !reason.empty(); }
 };
 
@@ -132,7 +133,8 @@ Result<Write> explained_write(const record::StateReader& view, const Explanation
   Write write;
   record::add_patch(write.command, hub::discrepancies, key, patch_of(explanation, who, now),
                     explanation.holds() ? "open" : "explained");
-  // It is this difference that was explained, not one that a run found meanwhile.
+  // This condition makes the write fail if a reconciliation has changed the discrepancy since it
+  // was read.
   if (const Value* fields = row->find("fields"))
     write.command.checks.back().condition.fields.push_back(
         {"/fields", Bytes{json::to_text(*fields)}});

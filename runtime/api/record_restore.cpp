@@ -51,7 +51,8 @@ Result<RecordRestore> record_restore_of(const http::Request& request, std::strin
   return restore;
 }
 
-// The value is given as text, because it can be nested too deeply to become a field.
+// The record's value is returned as a string, because it may be nested too deeply to be embedded as
+// JSON.
 Value restore_version_value(const record::StateReader& view, const record::Record& version) {
   return Value::object(
       {{"version", Value::number(version.version)},
@@ -65,7 +66,8 @@ bool have_equal_values(const record::Record& a, const record::Record& b) {
   return first && second && *first == *second;
 }
 
-// The tool would take a key that begins with "-" for an option.
+// A key that begins with "-" must follow "--", because the command-line tool would otherwise parse
+// it as an option.
 std::string restore_command_of(const RecordRestore& restore, record::Revision revision) {
   const std::string number = std::to_string(revision);
   if (!restore.key.starts_with('-'))

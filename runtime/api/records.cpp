@@ -1,4 +1,5 @@
-// Documents: put, patch, delete, read now or as of a revision, lists.
+// The routes that put, patch, delete and list records, and that read a record's current or earlier
+// version.
 #include <algorithm>
 
 #include "runtime/answers/filter.hpp"
@@ -35,7 +36,8 @@ ActionKind action_kind_of(Method method) {
   return method == Method::patch ? ActionKind::patch : ActionKind::remove;
 }
 
-// Everything a write needs, checked: nothing is proposed that could be refused here.
+// Parses and validates a write request, so that an invalid request is rejected before it is
+// proposed to the log.
 Result<Write> write_of(const Call& call) {
   const Request& request = call.request;
   TRY(check_query(request, {}));
@@ -88,7 +90,7 @@ Result<ReadRequest> read_request_of(const Request& request) {
   return read;
 }
 
-// If-None-Match on a read: the client has this version already.
+// Returns true if a read's header If-None-Match matches the version, so the client already has it.
 bool has_version(const record::Condition& condition, record::Version version) {
   const auto& versions = condition.version_is_not;
   return condition.must_be_absent ||
@@ -115,16 +117,19 @@ Response value_response(const record::Record& record, const ReadRequest& read,
   return response;
 }
 
-// Whether it is there: a view would have to wait for a commit.
+// The fast path of a read. It responds from a single lookup, because opening a view might have to
+// wait for a commit. Returns false without responding if the record is missing or a view is needed.
 bool answer_newest(const Call& call, const ReadRequest& read, const Result<record::Lookup>& found) {
   if (!found || !found->record || found->record->tombstone) return false;
-  if (!record::person_key(found->record->author).empty()) return false;  // The name needs a view.
+  // Resolving a person's name needs a view.
+  if (!record::person_key(found->record->author).empty()) return false;
   Response response = value_response(*found->record, read, call.instance());
   response.headers.emplace_back(session_header, session_of(found->revision));
   call.answer(std::move(response));
   return true;
 }
 
+// Responds to a read. It may block, so it must run on an HTTP thread.
 void answer_patiently(const Call& call, const ReadRequest& read) {
   if (!read.moment.is_past() &&
       answer_newest(call, read, call.backend().look_up(read.collection, read.key)))
@@ -136,6 +141,7 @@ void answer_patiently(const Call& call, const ReadRequest& read) {
   });
 }
 
+// Tries to respond without blocking, and otherwise posts the read to an HTTP thread.
 void answer_briefly(const CallPtr& call, const ReadRequest& read) {
   if (!read.moment.is_past() &&
       answer_newest(*call, read, call->backend().glance(read.collection, read.key)))
@@ -157,7 +163,7 @@ struct RecordList {
   std::string collection, prefix, after;
   std::size_t limit = 0;
   std::optional<IndexQuery> query;
-  bool deleted = false;  // lists deleted records instead of live ones
+  bool deleted = false;  // If true, deleted records are listed instead of live ones.
   answers::Filter filter;
   bool only_count = false, as_csv = false, authors = false;
   ReadNeed need;

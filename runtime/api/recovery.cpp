@@ -1,4 +1,5 @@
-// What the backups can restore, and what a disaster would lose right now.
+// The route GET /v1/recovery. It shows which points in time the backups can restore, and how much
+// data a disaster would lose at this moment (the "exposure").
 #include "runtime/cluster/recovery.hpp"
 
 #include <cstdint>
@@ -66,7 +67,8 @@ http::Response recovery_response(const record::StateReader& view, const Context&
 void show_recovery(const CallPtr& call) {
   const auto need = level_of_flow_read(*call, {backups::states, placement::services.placed});
   if (!need) return call->refuse(need.error());
-  // Only a linearizable read proves that the view has every write that was acknowledged by now.
+  // Only a linearizable read proves that the view has every write that was acknowledged before
+  // `now`.
   const auto now = need->level == ReadLevel::linearizable
                        ? std::optional{call->context->clock.wall()}
                        : std::nullopt;

@@ -1,4 +1,5 @@
-// What the other region fetches: pages of changes, with a long poll, and this region's duties.
+// The routes that the other region uses for replication. It fetches pages of changes with a long
+// poll, and reads this region's duties (see region::duties_of()).
 #include <algorithm>
 #include <limits>
 
@@ -11,18 +12,21 @@ namespace mainstay::api {
 
 namespace {
 
-// After a look that found nothing for the peer, the next one waits this long or for this many
-// commits. A region that only merges is thus not scanned after each of its commits.
+// After a scan that found no changes for the other region, the next scan waits for this time or for
+// this many commits. This avoids a scan after every commit in a region that only merges the other
+// region's changes.
 constexpr Millis page_look_interval{20};
 constexpr record::Revision page_look_revisions = 1024;
 
+// One long poll for a page of changes.
 class PagePoll : public std::enable_shared_from_this<PagePoll> {
  public:
   PagePoll(CallPtr call, const record::PageRequest& request, std::uint64_t after_millis,
            Millis wait)
       : call_{std::move(call)}, source_{request, after_millis}, until_{now() + wait} {}
 
-  // A follower may not have applied yet what the peer has fetched from another node.
+  // If this node is a follower, it may first have to catch up with the position that the other
+  // region reached through another node.
   void begin() {
     if (source_.scanned() <= call_->backend().revision()) return look();
     wait(source_.scanned() - 1, until_, &PagePoll::look);
