@@ -53,15 +53,17 @@ void add_signal_stack() {
   pthread_setspecific(key, memory);
 }
 
-// A thread that ends normally has left every RunningAs. exit() does not unwind the stack.
+// Records a call of exit(). A thread that ends normally has destroyed every RunningAs. exit() does
+// not unwind the stack, so the thread's suspect is then still set.
 void blame_exit() {
   thread_local bool is_blamed = false;
   if (thread_suspect != nullptr && !std::exchange(is_blamed, true))
     thread_suspect->blame("a call of exit()");
 }
 
-// exit() destroys the calling thread's variables first, so this runs before other threads can crash
-// on destroyed globals. Threads that lack it rely on atexit().
+// Detects exit() early. exit() first destroys the calling thread's thread-local variables, so this
+// destructor runs before other threads can crash on destroyed globals. Threads without an ExitWatch
+// rely on atexit().
 struct ExitWatch {
   ExitWatch() = default;
   ~ExitWatch() { blame_exit(); }
@@ -69,7 +71,8 @@ struct ExitWatch {
   ExitWatch& operator=(const ExitWatch&) = delete;
 };
 
-// A signal that was sent with kill() reaches an arbitrary thread, so it proves nothing.
+// Returns true if this thread caused the signal. A signal that was sent with kill() reaches an
+// arbitrary thread, so it does not identify a culprit.
 bool is_own_fault(const siginfo_t& info) {
   return info.si_code > 0 || (info.si_code == SI_TKILL && info.si_pid == getpid());
 }
@@ -133,8 +136,9 @@ bool Suspect::has_code_at(const void* address) const {
 
 RunningAs::RunningAs(SuspectPtr suspect)
     : suspect_{std::move(suspect)}, outer_{std::exchange(thread_suspect, suspect_.get())} {
-  // The first call is the start of the thread. Registering a destructor there would wait for a
-  // running dlopen(), which hangs if the library's constructor waits for this thread.
+  // The first RunningAs of a thread is created when the thread starts, and must not create the
+  // ExitWatch. Registering its destructor would wait for a running dlopen(), which deadlocks if the
+  // library's constructor waits for this thread.
   thread_local bool is_started = false;
   if (std::exchange(is_started, true)) {
     thread_local const ExitWatch watch;

@@ -1,8 +1,10 @@
-// Finds out whose code has crashed the process, and writes that down before the process dies.
+// Determines which service or adapter has crashed the process, and records that in a file before
+// the process dies.
 //
-// A thread says on whose behalf it runs (RunningAs). If that thread receives a fatal signal or
-// calls exit(), the suspect's note is written. Nothing is written after a kill, a power loss, a
-// signal from another process, or a crash of a thread that runs on nobody's behalf.
+// A thread uses RunningAs to declare the service or adapter (the Suspect) whose code it runs. If
+// that thread receives a fatal signal or calls exit(), the suspect's crash note is written. No note
+// is written after a kill, a power loss or a signal from another process. A crash of a thread
+// without a suspect is recorded only if it occurs inside a suspect's library.
 #pragma once
 
 #include <csignal>
@@ -20,11 +22,12 @@ struct CodeRange {
   std::uintptr_t end = 0;
 };
 
-// A service or an adapter whose code is running. Constant and thread-safe.
+// A service or an adapter whose code is running. The object is immutable and thread-safe.
 class Suspect : public std::enable_shared_from_this<Suspect> {
  public:
-  // After a crash, the file `note` holds `head` followed by the cause. `who` names the suspect on
-  // standard error. The suspect is also blamed if a shared thread crashes inside `library`.
+  // After a crash, the file `note` holds `head` followed by the cause. `who` is the name that is
+  // printed to standard error. The suspect is also blamed if a shared thread crashes inside
+  // `library`.
   Suspect(std::string who, const Path& note, std::string head, CodeRange library = {});
   ~Suspect();
   Suspect(const Suspect&) = delete;
@@ -39,7 +42,7 @@ class Suspect : public std::enable_shared_from_this<Suspect> {
   const std::string note_, folder_, folder_parent_;
   const std::string head_;
   const CodeRange library_;
-  const int process_;  // A forked child is not the node.
+  const int process_;  // The node's process id. A crash of a forked child is not recorded.
 };
 using SuspectPtr = std::shared_ptr<const Suspect>;
 
@@ -57,12 +60,14 @@ class RunningAs {
   const Suspect* const outer_;
 };
 
-// The suspect of the calling thread, or null.
+// Returns the suspect of the calling thread, or null.
 SuspectPtr current_suspect();
 
-// For the signal handler in crash_dump.cpp. Blames the suspect of the crashed thread.
+// Blames the suspect of the crashed thread. The signal handler in crash_dump.cpp calls this
+// function.
 void blame_thread(const siginfo_t& info);
-// Blames by the call stack if the thread has no suspect. Call it last: a damaged stack can end it.
+// If the crashed thread has no suspect, blames each suspect whose library is on the call stack.
+// Call it last, because walking a corrupted stack can kill the process.
 void blame_library(const siginfo_t& info);
 
 }  // namespace mainstay::sys

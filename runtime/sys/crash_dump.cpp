@@ -18,7 +18,7 @@ namespace mainstay::sys {
 namespace {
 
 constexpr std::array fatal_signals{SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
-constexpr unsigned dump_seconds_max = 5;  // a disk that hangs must not keep the dead alive
+constexpr unsigned dump_seconds_max = 5;  // A hanging disk must not keep the crashed process alive.
 
 // Without this, the log of a crashed node just ends, as if the node were hanging.
 void log_crash(int signal) {
@@ -31,7 +31,7 @@ void log_crash(int signal) {
 
 }  // namespace
 
-// Everything here is reached from the signal handler: no allocation, no lock.
+// The signal handler runs this code, so it must not allocate or lock.
 class CrashHandler {
  public:
   static void install() {
@@ -66,7 +66,7 @@ class CrashHandler {
 
  private:
   static void on_fatal(int signal, siginfo_t* info, void*) {
-    // A second thread that fails meanwhile waits for the end.
+    // If a second thread crashes meanwhile, it blocks here until the process ends.
     if (entered.test_and_set()) {
       for (;;) pause();
     }
@@ -77,7 +77,8 @@ class CrashHandler {
       if (const CrashDump* dump = slot.load()) dump->dump();
     blame_library(*info);
     if (signal != SIGABRT) log_crash(signal);  // Callers of abort() print their own reason.
-    // It happens again as soon as this returns, and is handled as it was before us.
+    // The signal is delivered again when this handler returns, and the previous handler then
+    // receives it.
     for (std::size_t i = 0; i < fatal_signals.size(); ++i)
       sigaction(fatal_signals[i], &before[i], nullptr);
     raise(signal);

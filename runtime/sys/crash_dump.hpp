@@ -1,6 +1,6 @@
-// A file that is written when the process dies: by SIGSEGV, SIGBUS, SIGFPE, SIGILL or SIGABRT,
-// which is how a failed ASSERT and an exception that nobody caught end it. Afterwards the process
-// dies as it would have, of the same signal.
+// Writes a file when the process crashes with SIGSEGV, SIGBUS, SIGFPE, SIGILL or SIGABRT. A failed
+// ASSERT and an uncaught exception both raise SIGABRT. After the file is written, the process dies
+// from the original signal.
 #pragma once
 
 #include <cstddef>
@@ -11,21 +11,22 @@
 
 namespace mainstay::sys {
 
-// As long as the object lives. Made and destroyed by any thread; at most `crash_dumps_max` at once,
-// and what is too many writes nothing.
+// Registers a dump for as long as the object lives. Any thread may create or destroy it. At most
+// `crash_dumps_max` dumps can be registered at once, and a crash does not write any further ones.
 class CrashDump {
  public:
-  // Writes to an open file. Runs in the signal handler of the thread that failed, while other
-  // threads go on: no allocation, no lock. False: there is nothing worth keeping.
+  // Writes the dump to an open file. It runs in the signal handler of the crashed thread while
+  // other threads continue, so it must not allocate or lock. Returning false discards the file.
   using Write = bool (*)(void* what, int descriptor);
 
-  // `what` must outlive it. A file that is there is replaced.
+  // `what` is passed to `write` and must outlive this object. An existing file at `path` is
+  // replaced.
   CrashDump(const Path& path, Write write, void* what);
   ~CrashDump();
   CrashDump(const CrashDump&) = delete;
   CrashDump& operator=(const CrashDump&) = delete;
 
-  // Writes it now: for an end that is no signal.
+  // Writes the dump immediately. Use it when the process ends without a signal.
   void dump() const;
 
  private:
@@ -36,7 +37,8 @@ class CrashDump {
 
 inline constexpr std::size_t crash_dumps_max = 16;
 
-// All of `piece`, as far as the disk takes it; for Write.
+// Writes as much of `piece` as possible and ignores errors. It is safe in a signal handler, and is
+// meant for Write functions.
 void write_when_dying(int descriptor, std::string_view piece);
 
 }  // namespace mainstay::sys

@@ -17,15 +17,19 @@
 namespace mainstay::sys {
 
 struct CrashNote {
-  bool while_loading = false;  // It crashed while its library or its settings were being loaded.
-  std::uint64_t releases = 0;  // How often it had been released from quarantine when it started.
-  bool is_reported = false;    // The cluster has quarantined it for this crash.
+  // True if the crash occurred while its library or its settings were being loaded.
+  bool while_loading = false;
+  // How often the service or adapter had been released from quarantine when the crashed instance
+  // started.
+  std::uint64_t releases = 0;
+  // True if the cluster has quarantined the service or adapter for this crash.
+  bool is_reported = false;
   std::string cause;
 
   bool operator==(const CrashNote&) const = default;
 };
 
-// Used by one thread at a time.
+// Only one thread at a time may use this class.
 class CrashNotes {
  public:
   // Reads the notes of this type, which is "service" or "adapter". A note that cannot be read still
@@ -38,9 +42,9 @@ class CrashNotes {
 
   // Records where the library of this name is loaded.
   void set_library(const std::string& name, CodeRange library) { libraries_[name] = library; }
-  // For the threads of an instance that is about to start.
+  // Returns the suspect for the threads of an instance that is about to start.
   SuspectPtr running(const std::string& name, std::uint64_t releases) const;
-  // For the thread that loads a definition.
+  // Returns the suspect for the thread that loads a definition.
   SuspectPtr loading(const std::string& name) const;
 
  private:

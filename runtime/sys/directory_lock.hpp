@@ -1,4 +1,4 @@
-// Whoever works on a node's data directory holds this lock.
+// The lock that every process must hold while it uses a node's data directory.
 #pragma once
 
 #include "runtime/sys/file.hpp"
@@ -7,7 +7,7 @@ namespace mainstay::sys {
 
 inline constexpr const char* lock_name = "lock";
 
-// Errors: those of LockFile::acquire().
+// Fails with the errors of LockFile::acquire().
 inline Result<LockFile> lock_directory(const Path& directory) {
   return LockFile::acquire(directory / lock_name);
 }

@@ -19,7 +19,8 @@ DirectoryWatch::~DirectoryWatch() {
 Result<void> DirectoryWatch::watch(const Path& directory) {
   if (descriptor_ < 0) descriptor_ = ::inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
   if (descriptor_ < 0) return Failure{system_error("watch", directory, errno)};
-  // The same directory keeps its number; but another may have taken its place.
+  // The same directory keeps its watch descriptor, but the path may refer to another directory by
+  // this time.
   const int watched = ::inotify_add_watch(
       descriptor_, directory.c_str(),
       IN_OPEN | IN_MODIFY | IN_CLOSE | IN_MOVE | IN_DELETE | IN_EXCL_UNLINK | IN_ONLYDIR);
@@ -58,7 +59,7 @@ void DirectoryWatch::follow_writers(std::uint32_t events, const std::string& nam
   }
 }
 
-// Everything that lies ready.
+// Reads all pending events. Returns true if a wanted file has arrived or the queue has overflowed.
 bool DirectoryWatch::take(const Wanted& wanted) const {
   std::array<char, 16U << 10> buffer;
   bool any = false;
@@ -69,7 +70,7 @@ bool DirectoryWatch::take(const Wanted& wanted) const {
     for (std::size_t at = 0; at < static_cast<std::size_t>(size);) {
       inotify_event event;
       std::memcpy(&event, buffer.data() + at, sizeof event);
-      const char* const name = buffer.data() + at + sizeof event;  // ends with zeros
+      const char* const name = buffer.data() + at + sizeof event;  // The name is zero-terminated.
       at += sizeof event + event.len;
       if ((event.mask & (IN_Q_OVERFLOW | IN_IGNORED)) != 0) open_.clear();
       if (event.len > 0) follow_writers(event.mask, name);

@@ -1,5 +1,6 @@
-// Tells of files that come into a directory (inotify). A reason to look, never to rely on: network
-// file systems tell only of what this machine does itself, and a full queue forgets.
+// Uses inotify to report files that arrive in a directory. The events are only hints to list the
+// directory. Network file systems report only this machine's own changes, and a full event queue
+// drops events.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@
 
 namespace mainstay::sys {
 
-// One thread. Holds a descriptor from the first watch() on.
+// Only one thread may use this class. It holds a file descriptor from the first watch() onwards.
 class DirectoryWatch {
  public:
   using Wanted = std::function<bool(std::string_view name)>;
@@ -24,16 +25,17 @@ class DirectoryWatch {
   DirectoryWatch& operator=(const DirectoryWatch&) = delete;
   ~DirectoryWatch();
 
-  // Tells from now on of the directory that this path means now, and of nothing that was before: to
-  // be called before each listing. Errors: not_found; io_error, such as too many watches.
+  // Starts watching the directory to which the path currently refers, and discards earlier events.
+  // Call it before each listing of the directory. Fails with `not_found`, or with `io_error`, for
+  // example if there are too many watches.
   Result<void> watch(const Path& directory);
 
-  // Waits until a file with a wanted name was renamed into the directory, or closed after writing;
-  // at most so long. True: one was, or there was too much to tell.
+  // Waits up to `longest` until a file with a wanted name is renamed into the directory or closed
+  // after writing. Returns true if that happened, or if the event queue overflowed.
   bool wait(const Wanted& wanted, Millis longest) const;
 
-  // Whether a process of this machine has opened and changed the file since the first watch(), and
-  // had not closed it at the last watch() or wait().
+  // Returns true if a process on this machine has opened and changed the file since the first
+  // watch(), and had not closed it at the last watch() or wait().
   bool is_being_written(const std::string& name) const;
 
  private:

@@ -11,19 +11,20 @@ namespace mainstay::sys {
 
 namespace {
 
-// As in ioprio_set(2): the kernel's header is not for C++, the C library has none.
+// These values are from ioprio_set(2). The kernel's header is not meant for C++, and the C library
+// has no header for them.
 constexpr int who_process = 1;
 constexpr int class_shift = 13;
 constexpr int class_idle = 3;
 
 }  // namespace
 
-// A refusal changes nothing.
+// A failure is harmless and is ignored.
 void let_others_to_the_disk_first() {
   ::syscall(SYS_ioprio_set, who_process, 0, class_idle << class_shift);
 }
 
-// On Linux, the priority belongs to the thread.
+// On Linux, setpriority() affects only the calling thread.
 void let_others_to_the_processor_first() {
   constexpr int nicer = 10;
   ::setpriority(PRIO_PROCESS, 0, nicer);

@@ -1,21 +1,23 @@
-// Who goes first at the disk, the processor and the memory.
+// Functions that keep background work from competing with other work for the disk, the CPU and
+// memory.
 #pragma once
 
 namespace mainstay::sys {
 
-// From now on what the calling thread reads and writes waits for everybody else's requests, where
-// the disk's scheduler knows priorities (mq-deadline, bfq). Elsewhere, nothing happens.
+// Gives the calling thread the idle I/O priority, so that its reads and writes wait for all other
+// requests. This has an effect only with an I/O scheduler that supports priorities (mq-deadline,
+// bfq).
 void let_others_to_the_disk_first();
 
-// From now on the calling thread gets a small share of a processor that other threads want.
+// Lowers the calling thread's CPU priority, so that it gets only a small share of a busy processor.
 void let_others_to_the_processor_first();
 
-// From now on writes to this file go straight to the disk, if its file system supports that. Their
+// Makes later writes to this file go directly to the disk, if the file system supports that. Their
 // memory addresses, sizes and offsets must be multiples of the page size.
 void bypass_page_cache(int descriptor);
 
-// From now on this process and those that it starts come last: at the processor, at the disk, and
-// when the system needs memory.
+// Lowers the CPU and I/O priority of this process and of the processes that it starts. Also makes
+// them the first to be killed when the system runs out of memory.
 void let_others_go_first();
 
 }  // namespace mainstay::sys

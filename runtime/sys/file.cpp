@@ -32,7 +32,7 @@ int open_flags(File::Mode mode) {
   UNREACHABLE();
 }
 
-// "." for a bare name, so that it can be opened.
+// Returns "." for a path without a directory part, so that the result can be opened.
 Path parent_of(const Path& path) {
   const Path parent = path.parent_path();
   return parent.empty() ? Path{"."} : parent;
@@ -121,7 +121,7 @@ Result<void> File::write_back(std::uint64_t piece_bytes) const {
     if (::sync_file_range(descriptor_, static_cast<::off_t>(at), static_cast<::off_t>(piece_bytes),
                           and_wait) == 0)
       continue;
-    if (errno == ENOSYS || errno == EPERM) break;  // a sandbox that does not have the call
+    if (errno == ENOSYS || errno == EPERM) break;  // A sandbox may block this system call.
     return system_failure("sync", path_, errno);
   }
   return {};
@@ -136,8 +136,8 @@ void File::refuse_writes() const {
 
 Result<std::string> read_file(const Path& path, std::size_t bytes_max) {
   TRY_ASSIGN(const File file, File::open(path, File::Mode::read));
-  // A buffer of the largest size takes long to clear. Only a file that grows, or one in /proc, has
-  // more bytes than its size says.
+  // The first read uses the file's reported size, because clearing a buffer of `bytes_max` is slow.
+  // Only a growing file or a file in /proc has more bytes than its reported size.
   const auto expected = std::min<std::size_t>(file.size().value_or(0), bytes_max);
   TRY_ASSIGN(std::string content, file.read_at(0, (expected == 0 ? bytes_max : expected) + 1));
   if (expected != 0 && content.size() > expected && expected < bytes_max) {

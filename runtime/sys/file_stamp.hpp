@@ -1,4 +1,5 @@
-// What a file's metadata tells about changes to it. Both functions follow links.
+// Uses a file's metadata to detect changes and to check whether this process could change it. Both
+// functions follow symbolic links.
 #pragma once
 
 #include <string>
@@ -7,10 +8,12 @@
 
 namespace mainstay::sys {
 
-// A text that changes whenever the file does. It is "" unless the path names a regular file.
+// Returns a string that changes whenever the file changes. Returns "" unless the path names a
+// regular file.
 std::string file_stamp(const Path& path);
 
-// Whether the file or directory belongs to another user, and this process cannot write to it.
+// Returns true if the file or directory belongs to another user and this process cannot write to
+// it.
 bool is_protected(const Path& path);
 
 }  // namespace mainstay::sys

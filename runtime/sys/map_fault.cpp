@@ -24,9 +24,9 @@ constexpr std::string_view before_file = " of ";
 std::array<char, PATH_MAX> note_path{};
 std::atomic<bool> armed = false;
 
-// --- reached from the signal handler: no allocation, no lock ---
+// --- code that runs in the signal handler, and must not allocate or lock ---
 
-// Text of a fixed size; what is too much is cut.
+// A text buffer of fixed capacity. Excess input is dropped.
 template <std::size_t Size>
 class Text {
  public:
@@ -50,7 +50,7 @@ class Text {
 
 using Line = Text<PATH_MAX + 256>;
 
-// Takes the number and the one character behind it.
+// Parses a hexadecimal number, and removes it and the following character from `text`.
 std::uint64_t take_hex(std::string_view& text) {
   std::uint64_t number = 0;
   const auto end = std::from_chars(text.data(), text.data() + text.size(), number, 16).ptr;
@@ -58,9 +58,10 @@ std::uint64_t take_hex(std::string_view& text) {
   return number;
 }
 
-// The place in the file that is mapped at `address`, of a line such as
-// "7f1c8000-7f1d8000 r--s 00002000 08:01 1835    /var/lib/mainstay/log/data.mdb". Programs and
-// libraries are mapped with 'p' (private): one that was replaced under us is no damaged data.
+// Returns the file offset that is mapped at `address`, if this line of /proc/self/maps covers it.
+// An example line is "7f1c8000-7f1d8000 r--s 00002000 08:01 1835 /var/lib/mainstay/log/data.mdb".
+// Private mappings ('p') are ignored. They hold programs and libraries, and a fault after one of
+// them was replaced does not indicate corrupted data.
 std::optional<std::uint64_t> place_in(std::string_view line, std::uint64_t address) {
   const std::uint64_t begin = take_hex(line);
   const std::uint64_t end = take_hex(line);
@@ -76,7 +77,8 @@ std::string_view file_of(std::string_view line) {
   return line.substr(std::min(line.find('/'), line.size()));
 }
 
-// "cannot read byte 8192 of /var/lib/…"; false: no data file is mapped there.
+// Appends a message such as "cannot read byte 8192 of /var/lib/…" to `text`. Returns false if no
+// data file is mapped at `address`.
 bool describe(std::uint64_t address, Line& text) {
   const int maps = open("/proc/self/maps", O_RDONLY | O_CLOEXEC);
   std::array<char, 4096> piece{};
@@ -119,7 +121,7 @@ void end_if_map_fault(const siginfo_t& info) {
   _exit(input_output_error);
 }
 
-// --- before and after ---
+// --- code that runs outside the signal handler ---
 
 void note_map_faults(const Path& note) {
   const std::string text = std::filesystem::absolute(note).string();
@@ -140,7 +142,7 @@ Result<void> check_noted_fault(const Path& note) {
   const std::string_view rest{behind, static_cast<std::size_t>(end - behind)};
   if (!rest.starts_with(before_file)) return {};
   const auto file = File::open(Path{rest.substr(before_file.size())}, File::Mode::read);
-  if (!file) return {};  // set aside by now
+  if (!file) return {};  // The file has been moved away meanwhile.
   const auto byte = file->read_at(place, 1);
   if (byte && !byte->empty()) return {};
   return fail(Errc::corrupt,

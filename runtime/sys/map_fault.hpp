@@ -1,6 +1,7 @@
-// A file that is read through a shared memory map, as LMDB reads its own, returns no error where
-// the disk cannot read it or where it was cut off: the process gets SIGBUS. That is damage of the
-// disk and no mistake of the program; it is written down for the next start, and the process ends.
+// Handles read errors in files that are accessed through a shared memory map, such as LMDB's. If
+// the disk cannot read such a file, or the file was truncated, the process receives SIGBUS instead
+// of an error. That is a disk fault rather than a bug. The handler records it for the next start
+// and ends the process.
 #pragma once
 
 #include <csignal>
@@ -9,21 +10,22 @@
 
 namespace mainstay::sys {
 
-inline constexpr int input_output_error = 74;  // EX_IOERR of sysexits.h
+inline constexpr int input_output_error = 74;  // The exit code EX_IOERR from sysexits.h.
 
-// From now on, for the whole process: `note` is replaced by one line that names file and byte, and
-// the process ends with input_output_error.
+// Enables the handler for the whole process. After a fault, the handler overwrites the file `note`
+// with one line that names the faulty file and offset, and exits with `input_output_error`.
 void note_map_faults(const Path& note);
 
-// Errors: corrupt, when the note names a byte that still cannot be read. Any other note, and none,
-// is fine.
+// Fails with `corrupt` if the note names a byte that still cannot be read. Succeeds for any other
+// note, and if there is no note.
 Result<void> check_noted_fault(const Path& note);
 
-// --- between this and crash_dump.cpp ---
+// --- shared only between map_fault.cpp and the crash handling code ---
 
-// The fatal signals are handled from now on, also without any dump.
+// Installs the handler for fatal signals, even if no CrashDump is registered.
 void handle_crashes();
-// In the handler. Returns when the signal says something else.
+// The signal handler calls this function. It ends the process if the signal is a fault in a mapped
+// data file, and returns otherwise.
 void end_if_map_fault(const siginfo_t& info);
 
 }  // namespace mainstay::sys

@@ -13,7 +13,7 @@ namespace mainstay::sys {
 
 namespace {
 
-// The sum of these lines of a file in /proc, which tells KiB.
+// Returns the sum of the named lines of a file in /proc, converted from KiB to bytes.
 std::uint64_t bytes_in(const char* path, std::initializer_list<std::string_view> lines) {
   std::ifstream file{path};
   std::uint64_t kibibytes = 0;
@@ -26,7 +26,8 @@ std::uint64_t bytes_in(const char* path, std::initializer_list<std::string_view>
   return kibibytes << 10;
 }
 
-// The limit of a container or a systemd unit. It also counts the pages of files.
+// Returns the memory limit of the container or systemd unit. File-backed pages also count towards
+// that limit.
 std::uint64_t control_group_limit() {
   constexpr std::string_view unified = "0::";
   std::ifstream groups{"/proc/self/cgroup"};

@@ -1,15 +1,16 @@
-// What is left of the machine's memory, and what this process takes of it.
+// Reports the machine's available memory and this process's memory use.
 #pragma once
 
 #include <cstdint>
 
 namespace mainstay::sys {
 
-// What programs could still take without anything being swapped; 0: unknown.
+// Returns how many bytes programs could still allocate without swapping, capped by the cgroup's
+// limit. Returns 0 if the value is unknown.
 std::uint64_t available_memory();
 
-// What this process holds, without pages of files: those are free when somebody needs them.
-// 0: unknown.
+// Returns this process's resident memory in bytes, or 0 if it is unknown. File-backed pages do not
+// count, because the kernel can reclaim them.
 std::uint64_t process_memory();
 
 std::uint64_t memory_page_bytes();

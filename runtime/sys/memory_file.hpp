@@ -10,13 +10,13 @@ namespace mainstay::sys {
 
 class MemoryFile {
  public:
-  // Errors: io_error.
+  // Fails with `io_error`.
   static Result<std::unique_ptr<MemoryFile>> create(std::string_view content);
   ~MemoryFile();
   MemoryFile(const MemoryFile&) = delete;
   MemoryFile& operator=(const MemoryFile&) = delete;
 
-  // Valid in this process for as long as the object lives.
+  // Returns a path that is valid in this process for as long as the object lives.
   Path path() const;
 
  private:

@@ -24,10 +24,11 @@ Failure failed_to(std::string_view action, const Path& path, int error_number) {
   return Failure{std::move(error)};
 }
 
-// Other flushes on the same disk, such as those of a node's log, wait for one piece at most.
+// The file is synced in pieces of this size, so that other flushes on the same disk, such as those
+// of a node's log, wait for at most one piece.
 constexpr std::size_t published_piece_bytes = 4 << 20;
 
-// 0, or why not.
+// Writes and syncs `content`. Returns 0 or an errno value.
 int write_all(int fd, std::string_view content) {
   while (!content.empty()) {
     const ::ssize_t put =
@@ -40,10 +41,11 @@ int write_all(int fd, std::string_view content) {
   return ::fsync(fd) == 0 ? 0 : errno;
 }
 
-// Without replacing what has the name already; 0, or why not.
+// Gives the file `from` the name `to`, without replacing an existing file. Returns 0 or an errno
+// value.
 int name_file(const Path& from, const Path& to) {
   if (::link(from.c_str(), to.c_str()) == 0) return 0;
-  // Some file systems, FAT and others' servers, have no second names.
+  // Some file systems, such as FAT and some network file systems, do not support hard links.
   if (errno != EPERM && errno != EOPNOTSUPP && errno != ENOSYS && errno != EMLINK) return errno;
   if (::access(to.c_str(), F_OK) == 0) return EEXIST;
   return ::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;
@@ -73,7 +75,7 @@ Result<void> publish_new_file(const Path& path, std::string_view content) {
   const int fd = ::open(part.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
   if (fd < 0) return failed_to("create", path, errno);
   int error = write_all(fd, content);
-  // Servers may say only here that there was no room.
+  // A network file system may report a full disk only when the file is closed.
   if (::close(fd) != 0 && error == 0) error = errno;
   if (error == 0) error = name_file(part, path);
   ::unlink(part.c_str());

@@ -1,4 +1,4 @@
-// Files that must not be there yet, such as keys.
+// Creates files without overwriting existing ones, as is needed for keys, for example.
 #pragma once
 
 #include <string_view>
@@ -9,13 +9,14 @@
 
 namespace mainstay::sys {
 
-// Creates a file with these permissions from the first moment on, durably, or nothing. Errors:
-// already_exists: it is not overwritten; io_error.
+// Durably creates a file that has the permissions `mode` from the start. A failed write leaves no
+// file. Fails with `already_exists` if the file exists, or with `io_error`.
 Result<void> write_new_file(const Path& path, std::string_view content, ::mode_t mode);
 
-// Creates a file of which nobody ever sees a part: written beside it under a name of its own
-// ("<path>.<digits>.part"), synced, and then given its name. Errors: already_exists; storage_full;
-// unauthorized: this process may not write there; not_found: there is no such directory; io_error.
+// Creates a file atomically, so that no reader ever sees partial content. The content is written
+// and synced as "<path>.<digits>.part", and then gets its final name. Fails with `unauthorized` if
+// this process may not write there, and with `not_found` if the directory is missing. May also fail
+// with `already_exists`, `storage_full` or `io_error`.
 Result<void> publish_new_file(const Path& path, std::string_view content);
 
 }  // namespace mainstay::sys

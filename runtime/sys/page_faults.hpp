@@ -7,7 +7,7 @@
 
 namespace mainstay::sys {
 
-// Counts from the start of the calling thread.
+// Returns the number of major page faults since the calling thread started.
 inline std::int64_t major_faults_of_thread() {
   ::rusage used{};
   return ::getrusage(RUSAGE_THREAD, &used) == 0 ? used.ru_majflt : 0;

@@ -36,8 +36,8 @@ PageLoader::~PageLoader() {
   thread_.join();
 }
 
-// The thread keeps the normal priority. A request that has to load a page costs much more, and such
-// requests can fill the processors, so a thread of low priority would never finish.
+// The thread keeps the normal priority. Requests that have to load pages use much more CPU time and
+// can saturate the processors, so a low-priority thread would never finish.
 void PageLoader::run() {
   ::pthread_setname_np(::pthread_self(), "page_loader");
   for (;;) {
@@ -62,8 +62,9 @@ void PageLoader::note_growth() {
   flushed_size_ = std::exchange(seen_size_, mapped_size());
 }
 
-// Errors are ignored, because they show when the page is used. No call can lose data: the kernel
-// keeps a page that has not reached the disk. Before Linux 5.14, pages are read but not mapped.
+// Loads the next piece, and returns true if more remains. Errors are ignored, because they recur
+// when the page is used. None of the calls can lose data, because the kernel keeps a page that has
+// not reached the disk. Before Linux 5.14, pages are read but not mapped.
 bool PageLoader::load_next_piece() {
   const std::uint64_t size = flushed_size_;
   if (size < options_.bytes_min || size <= loaded_ || size > available_memory()) return false;

@@ -25,8 +25,9 @@ namespace mainstay::sys {
 class PageLoader {
  public:
   struct Options {
-    std::uint64_t bytes_min = 0;  // A smaller file is left alone, like one that exceeds the memory.
-    Millis flushed_after{0};      // how long written data usually takes to reach the disk
+    // A smaller file is not loaded. Neither is a file that exceeds the available memory.
+    std::uint64_t bytes_min = 0;
+    Millis flushed_after{0};  // How long written data usually takes to reach the disk.
   };
 
   // `mapping` is a shared, read-only mapping of `file` from its start. It may reach past the end of
@@ -50,14 +51,16 @@ class PageLoader {
   const std::uint64_t first_size_;
   std::uint64_t loaded_ = 0;
   std::uint64_t split_ = first_size_;  // The data before this offset is cached as single pages.
-  std::uint64_t flushed_size_ = first_size_;  // the size at the last but one look
+  // The file's size at the second most recent check. The data up to here should have reached the
+  // disk.
+  std::uint64_t flushed_size_ = first_size_;
   std::uint64_t seen_size_ = first_size_;
   MonotonicTime next_look_;
 
   std::mutex mutex_;
   std::condition_variable stopped_;
   bool stopping_ = false;
-  std::thread thread_;  // last, because it uses the other members
+  std::thread thread_;  // This member is declared last because the thread uses the other members.
 };
 
 }  // namespace mainstay::sys

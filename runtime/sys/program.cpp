@@ -31,7 +31,8 @@ std::vector<char*> pointers_to(std::vector<std::string>& words) {
   return pointers;
 }
 
-// Whoever waits for signals has blocked them, and a child would go on so.
+// The settings for posix_spawn(). They clear the signal mask, because a process that waits for
+// signals has blocked them, and the child would inherit that mask.
 class SpawnSettings {
  public:
   explicit SpawnSettings(int output) {
@@ -57,7 +58,8 @@ class SpawnSettings {
   posix_spawnattr_t attributes{};
 };
 
-// Until the other end is closed. False: `end` came first, or `go_on` said no.
+// Reads until the other end of the pipe is closed. Returns false if the deadline `end` passes
+// first, or if `go_on` returns false.
 bool read_all(int from, MonotonicTime end, const std::function<bool()>& go_on,
               std::string& output) {
   std::array<char, 4096> piece{};

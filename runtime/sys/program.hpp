@@ -1,4 +1,4 @@
-// Runs another program to its end, for what it says.
+// Runs another program and captures its output, or replaces this process with another program.
 #pragma once
 
 #include <functional>
@@ -11,24 +11,28 @@
 namespace mainstay::sys {
 
 struct Ran {
-  int exit_code = 0;   // a signal's number with a minus
-  std::string output;  // standard output and error, at most 64 KiB
+  int exit_code = 0;   // The exit code, or the negated signal number.
+  std::string output;  // Standard output and standard error together, limited to 64 KiB.
 };
 
-// `words`: the program's path and its arguments. It gets this process' environment, no input, and
-// no file but its output. Errors: io_error; deadline_exceeded: it was killed after `most`, or
-// when `go_on`, which is asked ten times a second, said no.
+// Runs a program and waits for it to end. `words` holds the program's path and its arguments. The
+// program inherits this process's environment. It gets no input, and no open files except its
+// output. `go_on` is polled ten times per second.
+//
+// If the timeout `most` expires or `go_on` returns false, the program is killed and the call fails
+// with `deadline_exceeded`. The call may also fail with `io_error`.
 Result<Ran> run_program(std::vector<std::string> words, Millis most,
                         const std::function<bool()>& go_on = {});
 
-// This process is killed when the thread that started it is gone.
+// Makes the kernel kill this process when the parent thread that started it ends.
 void end_with_parent();
 
-// Becomes the program: returns only when that fails, with the reason. The process keeps its number;
-// its files are closed but the three standard ones.
+// Replaces this process with the program (exec). All files except the three standard streams are
+// closed. The function returns only on failure, with the reason.
 Error become_program(std::vector<std::string> words);
 
-// Ends this process after so long, and what it becomes, too; 0: it may go on.
+// Ends this process after `time`, even if it executes another program meanwhile. A time of 0
+// cancels the limit.
 void end_after(Millis time);
 
 }  // namespace mainstay::sys

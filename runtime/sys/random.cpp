@@ -17,7 +17,8 @@ class SystemRandom final : public Random {
     do {
       got = ::getrandom(&value, sizeof value, 0);
     } while (got < 0 && errno == EINTR);
-    // The kernel gives up to 256 bytes whole; without them an identity could repeat.
+    // The kernel always satisfies a request of up to 256 bytes in full. Continuing without random
+    // bytes could produce a duplicate identity.
     ASSERT_MSG(got == static_cast<ssize_t>(sizeof value), "getrandom failed");
     return value;
   }

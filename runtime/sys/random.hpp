@@ -1,12 +1,14 @@
-// Randomness of the world: what identities are drawn from, and what seeds a node's own generators.
+// The operating system's random numbers, which are used for identities and to seed a node's own
+// generators.
 #pragma once
 
 #include "runtime/base/random.hpp"
 
 namespace mainstay::sys {
 
-// The operating system's generator (getrandom). Thread-safe; lives for the whole process. Every
-// call is a system call: for identities and seeds, not for streams of numbers.
+// Returns the operating system's generator (getrandom). It is thread-safe and lives as long as the
+// process. Every number costs a system call, so use it for identities and seeds rather than for
+// long sequences.
 Random& system_random();
 
 }  // namespace mainstay::sys

@@ -10,7 +10,7 @@ namespace mainstay::sys {
 
 namespace {
 
-// Linux reads no more than this of each request where a disk is set up as usual.
+// With the usual disk settings, Linux reads at most this many bytes for one read-ahead request.
 constexpr std::uint64_t piece_bytes = 128 << 10;
 
 }  // namespace

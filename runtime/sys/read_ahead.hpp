@@ -1,4 +1,4 @@
-// Reading a file before it is needed.
+// Prefetches files into the page cache.
 #pragma once
 
 #include <cstdint>
@@ -8,10 +8,11 @@
 
 namespace mainstay::sys {
 
-// Has the system read a file into the memory in the order of the file, at the disk's full speed:
-// for whoever then needs its pages in another order, each a request of its own. Does nothing with a
-// file that does not fit beside what is in use, whose pages would push each other out. Ends early
-// when `go_on` says no. Best effort: what goes wrong shows when the file is read.
+// Prefetches a whole file sequentially, at the disk's full speed. This helps a caller that will
+// access the pages in random order, which would need one disk request per page. The function does
+// nothing if the file exceeds the available memory, because its pages would evict each other. It
+// stops early if `go_on` returns false. Errors are ignored, because they recur when the file is
+// read.
 void read_ahead(const Path& path, const std::function<bool()>& go_on);
 
 // Starts reading a part of a file, and does not wait for it.

@@ -21,7 +21,8 @@ namespace mainstay::sys {
 namespace {
 
 constexpr int watch_pause_ms = 50;
-// systemd ignores a notification if the sender has exited before systemd could identify it.
+// The watcher stays alive for this many pauses after it has sent the notification. systemd ignores
+// a notification if the sender exits before systemd can identify it.
 constexpr int linger_pauses = 200;
 
 std::string notify_socket() {
@@ -29,7 +30,7 @@ std::string notify_socket() {
   return name == nullptr ? "" : name;
 }
 
-// The listening sockets on `port`, named as in /proc/PID/fd.
+// Returns the sockets that listen on `port`, in the form of the link targets in /proc/PID/fd.
 std::set<std::string> listening_sockets(std::uint16_t port) {
   std::set<std::string> sockets;
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
@@ -56,7 +57,8 @@ bool process_listens(const Path& process, std::uint16_t port) {
   return false;
 }
 
-// Pauses, and returns whether the process still runs. A zombie has no executable.
+// Pauses, and then returns true if the process is still running. A zombie has no `exe` link, so it
+// counts as ended.
 bool runs_after_pause(const Path& process) {
   ::poll(nullptr, 0, watch_pause_ms);
   std::error_code error;
@@ -82,7 +84,8 @@ Result<void> notify_started() {
   if (name.size() >= sizeof address.sun_path)
     return Failure{system_error("notify systemd at", name, ENAMETOOLONG)};
   name.copy(address.sun_path, name.size());
-  if (name.front() == '@') address.sun_path[0] = '\0';  // the abstract namespace
+  // A leading '@' means the abstract namespace.
+  if (name.front() == '@') address.sun_path[0] = '\0';
   const auto size = static_cast<::socklen_t>(offsetof(::sockaddr_un, sun_path) + name.size());
   constexpr std::string_view message = "READY=1";
   const int sender = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);

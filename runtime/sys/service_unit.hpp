@@ -1,5 +1,5 @@
-// What the systemd unit `mainstayd` lets a node do. Checks that an operator runs as root use this
-// to see the files as the node will see them.
+// Describes the permissions that the systemd unit `mainstayd` gives a node. Checks that an operator
+// runs as root use this information to access files as the node would.
 #pragma once
 
 #include <optional>
@@ -15,8 +15,8 @@ namespace mainstay::sys {
 
 struct ServiceUnit {
   std::string user;
-  std::vector<std::string> groups;  // in addition to the user's own groups
-  bool read_only = false;           // the node can write only to `writable`
+  std::vector<std::string> groups;  // The groups in addition to the user's own groups.
+  bool read_only = false;           // If true, the node can write only to the `writable` paths.
   std::vector<Path> writable;
 };
 
@@ -24,16 +24,16 @@ struct ServiceUnit {
 // this configuration file.
 std::optional<ServiceUnit> parse_service_unit(std::string_view shown, const Path& configuration);
 
-// Asks systemd. Returns nothing on a host without systemd.
+// Queries systemd for the unit. Returns nullopt on a host without systemd.
 std::optional<ServiceUnit> service_unit_of(const Path& configuration);
 
-// Says why the unit keeps the node from writing to its data directory, and what to do. Returns ""
-// if the unit permits it.
+// If the unit prevents the node from writing to its data directory, returns a message with the
+// cause and the remedy. Otherwise returns "".
 std::string data_directory_obstacle(const ServiceUnit& unit, const Path& directory);
 
-// While this object exists, a process of root accesses files as the node's user. That is the unit's
-// user, or `mainstay` if that user owns the data directory. In all other cases, nothing changes.
-// It affects all threads.
+// While this object exists, a process that runs as root accesses files as the node's user. That is
+// the unit's user, or `mainstay` if that user owns the data directory. In all other cases, nothing
+// changes. The change affects all threads.
 class NodeUser {
  public:
   NodeUser(const std::optional<ServiceUnit>& unit, const Path& data_directory);
@@ -41,7 +41,7 @@ class NodeUser {
   NodeUser(const NodeUser&) = delete;
   NodeUser& operator=(const NodeUser&) = delete;
 
-  // "" if the user did not change.
+  // Returns the user's name, or "" if the user did not change.
   const std::string& name() const { return name_; }
 
  private:

@@ -6,7 +6,8 @@
 
 namespace mainstay::sys {
 
-// The running time in that file only advances with the scheduler's ticks.
+// The running time comes from the thread's CPU clock, because the value in `schedstat` advances
+// only with the scheduler's ticks.
 std::optional<ThreadTimes> thread_times() {
   std::ifstream file{"/proc/thread-self/schedstat"};
   std::int64_t coarse_ns = 0;

@@ -1,4 +1,4 @@
-// What the scheduler has counted for one thread.
+// Reads the scheduler's statistics for one thread.
 #pragma once
 
 #include <optional>
@@ -9,10 +9,11 @@ namespace mainstay::sys {
 
 struct ThreadTimes {
   Micros running{0};
-  Micros waiting{0};  // ready to run, but without a processor
+  Micros waiting{0};  // The time in which the thread was ready to run but had no processor.
 };
 
-// For the calling thread, since it started. Empty if the kernel does not count them.
+// Returns the calling thread's times since it started, or nullopt if the kernel does not record
+// them.
 std::optional<ThreadTimes> thread_times();
 
 }  // namespace mainstay::sys

@@ -14,12 +14,13 @@ namespace {
 
 struct CharsetRow {
   std::string_view name, reading, writing;
-  std::string_view others;  // as plain() has them, between spaces
+  // The aliases in the form that plain() returns, each surrounded by spaces.
+  std::string_view others;
   bool pairs = false;
 };
 
-// Where the usual name says one thing and what programs write under it is more, the larger one is
-// read: Windows calls its own code pages by the names of the standards that they extend.
+// Some encodings are decoded as a superset of the named standard, because Windows labels its own
+// code pages with the names of the standards that they extend.
 constexpr std::array charsets{
     CharsetRow{"utf-8", "UTF-8", "UTF-8", " utf8 ascii usascii 65001 "},
     CharsetRow{"utf-16", "UTF-16LE", "UTF-16LE", " utf16 unicode ucs2 iso10646ucs2 1200 "},
@@ -50,7 +51,8 @@ constexpr std::array<std::pair<std::string_view, int>, 8> latins{{{"latin2", 2},
                                                                   {"latin9", 15},
                                                                   {"latin10", 16}}};
 
-// Small letters and digits of a name, without what programs put before the number of a code page.
+// Normalizes an encoding name to lowercase letters and digits, and removes a prefix such as
+// "windows" or "cp" before a code page number.
 std::string plain(std::string_view name) {
   std::string result;
   for (const char c : name)
@@ -91,7 +93,7 @@ std::optional<Charset> charset_of(std::string_view name) {
     if (!windows && !Converter::knows("CP" + known)) return std::nullopt;
     return same((windows ? "windows-" : "cp") + known, "CP" + known);
   }
-  // Whatever else the library knows: KOI8-R, MACINTOSH, IBM273 …
+  // Accept any other encoding that iconv supports, such as KOI8-R, MACINTOSH or IBM273.
   const std::string typed{name};
   const bool is_name = std::all_of(name.begin(), name.end(), [](char c) {
     return is_alphanumeric(c) || c == '-' || c == '_' || c == '.';

@@ -1,4 +1,4 @@
-// iconv of the C library, one direction at a time.
+// A wrapper around the C library's iconv, and the lookup of character encodings by name.
 #pragma once
 
 #include <optional>
@@ -10,22 +10,27 @@
 
 namespace mainstay::text {
 
-// What is known of an encoding.
+// Describes a character encoding.
 struct Charset {
-  std::string name;     // the usual one
-  std::string reading;  // iconv's names; what is read may have more characters than what is written
+  std::string name;  // The encoding's canonical name.
+  // The iconv names for decoding (`reading`) and for encoding (`writing`). The decoding name may
+  // denote a superset with more characters.
+  std::string reading;
   std::string writing;
-  bool pairs = false;  // two bytes a character, as East Asia has
+  bool pairs = false;  // True for East Asian encodings, which use two bytes for most characters.
 };
 std::optional<Charset> charset_of(std::string_view name);
-// The error for an encoding that iconv cannot load on this host.
+// Returns the error for an encoding that iconv cannot load on this host.
 Failure missing_module(const std::string& iconv_name);
 
 class Converter {
  public:
-  enum class Stop : std::uint8_t { end, cut, wrong };  // cut: within a character
+  // The reason why convert() stopped. It reached the `end` of the input, the input was `cut` off
+  // within a character, or it found a `wrong` byte sequence.
+  enum class Stop : std::uint8_t { end, cut, wrong };
 
-  // Takes names of iconv. If iconv cannot load one, the converter is not open and converts nothing.
+  // Takes iconv's names of the encodings. If iconv cannot load one of them, the converter is not
+  // open and converts nothing.
   Converter(const std::string& to, const std::string& from);
   Converter(const Converter&) = delete;
   Converter& operator=(const Converter&) = delete;
@@ -39,9 +44,11 @@ class Converter {
   bool is_open() const { return handle_ != nullptr; }
   static bool knows(const std::string& name);
 
-  // Appends what `in` says to `out` and takes it off `in`, up to what stops it.
+  // Converts as much of `in` as possible, appends the result to `out`, and removes the converted
+  // bytes from `in`.
   Stop convert(std::string_view& in, std::string& out);
-  void finish(std::string& out);  // what some encodings hold back for a character that may follow
+  // Appends any output that the converter held back while it waited for the next character.
+  void finish(std::string& out);
 
  private:
   void* handle_;

@@ -10,7 +10,8 @@ namespace mainstay::text {
 
 namespace {
 
-// Spaces, line breaks and joiners have a purpose inside a text, but not at its ends.
+// Returns true if the cell contains an invisible character. Spaces, line breaks and joiners have a
+// purpose inside a text, so they count only at its start or end.
 bool has_invisible_part(std::string_view cell) {
   for (std::size_t at = 0; at < cell.size();) {
     const CodePoint point = code_point_at(cell, at);
@@ -28,7 +29,8 @@ bool has_invisible_part(std::string_view cell) {
   return false;
 }
 
-// The names depend on the language, as in #N/A, #NV and #WERT!. A color or "#12" is no error.
+// Recognizes a spreadsheet's error value. The names depend on the language, as in #N/A, #NV and
+// #WERT!. A hexadecimal color or "#12" is not an error value.
 bool is_error_value(std::string_view cell) {
   if (cell.starts_with("Err:5")) return is_whole_number(cell.substr(4));
   if (cell.size() < 3 || !cell.starts_with('#')) return false;
@@ -43,7 +45,9 @@ bool has_spreadsheet_exponent(std::string_view cell) {
          is_whole_number(cell.substr(end + 2));
 }
 
-// Full-width punctuation is the usual form among Chinese and Japanese characters.
+// Returns true if the code contains a full-width character or a dash that resembles ASCII.
+// Full-width punctuation is accepted among Chinese and Japanese characters, where it is the usual
+// form.
 bool has_lookalike(std::string_view code) {
   bool has_wide_sign = false, has_wide_script = false;
   for (std::size_t at = 0; at < code.size();) {
@@ -75,8 +79,9 @@ bool take_date_mark(std::string_view& text, std::string_view mark) {
 
 enum class LineBytes : std::uint8_t { ascii, utf8, chance, invalid };
 
-// Real text has a character of three bytes or of Western Europe, a letter inside a word, or a Greek
-// letter that engineers use as a symbol.
+// Classifies a line's encoding. Valid UTF-8 counts as intended if it contains a character of three
+// or more bytes, a Western European character, a letter that continues a word, or a Greek letter
+// that engineers use as a symbol. Any other non-ASCII line counts as valid by chance.
 LineBytes bytes_of_line(std::string_view line) {
   LineBytes kind = LineBytes::ascii;
   std::uint32_t before = 0;
@@ -123,7 +128,7 @@ bool is_local_date(std::string_view text) {
 }
 
 ChanceUtf8 chance_utf8_in(std::string_view bytes) {
-  // A byte-order mark and the zero bytes of UTF-16 leave no doubt.
+  // A byte-order mark or the zero bytes of UTF-16 identify the encoding with certainty.
   if (bytes.starts_with("\xEF\xBB\xBF") || bytes.starts_with("\x84\x31\x95\x33") ||
       bytes.find('\0') != bytes.npos)
     return {};

@@ -1,4 +1,5 @@
-// Recognizes what spreadsheets, ERP exports and pasting leave in place of a code. Pure.
+// Detects values that a spreadsheet, an ERP export or copy and paste has probably damaged. The
+// functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -6,24 +7,28 @@
 
 namespace mainstay::text {
 
-// Returns a phrase such as "looks like a formula", or nothing. Such text may also be intended, so
-// callers report it and keep it.
+// Returns a phrase such as "looks like a formula", or "" if the cell seems fine. Such text may also
+// be intended, so callers report it but keep it.
 std::string_view damage_of(std::string_view cell);
-// Also finds what is harmless in prose, but makes two codes differ that look the same.
+// Works like damage_of(), for a code such as an item number. It also reports characters that are
+// harmless in prose but make two identical-looking codes differ.
 std::string_view damage_of_code(std::string_view code);
 
-// Whether the text is a date, with or without a time, that does not sort with ISO 8601 dates.
-// Examples are 30/11/2026, 30 Nov 2026, 2026-9-5 and 2026年9月5日.
+// Returns true if the text is a date, with or without a time, that does not sort correctly with ISO
+// 8601 dates. Examples are 30/11/2026, 30 Nov 2026, 2026-9-5 and 2026年9月5日.
 bool is_local_date(std::string_view text);
 
-// Some words of encodings such as GBK are also valid UTF-8, and then read as stray letters.
+// The result of a search for text that is valid UTF-8 only by chance. Some words in encodings such
+// as GBK are also valid UTF-8, and then decode to unrelated letters.
 struct ChanceUtf8 {
-  std::uint64_t line = 0;  // The first such line, from 1. It is 0 if the text seems to be UTF-8.
+  // The first such line, counted from 1. It is 0 if the text seems to be real UTF-8.
+  std::uint64_t line = 0;
   std::uint64_t invalid_line = 0;  // The first line that is not UTF-8 at all, or 0.
 };
 ChanceUtf8 chance_utf8_in(std::string_view bytes);
 
-// Accents, the voicing marks of kana, and the vowels and finals of Hangul.
+// Returns true if the text contains a combining accent, a kana voicing mark, or a combining Hangul
+// vowel or final consonant.
 bool has_combining_mark(std::string_view text);
 
 }  // namespace mainstay::text

@@ -18,13 +18,13 @@ constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
 struct Mark {
   std::string_view bytes, encoding;
 };
-// The longer ones first.
+// The byte-order marks. Longer marks come first, because a shorter one can be their prefix.
 constexpr std::array marks{
     Mark{{"\xFF\xFE\0\0", 4}, "utf-32le"}, Mark{{"\0\0\xFE\xFF", 4}, "utf-32be"},
     Mark{"\x84\x31\x95\x33", "gb18030"},   Mark{utf8_mark, "utf-8"},
     Mark{"\xFF\xFE", "utf-16le"},          Mark{"\xFE\xFF", "utf-16be"}};
 
-constexpr std::size_t beginning_bytes = 5;  // as long as any mark or signature
+constexpr std::size_t beginning_bytes = 5;  // This is the length of the longest mark or signature.
 
 struct Signature {
   std::string_view bytes, what;
@@ -36,7 +36,8 @@ constexpr std::array signatures{
     Signature{"\x1F\x8B", "a compressed file. Decompress it with gunzip"},
     Signature{"%PDF-", "a PDF"}};
 
-// The bytes up to which a text is UTF-8, and whether only its end is missing there.
+// `bytes` is the length of a text's valid UTF-8 prefix. `cut` is true if the rest is empty or is
+// only an incomplete character.
 struct Good {
   std::size_t bytes = 0;
   bool cut = false;
@@ -48,7 +49,7 @@ Good good_utf8(std::string_view text) {
     if (bytes == 0) break;
     at += bytes;
   }
-  // Up to three bytes that some byte behind them would complete.
+  // Check whether the rest, of at most three bytes, could become a valid character with more input.
   const std::string_view rest = text.substr(at);
   bool cut = rest.empty();
   for (const char* end : {"\x80", "\x80\x80", "\x80\x80\x80", "\xA0\x80", "\x90\x80\x80"})
@@ -58,20 +59,25 @@ Good good_utf8(std::string_view text) {
 
 bool is_plain(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) {
-    return static_cast<unsigned char>(c) < 0x80 && c != '\x1B';  // which begins other alphabets
+    // ESC switches character sets in some encodings.
+    return static_cast<unsigned char>(c) < 0x80 && c != '\x1B';
   });
 }
 
-// Whether UTF-8 is meant though another encoding was named. Bytes may be well-formed by chance:
-// "CAFÉ®" of windows-1252 is a phonetic letter, "目录" of GBK is "ĿÂ¼". So it counts what comes
-// out: a character of three bytes, a letter of Europe, an accent behind its letter, a word of
-// another alphabet. Files that were put together may hold wrong bytes beside more of these.
+// Returns true if the text is certainly UTF-8, although another encoding was named. Bytes can be
+// valid UTF-8 by chance. For example, "CAFÉ®" in windows-1252 decodes to a phonetic letter, and
+// "目录" in GBK decodes to "ĿÂ¼".
+//
+// The function therefore counts convincing characters. These are characters of three or more bytes,
+// European letters, combining accents and words in other alphabets. A concatenated file may also
+// contain invalid bytes, as long as the convincing characters outnumber them. `pairs` is
+// Charset::pairs of the named encoding.
 bool surely_utf8(std::string_view text, bool pairs) {
   std::size_t sure = 0, wrong = 0;
   bool letter_before = false;
   for (std::size_t at = 0; at < text.size();) {
     const CodePoint point = code_point_at(text, at);
-    if (point.bytes == 0 && text.size() - at < 4) break;  // its end, which may be cut
+    if (point.bytes == 0 && text.size() - at < 4) break;  // The text may end within a character.
     const bool letter = point.bytes == 2;
     const bool accent = point.value >= 0x300 && point.value < 0x370;
     if (point.bytes == 0)
@@ -90,7 +96,8 @@ bool is_wide(const Charset& charset) {
   return charset.name.starts_with("utf-16") || charset.name.starts_with("utf-32");
 }
 
-// ISO 8859 has no characters from 80 to 9F: where they stand, a code page of Windows is meant.
+// Returns the offset of the first byte from 0x80 to 0x9F if the charset is ISO 8859, and otherwise
+// npos. ISO 8859 has no characters in that range, so such a byte indicates a Windows code page.
 std::size_t windows_byte(std::string_view bytes, const Charset& charset) {
   if (!charset.reading.starts_with("ISO-8859")) return std::string_view::npos;
   const auto found = std::find_if(bytes.begin(), bytes.end(), [](char c) {
@@ -100,23 +107,25 @@ std::size_t windows_byte(std::string_view bytes, const Charset& charset) {
                               : static_cast<std::size_t>(found - bytes.begin());
 }
 
+// Returns true if the bytes are plausible in this encoding.
 bool can_be(const Charset& charset, std::string_view bytes, bool last) {
   const Good utf8 = good_utf8(bytes);
   const bool is_utf8 = utf8.bytes == bytes.size() || (utf8.cut && !last);
   if (charset.name == "utf-8") return is_utf8;
-  // Programs write "utf-16" into the first line of files that are not.
+  // Some programs declare "utf-16" in files that are not UTF-16, so a zero byte is required.
   if (is_wide(charset)) return bytes.find('\0') != std::string_view::npos;
   if (surely_utf8(bytes, charset.pairs)) return false;
   if (windows_byte(bytes, charset) != std::string_view::npos) return false;
   std::string text;
   Converter converter{"UTF-8", charset.reading};
-  // The decoder then reports the missing module. Another encoding could give the wrong text.
+  // The encoding is accepted so that the decoder reports the missing iconv module. Falling back to
+  // another encoding could produce the wrong text.
   if (!converter.is_open()) return true;
   const Converter::Stop stop = converter.convert(bytes, text);
   return stop == Converter::Stop::end || (stop == Converter::Stop::cut && !last);
 }
 
-// What stands around a byte, up to spaces and separators.
+// Returns the word around the byte at `at`, up to the nearest spaces or separators.
 std::string_view word_at(std::string_view bytes, std::size_t at) {
   constexpr std::size_t side_max = 20;
   constexpr std::string_view ends{"\0\t\r\n ,;|\"'<>=:+", 15};
@@ -126,7 +135,8 @@ std::string_view word_at(std::string_view bytes, std::size_t at) {
   return bytes.substr(begin, end - begin);
 }
 
-// Characters that no standard gives a meaning to, and controls: nobody's text.
+// Returns true if the text contains control characters, private-use characters or invalid bytes,
+// which real text would not.
 bool is_nobodys(std::string_view text) {
   for (std::size_t at = 0; at < text.size();) {
     const CodePoint point = code_point_at(text, at);
@@ -137,7 +147,8 @@ bool is_nobodys(std::string_view text) {
   return false;
 }
 
-// How other encodings read a word: `windows-1252 reads "Größe", …`; "" if none does.
+// Describes how other encodings decode a word, as in `windows-1252 reads "Größe", …`. Returns "" if
+// none of them can.
 std::string readings(std::string_view word) {
   constexpr std::size_t readings_max = 4;
   std::vector<std::string> seen;
@@ -172,7 +183,8 @@ void Decoder::look_at_beginning() {
     while (held_.starts_with(mark.bytes)) held_.erase(0, mark.bytes.size());
     return;
   }
-  // Text begins with signs or letters of ASCII more often than not, as markup and JSON must.
+  // Without a mark, UTF-16 and UTF-32 are recognized by their zero bytes. Most text begins with
+  // ASCII characters, and markup and JSON always do.
   if (held_.size() < 4) return;
   std::string zeros;
   for (std::size_t i = 0; i < 4; ++i) zeros += held_[i] == '\0' ? '0' : 'x';
@@ -192,7 +204,8 @@ Result<void> Decoder::settle(bool last) {
     choose(*named);
     return {};
   }
-  if (is_plain(held_)) return {};  // the same in all of them
+  // Plain ASCII is equal in all candidates, so the choice is deferred.
+  if (is_plain(held_)) return {};
   const Charset utf8 = *charset_of("utf-8");
   const bool is_named = named && !can_be(utf8, held_, last) && !surely_utf8(held_, named->pairs);
   choose(is_named ? *named : utf8);
@@ -215,7 +228,8 @@ Result<void> Decoder::take(std::string_view bytes, bool last, std::string& out) 
   return convert(last, out);
 }
 
-// From held_[at] on, up to the end or a wrong byte. Returns whether it was the end.
+// Converts from held_[at] up to the end of the input or the next invalid byte. Returns true if it
+// reached the end.
 bool Decoder::convert_some(std::size_t& at, bool last, std::string& out) {
   const std::string_view bytes = std::string_view{held_}.substr(at);
   if (!converter_) {
@@ -264,7 +278,7 @@ std::string Decoder::wrong_between(std::uint64_t first, std::uint64_t last) {
 Error Decoder::wrong_byte(std::size_t at) {
   std::string message = fmt::format("line {}: the byte {:02X} is not {}", line_,
                                     static_cast<unsigned char>(held_[at]), charset_.name);
-  // Once is enough, and trying the others takes its time.
+  // Other encodings are tried only for the first error, because that is slow.
   const bool tries = !std::exchange(tried_others_, true) && !is_wide(charset_);
   const std::string others = tries ? readings(word_at(held_, at)) : "";
   if (!others.empty())

@@ -1,6 +1,8 @@
-// Bytes that others wrote, as UTF-8. What they are in is told, in this order, by a byte-order mark,
-// by the file itself (XML's declaration, EDIFACT's UNB), by a setting; and then the bytes are asked
-// whether they can be that. Text is never guessed: without a word it is UTF-8, or refused.
+// Decodes text from external sources to UTF-8. The encoding is taken from a byte-order mark, from
+// the file's own declaration (in XML, or in EDIFACT's UNB segment), or from a setting, in that
+// order. A named encoding is used only if the bytes are plausible in it. Apart from UTF-16 and
+// UTF-32, which are recognized by their zero bytes, an encoding is never guessed. Text without a
+// named encoding must be valid UTF-8.
 #pragma once
 
 #include <cstdint>
@@ -15,40 +17,46 @@
 
 namespace mainstay::text {
 
-// Names of encodings; "": nothing is said.
+// The encodings that were named for a text. An empty string means that none was named.
 struct Said {
-  std::string declared = {};  // by the file itself
-  std::string set = {};       // by the setting `encoding`
+  std::string declared = {};  // The encoding that the file itself declares.
+  std::string set = {};       // The value of the setting `encoding`.
 };
 
 struct Decoded {
-  std::string text;      // UTF-8, without mark, and without the Ctrl-Z that ends old files
-  std::string encoding;  // what the bytes were in
+  // The text in UTF-8, without a byte-order mark and without the Ctrl-Z that ends old DOS files.
+  std::string text;
+  std::string encoding;  // The encoding of the original bytes.
 };
 
-// Errors: invalid_argument: an encoding that nobody knows, or bytes that are not in it; the message
-// names line and byte, and shows how other encodings would read the word.
+// Decodes a complete text. Fails with `invalid_argument` if the encoding is unknown or the bytes
+// are invalid in it. The message then names the line and the byte, and shows how other encodings
+// would decode the affected word.
 Result<Decoded> to_utf8(std::string_view bytes, const Said& said = {});
 
-// The encoding that an XML text declares; "": none.
+// Returns the encoding in an XML declaration, or "" if there is none.
 std::string declared_by_xml(std::string_view bytes);
 
-// The same for bytes that come in pieces. A piece of some size is worth more than many small ones:
-// the first that is not plain ASCII settles what the bytes are in.
+// The streaming form of to_utf8(). The first piece that is not plain ASCII determines the encoding,
+// so large pieces give a more reliable result than small ones.
 class Decoder {
  public:
   enum class Wrong : std::uint8_t {
-    ends,     // a wrong byte is an error
-    is_told,  // it becomes U+FFFD, and wrong_between() tells of it: the other lines can be read
+    ends,  // An invalid byte is an error.
+    // An invalid byte becomes U+FFFD and is reported by wrong_between(), so that the other lines
+    // can still be read.
+    is_told,
   };
   explicit Decoder(Said said = {}, Wrong wrong = Wrong::ends)
       : said_{std::move(said)}, wrong_{wrong} {}
 
-  // Appends the text of the next bytes to `out`; `last`: nothing follows. Errors: as to_utf8.
+  // Decodes the next bytes and appends the text to `out`. `last` must be true for the final piece.
+  // The errors are those of to_utf8().
   Result<void> take(std::string_view bytes, bool last, std::string& out);
-  // What is wrong with the bytes of these lines, from 1; "": nothing. Forgets what is before them.
+  // Returns the first decoding error in the lines `first` to `last`, counted from 1, or "" if there
+  // is none. Discards the errors of earlier lines.
   std::string wrong_between(std::uint64_t first, std::uint64_t last);
-  // "utf-8" as long as all is plain ASCII.
+  // Returns the chosen encoding, which is "utf-8" as long as all input is plain ASCII.
   const std::string& encoding() const { return charset_.name; }
 
  private:
@@ -63,13 +71,13 @@ class Decoder {
   Said said_;
   Wrong wrong_;
   Charset charset_{"utf-8", "UTF-8", "UTF-8"};
-  std::optional<Converter> converter_;  // none for UTF-8
-  std::string held_;                    // bytes that are not converted yet
+  std::optional<Converter> converter_;  // Empty if the input is UTF-8.
+  std::string held_;                    // The input that is not converted yet.
   bool begun_ = false, settled_ = false;
   bool tried_others_ = false;
   std::uint64_t line_ = 1;
-  bool after_return_ = false;                      // CR, which LF may follow
-  std::map<std::uint64_t, std::string> problems_;  // by line
+  bool after_return_ = false;  // True after a CR, so that CR LF counts as one line end.
+  std::map<std::uint64_t, std::string> problems_;  // The decoding errors, by line number.
 };
 
 }  // namespace mainstay::text

@@ -34,7 +34,8 @@ Result<Documents> Documents::open(Source source, std::size_t bytes_max) {
     documents.pass('[');
     return documents;
   }
-  // Where an object is not whole at the end of its first line, others go over several lines, too.
+  // If the first object is not complete at the end of its first line, all values may span several
+  // lines.
   while (documents.text_.size() - documents.at_ < first_line_bytes_max &&
          documents.text_.find_first_of("\r\n", documents.at_) == std::string::npos) {
     TRY_ASSIGN(const bool more, documents.source_.more(documents.text_));
@@ -50,7 +51,7 @@ Result<Documents> Documents::open(Source source, std::size_t bytes_max) {
   return documents;
 }
 
-// Makes text_[at_] a character; false: there is none left.
+// Refills the buffer so that text_[at_] is valid. Returns false at the end of the input.
 Result<bool> Documents::fill() {
   while (at_ == text_.size()) {
     text_.clear();
@@ -67,7 +68,7 @@ void Documents::pass(char c) {
   ++at_;
 }
 
-// To the first character of the next value; false: there is none.
+// Advances to the first character of the next value. Returns false if there is none.
 Result<bool> Documents::to_next() {
   while (true) {
     TRY_ASSIGN(const bool any, fill());
@@ -91,7 +92,7 @@ Result<bool> Documents::to_next() {
   return true;
 }
 
-// `c` is not part of the value any more that `before` belongs to.
+// Returns true if the current value ends between the characters `before` and `c`.
 bool Documents::ends_at(const Depth& depth, char before, char c) const {
   if (form_ == Form::lines) return c == '\r' || c == '\n';
   if (!depth.is_outside()) return false;

@@ -1,5 +1,6 @@
-// JSON values that stand one after the other in a text: one a line (NDJSON), each over several
-// lines, or as the items of one array. Reads as a stream: memory in proportion to one value.
+// Splits a text into consecutive JSON values. The values can be one per line (NDJSON), spread over
+// several lines each, or the items of one array. The text is read as a stream, so memory use is
+// proportional to one value.
 #pragma once
 
 #include <cstdint>
@@ -11,18 +12,22 @@
 namespace mainstay::text {
 
 struct Document {
-  std::uint64_t line = 0;  // its first, from 1
-  std::string text;        // as it stands there; whether it is JSON is for json::parse to say
-  std::string fault = {};  // why it cannot be taken, with its line; reading can go on
+  std::uint64_t line = 0;  // The value's first line, counted from 1.
+  // The value's unparsed text. json::parse checks later whether it is valid JSON.
+  std::string text;
+  // If the value is unusable, the reason with the line number. Later values can still be read.
+  std::string fault = {};
 };
 
 class Documents {
  public:
-  // A longer value than `bytes_max` is passed over as a fault. Errors: those of the source.
+  // A value longer than `bytes_max` is skipped and reported in Document::fault. Errors of the
+  // source are passed on.
   static Result<Documents> open(Source source, std::size_t bytes_max);
 
-  // nullopt at the end. Errors: those of the source; invalid_argument: an array or a value over
-  // several lines that does not end, or more behind an array.
+  // Returns the next value, or nullopt at the end. Errors of the source are passed on. Fails with
+  // `invalid_argument` if an array or a multi-line value is not closed, or if data follows the
+  // array.
   Result<std::optional<Document>> next();
 
   const Source& source() const { return source_; }
@@ -30,9 +35,9 @@ class Documents {
  private:
   enum class Form : std::uint8_t { lines, values, array };
 
-  // How far into a value the reading has come.
+  // Tracks the nesting and the string state while a value is scanned.
   struct Depth {
-    std::uint32_t open = 0;  // braces and brackets
+    std::uint32_t open = 0;  // The number of open braces and brackets.
     bool in_string = false, escaped = false;
 
     void take(char c);
@@ -49,11 +54,11 @@ class Documents {
   Source source_;
   std::size_t bytes_max_;
   Form form_ = Form::lines;
-  std::string text_;  // what is not read yet begins at at_
+  std::string text_;  // The buffered text. Its unread part begins at `at_`.
   std::size_t at_ = 0;
   std::uint64_t line_ = 1;
-  bool after_return_ = false;  // CR, which LF may follow
-  bool closed_ = false;        // the array
+  bool after_return_ = false;  // True after a CR, so that CR LF counts as one line end.
+  bool closed_ = false;        // True after the closing bracket of the array.
 };
 
 }  // namespace mainstay::text

@@ -43,7 +43,8 @@ std::size_t count_known(const Cells& names, const TableForm& form) {
   return count_found(names, form.required) + count_found(names, form.expected);
 }
 
-// The name of a group stands above the first of its columns.
+// Merges two header rows into one. The upper row has the name of each column group above the
+// group's first column.
 Cells joined_levels(const Cells& upper, Cells lower) {
   lower.resize(std::max(lower.size(), upper.size()));
   Cells groups(lower.size());
@@ -59,7 +60,8 @@ Cells joined_levels(const Cells& upper, Cells lower) {
   return lower;
 }
 
-// A record must never be taken for the lower level, so the row needs evidence of being one.
+// Returns true if the row after `rows[at]` is a second level of the header. A data row must never
+// be mistaken for a header row, so this requires positive evidence.
 bool has_lower_level(const std::vector<Cells>& rows, std::size_t at, const TableForm& form) {
   if (at + 1 == rows.size() || has_figure(rows[at + 1])) return false;
   const Cells &upper = rows[at], &lower = rows[at + 1];
@@ -83,7 +85,8 @@ bool has_lower_level(const std::vector<Cells>& rows, std::size_t at, const Table
   return groups != 0 && others == 0 && tall != 0 && figures_follow;
 }
 
-// Chinese has three bytes for each character, and no spaces.
+// A sentence has at least three spaces, or at least eight characters of three or more bytes. The
+// second test is for Chinese, which has no spaces.
 bool is_sentence(const std::string& cell) {
   const auto wide = std::count_if(cell.begin(), cell.end(),
                                   [](char c) { return static_cast<unsigned char>(c) >= 0xE0; });
@@ -116,7 +119,8 @@ Header header_around(const std::vector<Cells>& rows, std::size_t at, const Table
   Header header{rows[at], at};
   if (form.header_line == 0 && has_lower_level(rows, at, form))
     header = {joined_levels(rows[at], rows[at + 1]), at + 1};
-  // A row above is a title, unless it supplies a name that is missing or tells equal names apart.
+  // A row above the header is treated as a title, unless it supplies a missing name or
+  // distinguishes equal names.
   Cells names = header.names;
   for (std::size_t top = at; top > 0 && header.last - top + 1 < header_levels_max; --top) {
     names = joined_levels(rows[top - 1], std::move(names));

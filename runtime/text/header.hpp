@@ -1,5 +1,6 @@
-// Names the columns of a header that has several levels, repeated names or notes beside it. The
-// rules are the same for CSV and for sheets. Internal to this folder. Pure.
+// Derives column names from a table header that spans several rows (levels), repeats names, or has
+// notes beside it. The rules are the same for CSV files and for workbook sheets. This header is
+// internal to runtime/text, and does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -10,18 +11,18 @@
 
 namespace mainstay::text {
 
-using Cells = std::vector<std::string>;  // By column.
+using Cells = std::vector<std::string>;  // The cells of one row, indexed by column.
 
 struct Header {
   Cells names;
-  std::size_t last = 0;  // The row that has its lowest level.
+  std::size_t last = 0;  // The index of the header's last row.
 };
 
-// `rows[at]` is one level of the header. A name that the lowest level repeats gets the name of its
-// group in front, as in "Closing Qty". Names can still repeat afterwards.
+// Builds the header that includes `rows[at]`. If the header's last row repeats a name, the name of
+// the column group is put in front of it, as in "Closing Qty". Names can still repeat afterwards.
 Header header_around(const std::vector<Cells>& rows, std::size_t at, const TableForm& form);
 
-// Whether the form requires or expects a column of this name.
+// Returns true if the form requires or expects a column of this name.
 bool is_known(const std::string& name, const TableForm& form);
 bool is_unused(const std::string& name, const TableForm& form);
 std::size_t count_found(const Cells& names, const std::vector<std::string>& wanted);

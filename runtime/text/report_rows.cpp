@@ -23,7 +23,7 @@ const Words subtotal_words{"subtotal", "sub-total", "sub total", "zwischensumme"
                            "小计",     "小計",      "汇总",      "集計"};
 const Words sum_words{"grand total", "gesamtergebnis", "gesamtsumme", "合计数量", "合计金额",
                       "合计",        "共计",           "总计",        "合計",     "總計"};
-// These also occur in the names of products and companies.
+// These words are weak evidence, because they also occur in the names of products and companies.
 const Words weak_sum_words{"totals",    "total",         "endsumme", "summe",   "ergebnis",
                            "insgesamt", "gesamtgewicht", "gesamt",   "Übertrag"};
 const Words signature_words{
@@ -36,7 +36,8 @@ const Words signature_words{
     "freigegeben", "unterschrift", "发货人",     "收货人",      "领料人",     "检验员",
     "检验人",      "received by",  "issued by"};
 
-// Lower case, with plain punctuation, and without the spaces that spread a label such as "小 计".
+// Normalizes a label to lower case and ASCII punctuation, and removes the spaces inside a label
+// such as "小 计".
 std::string plain_label(std::string_view field) {
   std::string label = lower(field.substr(0, report_label_bytes_max));
   const auto is_wide = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
@@ -49,7 +50,8 @@ std::string plain_label(std::string_view field) {
   return std::string{trimmed(label)};
 }
 
-// Returns "a" for "a total" and for "total (a)", and "" for the word alone.
+// If the label starts or ends with one of `words`, returns the rest of the label. For the word
+// "total", both "a total" and "total (a)" give "a", and "total" alone gives "".
 std::optional<std::string_view> beside_word(std::string_view label, Words words) {
   constexpr std::string_view marks = " :()-*";
   label = trimmed(label, marks);
@@ -64,7 +66,8 @@ std::optional<std::string_view> beside_word(std::string_view label, Words words)
   return std::nullopt;
 }
 
-// The word may have a short ending, as in "制表人" and "printed on".
+// Returns true if the label starts with a signature word. The word may have a short ending, as in
+// "制表人" and "printed on".
 bool is_signature_label(std::string_view label) {
   constexpr std::size_t ending_bytes_max = 6;
   return std::any_of(
@@ -79,7 +82,8 @@ bool is_signature_label(std::string_view label) {
       });
 }
 
-// The value with a decimal point, and with a decimal comma.
+// Parses the field as a number twice, with a decimal point and with a decimal comma. Returns
+// nullopt if the field is not an amount.
 std::optional<std::array<double, 2>> amount_in(std::string_view field) {
   const std::size_t digit = field.find_first_of("0123456789");
   if (digit == field.npos ||
@@ -101,7 +105,8 @@ bool has_amount(const std::vector<std::string>& fields) {
                      [](const std::string& field) { return amount_in(field).has_value(); });
 }
 
-// A row that has nothing but the mark for the end of a form, or the label of an empty total.
+// Returns true if the row contains only an end-of-form mark, or only the label of a total without
+// amounts.
 bool is_closing_row(const std::vector<std::string>& fields, std::size_t label) {
   if (fields.size() < 2 || std::count(fields.begin(), fields.end(), "") + 1 != std::ssize(fields))
     return false;
@@ -119,14 +124,15 @@ ReportRows::ReportRows(std::size_t columns, bool has_groups)
   starts_.push_back(sums_);
 }
 
-// Whether the row lacks a field that every record has had.
+// Returns true if the row lacks a field that every earlier record has.
 bool ReportRows::has_gap(const Fields& fields) const {
   for (std::size_t i = 0; i < previous_.size(); ++i)
     if (fields[i].empty() && !was_empty_[i]) return true;
   return false;
 }
 
-// The group "A" is a value of the record above, or the start of a code such as "A-1".
+// Returns true if `name` identifies the group of the record above. The name "A" matches a field "A"
+// of that record, or a code such as "A-1".
 bool ReportRows::names_group(std::string_view name) const {
   return std::any_of(previous_.begin(), previous_.end(), [name](const std::string& field) {
     const std::string value = plain_label(field);
@@ -161,8 +167,9 @@ std::uint64_t ReportRows::records_summed(const Fields& fields, bool in_any_colum
   return 0;
 }
 
-// Beside its sums, a closing row can have means and counts. One sum of two records can be chance,
-// so it also needs a label.
+// Returns true if the row resembles a total. A closing row can have averages and counts next to its
+// sums, so one matching column can be enough. One column can match the sum of two records by
+// chance, so that case also needs a label.
 bool ReportRows::resembles_sum(const Fields& fields) const {
   if (previous_.empty()) return false;
   const bool is_labelled = beside_word(plain_label(fields.front()), weak_sum_words) ||
@@ -186,7 +193,8 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
   const bool is_named = group->empty() ? stands_out : names_group(*group);
   const bool is_labelled = is_named || (is_clear && (gap || group->empty())) ||
                            (has_subtotals_ && gap && (summed > 1 || !text.starts_with("total ")));
-  // Any record can repeat the amount of the one record above it.
+  // A match with the single record above is weak evidence, because any record can repeat the
+  // previous amount.
   const bool is_confirmed =
       has_subtotals_ || says_subtotal ||
       (group->empty() ? summed > 1 && (gap || is_clear) : gap || (summed > 1 && stands_out));
@@ -220,7 +228,7 @@ RowVerdict ReportRows::judge_signature(const Fields& fields, bool is_set_apart) 
   }
   if (!first || *first >= previous_.size()) return {};
   if (plain_label(previous_[*first]).find(':') != std::string::npos)
-    return {};  // As in the records.
+    return {};  // The records have a colon in this column too.
   if (*first != 0 && has_groups_ && signatures < 2 && !is_set_apart) return {};
   const bool lacks_amounts = !has_amount(fields) && has_amount(previous_);
   const bool gap = has_gap(fields);
@@ -271,7 +279,7 @@ RowVerdict ReportRows::judge(const TableRow& row) {
   for (const std::size_t column : row.ignored) fields[column].clear();
   RowVerdict verdict = judge_signature(fields, is_set_apart);
   if (verdict.is_skipped || !verdict.doubt.empty()) return verdict;
-  // Apart from its label, a row of totals has no text that the record above lacks.
+  // Apart from its label, a row of totals contains no text that differs from the record above.
   std::size_t label = 0, texts = 0;
   for (std::size_t i = 0; i < previous_.size() && texts < 2; ++i) {
     if (trimmed(fields[i], "-/").empty() || fields[i] == previous_[i] || amount_in(fields[i]))

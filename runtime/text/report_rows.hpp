@@ -1,5 +1,6 @@
-// Tells the records of a table from the subtotals and signature lines that a report adds to them.
-// A label alone proves nothing, because a product can be called "Care Total". Pure.
+// Distinguishes a table's records from the subtotals and signature lines that a printed report
+// adds. A label alone is not enough, because a product can be called "Care Total". The code does no
+// I/O.
 #pragma once
 
 #include <array>
@@ -14,14 +15,17 @@
 namespace mainstay::text {
 
 struct RowVerdict {
-  bool is_skipped = false;  // The row is certainly no record.
-  std::string doubt = {};   // If it is neither that nor clearly a record: "looks like …".
-  bool is_sum = false;      // It counts as a record, but stands out and adds up the records above.
+  bool is_skipped = false;  // True if the row is certainly not a record.
+  // A message such as "looks like …" if it is unclear whether the row is a record.
+  std::string doubt = {};
+  // True if the row counts as a record, although it stands out and its amounts equal the sums of
+  // the records above.
+  bool is_sum = false;
 };
 
 class ReportRows {
  public:
-  // `has_groups`: a row that starts with empty fields may continue the record above it.
+  // If `has_groups` is true, a row that starts with empty fields may continue the record above it.
   explicit ReportRows(std::size_t columns, bool has_groups = false);
 
   // Call this with every row, in the order of the file.
@@ -31,7 +35,9 @@ class ReportRows {
   using Fields = std::vector<std::string>;
   struct Sums {
     std::uint64_t records = 0;
-    std::vector<std::array<double, 2>> columns;  // Read with a decimal point, and with a comma.
+    // Each column has two sums, one for amounts read with a decimal point and one for a decimal
+    // comma.
+    std::vector<std::array<double, 2>> columns;
 
     void add(const Fields& fields);
   };
@@ -48,10 +54,12 @@ class ReportRows {
   void add_start(const Sums& start);
 
   bool has_groups_;
-  Sums sums_;                // Of all records so far.
-  Sums suspected_;           // Of the records that resemble a sum.
-  std::deque<Sums> starts_;  // The sums at the header, and at the latest rows of totals.
-  Fields previous_;          // The last value in each column.
+  Sums sums_;       // The sums of all records so far.
+  Sums suspected_;  // The sums of the records that resemble a total.
+  // The running sums at each point where a total's range may start, which is the header or a recent
+  // row of totals.
+  std::deque<Sums> starts_;
+  Fields previous_;  // The last value in each column.
   std::vector<bool> was_empty_;
   std::uint64_t line_ = 0;
   bool has_subtotals_ = false;

@@ -44,7 +44,8 @@ class RowScanner {
     return std::min(text_.find_first_not_of(' ', at), text_.size());
   }
 
-  // Each takes a field and stops behind it; false: it does not end.
+  // take_plain() and take_quoted() each consume one field. They return false if more text is needed
+  // to find its end.
   bool take_plain(std::size_t begin) {
     const char ends[] = {form_.separator, '\r', '\n'};
     const std::size_t end = text_.find_first_of(std::string_view{ends, 3}, at_);
@@ -80,7 +81,7 @@ class RowScanner {
     return true;
   }
 
-  // A quote that is not closed may have taken other rows with it: only the first line is given up.
+  // An unclosed quote may have swallowed later rows, so only the first line is discarded.
   ScannedRow broken() {
     row_.fields.clear();
     at_ = std::min(text_.find_first_of("\r\n"), text_.size());

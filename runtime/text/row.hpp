@@ -1,4 +1,4 @@
-// One row of a table, as it stands in a text; internal to this folder. Pure.
+// Parses one row of a CSV text. This header is internal to runtime/text, and does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,19 +11,20 @@ namespace mainstay::text {
 
 struct RowForm {
   char separator = ',';
-  char quote = '"';  // '\0': none
+  char quote = '"';  // '\0' disables quoting.
   bool keep_spaces = false;
 };
 
 struct ScannedRow {
   std::vector<std::string> fields;
-  std::size_t end = 0;      // behind its line end
-  std::uint64_t lines = 0;  // line ends up to there
-  std::string fault = {};   // quotes that cannot be understood; then only one line is taken
+  std::size_t end = 0;      // The offset after the row's line end.
+  std::uint64_t lines = 0;  // The number of line ends before `end`.
+  // Describes invalid quoting, if there is any. Only the row's first line is consumed in that case.
+  std::string fault = {};
 };
 
-// The row that begins the text; nullopt: it does not end there, and more may come unless `ended`.
-// REQUIRES: the text is not empty.
+// Parses the first row of `text`. `ended` is true if no more text follows. Returns nullopt if the
+// row is incomplete and more text is needed. REQUIRES: the text is not empty.
 std::optional<ScannedRow> scan_row(std::string_view text, bool ended, const RowForm& form);
 
 bool is_empty(const std::vector<std::string>& fields);

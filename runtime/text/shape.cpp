@@ -15,18 +15,18 @@ constexpr std::size_t rows_looked_at = 100;
 
 struct SampleRow {
   ScannedRow row;
-  std::uint64_t line = 0;   // its first
-  std::size_t end = 0;      // in the text
-  std::uint64_t lines = 0;  // up to there
+  std::uint64_t line = 0;   // The row's first line number.
+  std::size_t end = 0;      // The offset in the text after the row.
+  std::uint64_t lines = 0;  // The number of line ends before `end`.
 };
 
-// The first rows as one separator cuts them.
+// The first rows of the table, as parsed with one candidate separator.
 struct Reading {
   char separator = ',';
-  std::vector<SampleRow> rows;  // without empty ones
-  std::size_t header = 0;       // behind the last: there is none
-  std::size_t width = 0;        // columns
-  std::size_t even = 0;         // rows below the header that have as many fields
+  std::vector<SampleRow> rows;  // The non-empty rows.
+  std::size_t header = 0;       // The header's index, or rows.size() if there is none.
+  std::size_t width = 0;        // The number of columns.
+  std::size_t even = 0;         // The number of rows below the header that have `width` fields.
 
   bool is_even() const { return header + 1 + even >= rows.size(); }
 };
@@ -60,7 +60,8 @@ std::vector<Cells> cells_of(const std::vector<SampleRow>& rows) {
   return cells;
 }
 
-// The first row that has the required names, by itself or else together with another level.
+// Returns the index of the first row that has all required names. If there is none, rows combined
+// with an adjacent header row are tried. Returns rows.size() if nothing matches.
 std::size_t header_with_required(const std::vector<SampleRow>& rows, const TableForm& form) {
   const auto has_all = [&form](const Cells& names) {
     return count_found(names, form.required) == form.required.size();
@@ -79,9 +80,9 @@ std::size_t even_below(const std::vector<SampleRow>& rows, std::size_t header, s
                     [width](const SampleRow& row) { return row.row.fields.size() == width; }));
 }
 
-// Without a name to look for: spreadsheets write a title as one field, with separators up to the
-// table's width. A header with one name beside several empty ones is none. Where the table has two
-// columns that is not certain.
+// Finds the header when no required names are known. Spreadsheets write a title as one field,
+// padded with separators to the table's width, so rows with only one filled field are skipped.
+// Returns 0 if the result is uncertain, as it is for a table with two columns.
 std::size_t header_below_titles(const std::vector<SampleRow>& rows) {
   const auto first =
       std::find_if(rows.begin(), rows.end(), [](const SampleRow& row) { return filled(row) > 1; });
@@ -121,15 +122,16 @@ std::string named(char separator) {
   return separator == '\t' ? "tab" : "'" + std::string{separator} + "'";
 }
 
-// Of several ways to cut the rows, the one in which they are a table.
+// Returns the reading whose separator best splits the rows into a table. Fails if two separators
+// are equally good.
 Result<const Reading*> best_of(const std::vector<Reading>& readings, const TableForm& form) {
   const bool headless = !form.columns.empty();
   const Reading* best = &readings.front();
-  const Reading* other = nullptr;  // as good
+  const Reading* other = nullptr;  // Another reading with the same rank as `best`.
   const auto rank = [headless](const Reading& r) {
     const bool table = r.width > 1 && !r.rows.empty();
     const bool even = headless ? r.even == r.rows.size() : r.is_even();
-    // A header further up is the better one: what is above it must be explained.
+    // An earlier header ranks higher, because it leaves fewer rows that must be titles.
     return std::array<std::int64_t, 4>{table, table && even,
                                        headless ? 0 : -static_cast<std::int64_t>(r.header),
                                        even ? 0 : static_cast<std::int64_t>(r.even)};
@@ -153,7 +155,8 @@ Result<const Reading*> best_of(const std::vector<Reading>& readings, const Table
   return best;
 }
 
-// One column in which every row below the first would be cut alike: a title above a table of two?
+// The table seems to have one column. Fails if some separator splits all rows except the first into
+// the same number of fields, because the first row is then probably a title.
 Result<void> check_title(const std::vector<Reading>& readings) {
   for (const Reading& reading : readings) {
     const auto& rows = reading.rows;
@@ -179,7 +182,8 @@ Result<void> check_required(const Shape& shape, const std::vector<std::string>& 
   return {};
 }
 
-// "Order No" as "order_no", as people break titles in narrow columns, and as a text cell.
+// Normalizes a column name, so that "Order No" matches "order_no". It also drops the line breaks
+// that people add in narrow columns, and the leading apostrophe of a text cell.
 std::string plain_name(std::string_view name) {
   constexpr std::string_view passed = " \t\r\n_-";
   if (name.starts_with('\'') && !name.ends_with('\'')) name.remove_prefix(1);
@@ -236,7 +240,8 @@ Result<Shape> shape_of(std::string_view text, bool ended, std::uint64_t line,
     if (lacks && !last.rows.empty()) readings.pop_back();
   }
   if (readings.empty()) {
-    if (!form.required.empty()) {  // says what is there in their place
+    // Retry without the required names, so that the error can list the columns that exist.
+    if (!form.required.empty()) {
       TableForm any = form;
       any.required.clear();
       TRY_ASSIGN(const Shape shape, shape_of(text, ended, line, any));

@@ -1,5 +1,5 @@
-// What the first rows of a table tell about it: what separates the fields, and where the header
-// stands; internal to this folder. Pure.
+// Detects the field separator and the header of a CSV table from its first rows. This header is
+// internal to runtime/text, and does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,27 +14,29 @@ namespace mainstay::text {
 
 struct Shape {
   char separator = ',';
-  std::vector<std::string> columns;     // of the form, or of the header
-  std::size_t begin = 0;                // of the header
-  std::size_t end = 0;                  // behind it
-  std::uint64_t lines = 0;              // up to there
-  std::uint64_t header_line = 0;        // 0: none
-  bool is_renamed = false;              // The columns are not those of one line.
+  std::vector<std::string> columns;  // The column names, from the form or from the header.
+  std::size_t begin = 0;             // The offset at which the header row begins.
+  std::size_t end = 0;               // The offset after the header row.
+  std::uint64_t lines = 0;           // The number of line ends before `end`.
+  std::uint64_t header_line = 0;     // The header's line number, or 0 if there is no header.
+  bool is_renamed = false;  // True if the column names differ from the fields of the header row.
   std::vector<std::size_t> notes = {};  // See note_columns().
-  std::uint64_t notes_end = 0;          // The last line that was looked at.
+  std::uint64_t notes_end = 0;          // The last line that was examined for notes.
 };
 
-// `text` begins in line `line`, and holds some rows or, if it has `ended`, all. Errors:
-// invalid_argument: see Table::open.
+// Detects the shape of a table. `text` begins at line number `line` and holds the table's first
+// rows, or all rows if `ended` is true. Fails with `invalid_argument` in the cases that Table::open
+// lists.
 Result<Shape> shape_of(std::string_view text, bool ended, std::uint64_t line,
                        const TableForm& form);
 
-// The column of this name; if there is none, the only one that differs in letter case, spaces,
-// line breaks, underscores, hyphens and an apostrophe in front.
+// Returns the index of the column with this name. Without an exact match, the search ignores letter
+// case, spaces, line breaks, underscores, hyphens and a leading apostrophe, and that match must be
+// unique.
 std::optional<std::size_t> column_of(const std::vector<std::string>& columns,
                                      std::string_view name);
 
-// "'a', 'b'", for messages. A long list is cut.
+// Formats names for a message, as in "'a', 'b'". A long list is truncated.
 std::string quoted_names(const std::vector<std::string>& names);
 
 }  // namespace mainstay::text

@@ -1,4 +1,5 @@
-// The part of Table that reads the rows of a sheet: it finds the header and lines up the cells.
+// The part of Table (table.hpp) that reads a workbook's sheet. It finds the header row and maps the
+// cells to the table's columns.
 #include <algorithm>
 #include <numeric>
 #include <tuple>
@@ -27,8 +28,9 @@ Cells texts_of(const SheetRow& row) {
   return texts;
 }
 
-// A title, a line such as "Exported: | 3 March" and a row of group names have few cells, and a
-// wider table follows them. One wide row proves nothing, because it may be data with a remark.
+// Returns true if the row precedes the real header. Examples are a title, a line such as "Exported:
+// | 3 March" and a row of group names. Such a row has few cells, and a wider table follows it. A
+// single wider row is not enough evidence, because it may be data with a remark.
 bool is_title_row(const SheetSample& rows, std::size_t at) {
   const std::size_t width = rows[at].cells.size();
   const auto is_wider = [width](const SheetRow& row) { return row.cells.size() > width; };
@@ -49,8 +51,8 @@ bool is_title_row(const SheetSample& rows, std::size_t at) {
   return width == 1 || (!has_number && (width == 2 || 2 * width <= wider->cells.size()));
 }
 
-// A heading that is merged with the cell below shows that the header has another level. A merged
-// note beside the table does not.
+// Returns true if `lower` is a further row of the header. A heading that is merged with the cell
+// below indicates this, but a merged note beside the table does not.
 bool continues_header(const SheetRow& upper, const SheetRow& lower, const TableForm& form) {
   const auto is_tall = [](const SheetCell& cell) { return cell.is_merged_with_above; };
   const auto is_listed = [&form](const SheetCell& cell) { return is_known(cell.text, form); };
@@ -59,13 +61,15 @@ bool continues_header(const SheetRow& upper, const SheetRow& lower, const TableF
   if (std::none_of(cells.begin(), cells.end(), is_tall)) return false;
   if (std::any_of(cells.begin(), cells.end(), is_listed)) return true;
   if (std::any_of(upper.cells.begin(), upper.cells.end(), is_listed)) return false;
-  // Without known names, a tall cell must be joined to the columns on its right.
+  // Without known names, a vertically merged cell counts only if the next column on its right is
+  // filled too.
   for (std::size_t i = 0; i + 1 < cells.size(); ++i)
     if (is_tall(cells[i]) && cells[i + 1].column == cells[i].column + 1) return true;
   return cells.size() > upper.cells.size() && std::none_of(cells.begin(), cells.end(), is_number);
 }
 
-// The first row that has most of the known names. Among equals, a title comes last.
+// Returns the index of the first row with the most required and expected names. In a tie, a row
+// that is not a title wins. If the header continues in the following rows, returns its last row.
 std::size_t likely_header(const SheetSample& rows, const TableForm& form) {
   std::size_t best = 0;
   std::tuple<std::size_t, std::size_t, bool> best_rank;
@@ -91,7 +95,8 @@ std::string column_letters(std::uint32_t column) {
   return name;
 }
 
-// Fails with not_found if there is no header, and with precondition_failed if it lacks a column.
+// Fails with `not_found` if there is no header, and with `precondition_failed` if the header lacks
+// a required column.
 Result<Table> Table::open_sheet(SheetRows rows, TableForm form) {
   if (form.separator == '\0') form.separator = ',';
   Table table{Source::of(std::string{}), std::move(form)};
@@ -110,7 +115,7 @@ Result<void> Table::look_at_sheet() {
   while (rows.size() < sheet_rows_looked_at) {
     TRY_ASSIGN(auto row, sheet_->rows());
     if (!row) break;
-    // The rows just above the header may name its groups.
+    // The two rows above the header are kept, because they may name its column groups.
     if (row->number + 2 >= form_.header_line) rows.push_back(*std::move(row));
   }
   if (rows.empty() || rows.back().number < form_.header_line)
@@ -205,7 +210,7 @@ Result<std::optional<TableRow>> Table::read_sheet() {
       if (row.fault.empty() && fault.empty())
         fault = fmt::format("line {}: {} {}", row.line, cell_place(*cells, cell), cell.fault);
       if (is_ignored && has_name) row.ignored.push_back(at);
-      // The file adapter rejects this text if a mapping reads the column after all.
+      // If a mapping does read this column, the file adapter rejects this text.
       if (is_ignored) cell.text = "#VALUE!";
     }
     if (!has_name) continue;

@@ -34,7 +34,8 @@ Result<bool> Source::more(std::string& out) {
   ended_ = piece.empty();
   std::string text = std::exchange(ending_, {});
   TRY(decoder_.take(piece, ended_, text));
-  const std::size_t content = text.find_last_not_of('\x1A') + 1;  // 0: there is nothing else
+  // This is 0 if the text has only Ctrl-Z characters.
+  const std::size_t content = text.find_last_not_of('\x1A') + 1;
   ending_ = text.substr(content);
   out.append(text, 0, content);
   return true;

@@ -1,5 +1,6 @@
-// Text in UTF-8, piece by piece, from wherever its bytes come: what tables and lists of JSON are
-// read from. Memory in proportion to a piece.
+// Reads bytes in pieces from a stream, a string or a callback, and decodes them to UTF-8. The
+// readers for tables and for JSON documents take their input from a Source. Memory use is
+// proportional to one piece.
 #pragma once
 
 #include <cstdint>
@@ -13,30 +14,31 @@ namespace mainstay::text {
 
 class Source {
  public:
-  using Read = std::function<Result<std::string>()>;  // the next bytes; "" at their end
+  using Read = std::function<Result<std::string>()>;  // Returns the next bytes, or "" at the end.
 
   explicit Source(Read read, Said said = {})
       : read_{std::move(read)}, decoder_{std::move(said), Decoder::Wrong::is_told} {}
-  // `stream` must outlive this.
+  // `stream` must outlive the Source.
   static Source of(std::istream& stream, Said said = {});
   static Source of(std::string bytes, Said said = {});
 
-  // Appends the next text to `out`; false: there is none left. Errors: those of reading;
-  // invalid_argument: an encoding that nobody knows.
+  // Appends the next piece of text to `out`. Returns false if no text is left. Read errors are
+  // passed on, and an unknown encoding causes `invalid_argument`.
   Result<bool> more(std::string& out);
-  // Bytes that are no text are U+FFFD. What is wrong with these lines, from 1; "": nothing. Forgets
-  // what is before them.
+  // Invalid bytes are replaced with U+FFFD. This method returns the first such error in the lines
+  // `first` to `last`, counted from 1, or "" if there is none. It discards the errors of earlier
+  // lines.
   std::string wrong_between(std::uint64_t first, std::uint64_t last) {
     return decoder_.wrong_between(first, last);
   }
 
   const std::string& encoding() const { return decoder_.encoding(); }
-  std::uint64_t bytes() const { return bytes_; }  // read so far
+  std::uint64_t bytes() const { return bytes_; }  // Returns the number of bytes read so far.
 
  private:
   Read read_;
   Decoder decoder_;
-  std::string ending_;  // Ctrl-Z that ends the text, unless more comes
+  std::string ending_;  // Trailing Ctrl-Z characters, which are dropped unless more text follows.
   std::uint64_t bytes_ = 0;
   bool ended_ = false;
 };

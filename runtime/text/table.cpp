@@ -19,8 +19,8 @@ std::string at_line(std::uint64_t line) {
   return "line " + std::to_string(line) + " ";
 }
 
-// The first line that Excel writes or reads for itself: sep=; Returns its separator, '\0': it is
-// another line.
+// Parses the line "sep=;" that Excel writes or accepts at the top of a file. Returns the separator,
+// or '\0' for any other line.
 char separator_line(std::string_view line) {
   if (line.size() > 2 && line.starts_with('"') && line.ends_with('"'))
     line = line.substr(1, line.size() - 2);
@@ -28,15 +28,16 @@ char separator_line(std::string_view line) {
                                                                                     : '\0';
 }
 
-// Of any alphabet. What is beyond ASCII begins with one, but for the blocks of signs: currencies,
-// fractions, and the wide forms of = + - @, which are calculated in East Asia.
+// Returns true if `c` is the first byte of a letter in any alphabet. Every non-ASCII character
+// counts, except for the UTF-8 ranges that hold symbols. These include currency signs, fractions
+// and the full-width forms of = + - @, which start a formula in East Asia.
 bool is_letter(char c) {
   const auto byte = static_cast<unsigned char>(c);
   if (byte >= 0x80) return byte != 0xC2 && byte != 0xE2 && byte != 0xEF;
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-// Spreadsheets write such a number as it came.
+// Returns true for a short whole number without leading zeros, which spreadsheets save unchanged.
 bool is_short_number(std::string_view text) {
   constexpr std::size_t digits_max = 11;
   return text.size() <= digits_max && text.find_first_not_of("0123456789") == text.npos &&
@@ -49,7 +50,8 @@ std::string without_line_end(std::string_view text) {
   return std::string{text};
 }
 
-// A truth value, or a date that starts with its month, such as DEC-26 or "March 1, 2026".
+// Returns true for a word that spreadsheets convert. This is a Boolean value, or a date that starts
+// with its month, such as DEC-26 or "March 1, 2026".
 bool is_converted_word(std::string_view text) {
   constexpr std::string_view date_signs = "0123456789 -/.,:";
   constexpr std::string_view months =
@@ -61,9 +63,10 @@ bool is_converted_word(std::string_view text) {
          months.find(' ' + word) != std::string_view::npos;
 }
 
-// A stray quote at the start of a field and a later inch mark enclose whole rows. Without those
-// quotes, each line has all columns, and the first and the last have numbers in the same columns.
-// In contrast, an address or a note has a space after its commas, or does not end with a digit.
+// Returns true if a quoted field seems to have swallowed whole rows, as happens when a stray
+// opening quote is closed by a later inch mark. The test removes the quotes. Each line must then
+// have all columns, and the first and last line must have numbers in the same columns. A real
+// multi-line address or note usually has a space after its commas, or does not end with a digit.
 bool encloses_rows(const std::vector<std::string>& fields, std::size_t at, char separator) {
   constexpr std::size_t columns_min = 3;
   if (fields.size() < columns_min || fields[at].find_first_of("\r\n") == std::string::npos)
@@ -106,7 +109,8 @@ std::optional<std::size_t> Table::column(std::string_view name) const {
   return column_of(form_.columns, name);
 }
 
-// At least doubles what is there, so that a long row is not looked at more than twice its length.
+// Reads until the buffer has at least doubled, so that the total cost of rescanning a long row
+// stays below twice its length.
 Result<void> Table::read_more() {
   text_.erase(0, std::exchange(at_, 0));
   const std::size_t enough = std::max(look_bytes, 2 * text_.size());
@@ -158,7 +162,8 @@ Result<void> Table::look() {
   return {};
 }
 
-// There may be millions. A return that ends the text is left: a line feed may belong to it.
+// A fast path, because a file may contain millions of empty lines. A CR at the end of the buffer is
+// not consumed, because an LF may follow.
 void Table::pass_empty_lines() {
   while (at_ + 1 < text_.size() && (text_[at_] == '\n' || text_[at_] == '\r')) {
     at_ += text_[at_] == '\r' && text_[at_ + 1] == '\n' ? 2 : 1;
@@ -195,12 +200,13 @@ Result<std::optional<TableRow>> Table::read() {
   }
 }
 
-// Brings the row to the table's width, where nothing is lost by that.
+// Adjusts the row to the table's width if that loses no data. Returns the row's fault, or "".
 std::string Table::fault_of(TableRow& row, std::string_view text) const {
   const std::size_t width = form_.columns.size();
   if (text.find('\0') != std::string_view::npos)
     return at_line(row.line) + "contains a zero byte, which is not allowed in text";
-  const bool may_be_shifted = row.fields.size() > width;  // By a separator without quotes.
+  // An unquoted separator may have shifted the fields.
+  const bool may_be_shifted = row.fields.size() > width;
   if (may_be_shifted) row.surplus = row.fields.size() - width;
   while (row.fields.size() > width && row.fields.back().empty()) row.fields.pop_back();
   while (row.fields.size() < width &&
@@ -234,7 +240,9 @@ std::string Table::fault_of(TableRow& row, std::string_view text) const {
   return {};
 }
 
-// A column that touches the table may be one whose heading was forgotten.
+// Returns true if values in an unnamed column are ignored. `is_apart` is true if the column is not
+// adjacent to the table. An adjacent column may be data whose heading was forgotten, so it is
+// ignored only if all expected columns exist.
 bool Table::ignores_nameless(bool is_apart) const {
   if (!form_.ignores_unused) return false;
   return is_apart || (!form_.expected.empty() &&
@@ -255,7 +263,7 @@ Result<std::optional<TableRow>> Table::next() {
   while (true) {
     TRY_ASSIGN(auto row, sheet_ ? read_sheet() : read());
     if (!row || !row->fault.empty()) return std::optional<TableRow>{std::move(row)};
-    // Files that were put together repeat the header.
+    // Concatenated files repeat the header.
     const bool header = header_line_ != 0 && row->fields.size() > 1 && row->fields == form_.columns;
     // A row with only a note is returned, because callers number the rows.
     if (header || (is_empty(row->fields) && row->ignored_fault.empty())) continue;
@@ -265,7 +273,8 @@ Result<std::optional<TableRow>> Table::next() {
                    "repeats the header in another order, so the values below it are in the wrong "
                    "columns. Put each table into its own file";
     mark_notes(*row);
-    // Each page of a report repeats its top. A single field could also be the key of a record.
+    // Each page of a report repeats the title and header rows. A row with a single field is not
+    // treated as such a repeat, because it could be the key of a record.
     if (form_.header_line == 0 &&
         std::find(top_rows_.begin(), top_rows_.end(), row->fields) != top_rows_.end() &&
         std::count(row->fields.begin(), row->fields.end(), "") + 1 < std::ssize(row->fields))
@@ -322,7 +331,7 @@ bool is_totals_row(const std::vector<std::string>& fields, std::size_t label) {
 }
 
 bool is_full_totals_row(const std::vector<std::string>& fields) {
-  // A number as people format it, but no date, time or code.
+  // Accepts a formatted number, but not a date, time or code.
   const auto is_amount = [](const std::string& field) {
     const std::size_t minus = field.find('-', field.find_first_of("0123456789"));
     return std::any_of(field.begin(), field.end(), is_digit) &&
@@ -351,7 +360,7 @@ std::string table_line(const std::vector<std::string>& fields, char separator, s
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const std::string& field = fields[i];
     if (i != 0) line += separator;
-    // A single empty field would be an empty line, which is no row.
+    // A single empty field is quoted, because readers skip an empty line.
     const bool is_plain = field.find_first_of(special) == std::string::npos &&
                           !field.starts_with(' ') && !field.ends_with(' ') &&
                           !(field.empty() && fields.size() == 1);

@@ -17,16 +17,16 @@ namespace {
 constexpr std::array<unsigned char, 9> protocols{8, 'h', 't', 't', 'p', '/', '1', '.', '1'};
 
 bool restrict_api(SSL_CTX& context) {
-  SSL_CTX_set_session_cache_mode(&context, SSL_SESS_CACHE_OFF);  // resumption by ticket only
+  SSL_CTX_set_session_cache_mode(&context, SSL_SESS_CACHE_OFF);  // Sessions resume only by ticket.
   SSL_CTX_set_options(&context, SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION);
-  // Idle connections hold no record buffers.
+  // SSL_MODE_RELEASE_BUFFERS frees the record buffers of idle connections.
   SSL_CTX_set_mode(&context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
                                  SSL_MODE_RELEASE_BUFFERS);
   return SSL_CTX_set_min_proto_version(&context, TLS1_2_VERSION) == 1 &&
          SSL_CTX_set_cipher_list(&context, "ECDHE+AESGCM:ECDHE+CHACHA20") == 1;
 }
 
-// A client that offers protocols, but not this one, would not understand us.
+// The ALPN callback. It rejects a client that offers only protocols other than HTTP/1.1.
 int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* chosen_size,
                     const unsigned char* offered, unsigned offered_size, void*) {
   unsigned char* found = nullptr;
@@ -42,7 +42,7 @@ bool is_address(const std::string& host) {
          ::inet_pton(AF_INET6, host.c_str(), bytes.data()) == 1;
 }
 
-// SSL_set_tlsext_host_name without its C cast.
+// Sets the SNI name. This is the macro SSL_set_tlsext_host_name without its C-style cast.
 bool name_server(SSL& ssl, std::string host) {
   return SSL_ctrl(&ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data()) == 1;
 }
@@ -93,7 +93,7 @@ void ServerContextSource::refresh() {
   log_renewal("the API certificate", context_->expires(), loaded ? "" : loaded.error().message);
 }
 
-// The key comes with the context.
+// OpenSSL generates a ticket key for each context, so loading another context rotates the key.
 bool ServerContextSource::renew_tickets() {
   const std::lock_guard lock{mutex_};
   return load().has_value();

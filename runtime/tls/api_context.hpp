@@ -1,5 +1,6 @@
-// TLS of the HTTP API: the server proves itself, clients do it by tokens. TLS 1.2 with
-// forward-secret AEAD ciphers, and 1.3; ALPN http/1.1.
+// TLS for the HTTP API. Only the server presents a certificate, and clients authenticate with
+// tokens. The supported protocols are TLS 1.3, and TLS 1.2 with forward-secret AEAD ciphers. ALPN
+// offers http/1.1.
 #pragma once
 
 #include <filesystem>
@@ -15,21 +16,23 @@ namespace mainstay::tls {
 
 struct ServerFiles {
   std::filesystem::path
-      certificate;            // PEM: the server's own, then those that lead to its authority
-  std::filesystem::path key;  // PEM, without a passphrase
+      // A PEM file with the server's certificate, followed by its intermediate CA certificates.
+      certificate;
+  std::filesystem::path key;  // A PEM file without a passphrase.
 };
 
-// Immutable; thread-safe; kept alive by its channels.
+// The server's TLS configuration. It is immutable and thread-safe, and its channels keep it alive.
 class ServerContext : public std::enable_shared_from_this<ServerContext> {
  public:
-  // Errors: not_found; invalid_argument (no PEM, key of another certificate, ...).
+  // Fails with `not_found`, or with `invalid_argument`, for example if a file is not PEM or the key
+  // belongs to another certificate.
   static Result<std::shared_ptr<const ServerContext>> load(const ServerFiles& files);
   ~ServerContext();
   ServerContext(const ServerContext&) = delete;
   ServerContext& operator=(const ServerContext&) = delete;
 
   std::unique_ptr<Channel> accept(int socket) const;
-  // When the first certificate of the chain expires.
+  // Returns the earliest expiry time in the certificate chain.
   WallTime expires() const { return expires_; }
 
  private:
@@ -39,20 +42,21 @@ class ServerContext : public std::enable_shared_from_this<ServerContext> {
   const WallTime expires_;
 };
 
-// The newest ServerContext: files that changed are read again, for connections from then on. Files
-// that are missing or bad at that moment change nothing; the log gets a line either way.
-// Thread-safe.
+// Provides the current ServerContext, and reloads it when its files change. A reloaded context
+// applies to later connections. If the files are missing or invalid, the previous context stays in
+// use. Both outcomes are logged. The class is thread-safe.
 class ServerContextSource {
  public:
   static Result<std::unique_ptr<ServerContextSource>> open(ServerFiles files);
 
   std::shared_ptr<const ServerContext> current() const;
-  // Looks whether the files changed.
+  // Reloads the context if the files have changed.
   void refresh();
-  // A new key for session tickets, with which whoever learns the old one could read what was sent
-  // under it. Clients make a whole handshake the next time. False: the files cannot be read now.
+  // Rotates the key for session tickets, because an attacker who obtains that key can decrypt the
+  // sessions that used it. Each client's next connection needs a full handshake. Returns false if
+  // the files cannot be read.
   bool renew_tickets();
-  // Reads the files in any case. Errors: as ServerContext::load.
+  // Reloads the files even if they are unchanged. Fails with the errors of ServerContext::load.
   Result<void> reload();
 
  private:
@@ -66,21 +70,23 @@ class ServerContextSource {
   std::string stamp_;                             // guarded by mutex_
 };
 
-// What a client trusts. Immutable; thread-safe; kept alive by its channels.
+// A client's TLS configuration, including the CAs that it trusts. It is immutable and thread-safe,
+// and its channels keep it alive.
 class ClientContext : public std::enable_shared_from_this<ClientContext> {
  public:
-  // `authority`: certificates (PEM) of the authorities to trust; "": those of the system. Errors:
-  // not_found, invalid_argument.
+  // `authority` is a PEM file with the CA certificates to trust. An empty path selects the system's
+  // CAs. Fails with `not_found` or `invalid_argument`.
   static Result<std::shared_ptr<const ClientContext>> load(const std::filesystem::path& authority);
-  // `setting` is where the user names that file, such as "--ca". The error for an untrusted server
-  // tells the user to change it.
+  // `setting` is the option in which the user specifies that file, such as "--ca". The error for an
+  // untrusted server advises the user to change it.
   static Result<std::shared_ptr<const ClientContext>> load(const std::filesystem::path& authority,
                                                            std::string setting);
   ~ClientContext();
   ClientContext(const ClientContext&) = delete;
   ClientContext& operator=(const ClientContext&) = delete;
 
-  // The server's certificate must be for `host`, a name or an address.
+  // Creates a client channel. The server's certificate must be valid for `host`, which is a DNS
+  // name or an IP address.
   std::unique_ptr<Channel> dial(int socket, const std::string& host) const;
 
  private:

@@ -17,7 +17,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Clocks of hosts differ: a new certificate must not be "not yet valid" on the next host.
+// Certificates are backdated, so that a host whose clock is slow does not reject them as "not yet
+// valid".
 constexpr std::chrono::hours backdating{1};
 
 Failure openssl_failure(const std::string& what) {
@@ -62,7 +63,8 @@ bool set_validity(X509& certificate, WallTime now, int days) {
 
 bool set_serial(X509& certificate) {
   const std::unique_ptr<BIGNUM, Freer<BN_free>> number{BN_new()};
-  // 159 bits: RFC 5280 allows 20 octets and wants a positive number.
+  // The serial number has 159 bits, because RFC 5280 allows 20 octets and requires a positive
+  // number.
   return BN_rand(number.get(), 159, BN_RAND_TOP_ANY, BN_RAND_BOTTOM_ANY) == 1 &&
          BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(&certificate)) != nullptr;
 }
@@ -80,7 +82,7 @@ struct Extension {
   std::string value;
 };
 
-// A signed certificate; `issuer` null: signed by itself.
+// Creates and signs a certificate. It is self-signed if `issuer` is null.
 Result<CertificatePtr> sign(const std::string& common_name, EVP_PKEY& key, X509* issuer,
                             EVP_PKEY& issuer_key, WallTime now, int days,
                             const std::vector<Extension>& extensions) {
@@ -101,7 +103,7 @@ struct Pair {
   fs::path key, certificate;
 };
 
-// Both files or none.
+// Writes both files, or neither of them.
 Result<void> write_new_pair(const Pair& files, EVP_PKEY& key, X509& certificate) {
   TRY(sys::write_new_file(files.key, pem_of(key), 0600));
   auto written = sys::write_new_file(files.certificate, pem_of(certificate), 0644);
@@ -116,7 +118,7 @@ Result<void> write_pair(const Pair& files, EVP_PKEY& key, X509& certificate,
                         Existing existing = Existing::refuse) {
   if (existing == Existing::refuse) return write_new_pair(files, key, certificate);
   const Pair beside{files.key.string() + ".new", files.certificate.string() + ".new"};
-  std::error_code ignored;  // of an interrupted replacement
+  std::error_code ignored;  // An interrupted replacement may have left these files.
   fs::remove(beside.key, ignored);
   fs::remove(beside.certificate, ignored);
   TRY(write_new_pair(beside, key, certificate));
@@ -124,15 +126,15 @@ Result<void> write_pair(const Pair& files, EVP_PKEY& key, X509& certificate,
   return sys::rename_durably(beside.certificate, files.certificate);
 }
 
-// Letters, digits and what else names on a network are made of; a certificate for another one would
-// fit no connection.
+// Accepts only the characters that occur in host names. A certificate for any other name could
+// never match a connection.
 bool is_host_name(const std::string& host) {
   return !host.empty() && std::all_of(host.begin(), host.end(), [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_' || c == '*';
   });
 }
 
-// ",DNS:…,IP:…"
+// Formats the hosts as subject alternative names, in the form ",DNS:…,IP:…".
 Result<std::string> host_names(const std::vector<std::string>& hosts) {
   std::string names;
   for (const std::string& host : hosts) {
@@ -195,7 +197,7 @@ Result<void> make_authority(const fs::path& directory, const std::string& cluste
 
 namespace {
 
-// A certificate signed by the authority in `directory`.
+// Creates a key and a certificate that is signed by the CA in `directory`.
 Result<void> issue(const fs::path& directory, const std::string& cluster, const Pair& files,
                    const std::string& common_name, const std::string& usage,
                    const std::string& names, WallTime now, int valid_days, Existing existing) {
@@ -233,7 +235,7 @@ Result<void> make_node_certificate(const fs::path& directory, const Identity& id
 Result<void> make_api_certificate(const fs::path& directory, const std::string& name,
                                   const std::vector<std::string>& hosts, WallTime now,
                                   int valid_days, Existing existing) {
-  TRY(check_cluster_name(name));  // the same letters
+  TRY(check_cluster_name(name));  // The same characters are allowed as in a cluster name.
   if (name == "ca" || name.starts_with("node-") || name.starts_with("."))
     return fail(Errc::invalid_argument, "'" + name +
                                             "' is reserved for the cluster's own certificate "

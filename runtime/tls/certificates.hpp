@@ -1,10 +1,10 @@
-// Making and reading the certificates of a cluster: one authority, one certificate a node. For the
-// tool and for tests.
+// Creates and reads the certificates of a cluster, which has one certificate authority (CA) and one
+// certificate for each node. The command-line tool and the tests use these functions.
 //
-// Files in `directory`: ca.pem, ca.key, node-<id>.pem, node-<id>.key, <name>.pem and <name>.key of
-// an API (PEM, EC P-256; keys readable by their owner only). Nothing that exists is overwritten,
-// unless Existing::replace says so. Keep ca.key away from the nodes: they need ca.pem and their own
-// two files.
+// The files in `directory` are ca.pem and ca.key, node-<id>.pem and node-<id>.key, and <name>.pem
+// and <name>.key for an API. They are PEM files with EC P-256 keys. Only their owner can read the
+// key files. Existing files are overwritten only with Existing::replace. Do not copy ca.key to the
+// nodes, which need only ca.pem and their own two files.
 #pragma once
 
 #include <cstdint>
@@ -22,27 +22,29 @@ namespace mainstay::tls {
 inline constexpr int authority_days = 3650;
 inline constexpr int node_days = 365;
 
-// Makes the authority of `cluster`. Creates `directory` when missing. Errors: invalid_argument,
-// already_exists, io_error.
+// Creates the CA of `cluster`, and `directory` if it is missing. Fails with `invalid_argument`,
+// `already_exists` or `io_error`.
 Result<void> make_authority(const std::filesystem::path& directory, const std::string& cluster,
                             WallTime now);
 
-// What to do with files that are there. Replaced ones are renamed over, the key first: whoever
-// reads the two between sees that they do not belong together, and reads again.
+// Selects how existing files are handled. `replace` renames the new files over the old ones,
+// starting with the key. A reader that loads both files between the renames finds that they do not
+// match, and reads them again later.
 enum class Existing : std::uint8_t { refuse, replace };
 
-// Makes the certificate of a node, signed by the authority in `directory`. `hosts`: DNS names and
-// addresses for programs that check them; nodes themselves check the identity only. Errors: as
-// above; not_found without an authority; wrong_cluster.
+// Creates a node's certificate, signed by the CA in `directory`. `hosts` lists DNS names and IP
+// addresses for programs that check them. The nodes themselves check only the identity. In addition
+// to the errors of make_authority(), fails with `not_found` if there is no CA, and with
+// `wrong_cluster` if the CA is another cluster's.
 Result<void> make_node_certificate(const std::filesystem::path& directory, const Identity& identity,
                                    const std::vector<std::string>& hosts, WallTime now,
                                    int valid_days = node_days,
                                    Existing existing = Existing::refuse);
 
-// Makes a certificate for the HTTP API at these host names and addresses: <name>.pem and
-// <name>.key. It names no node, so that nodes refuse it as a peer's. Errors: as above;
-// invalid_argument for a name that is not of a-z A-Z 0-9 - . _, or that a node's or the authority's
-// files have.
+// Creates <name>.pem and <name>.key for the HTTP API at these host names and addresses. The
+// certificate has no node identity, so nodes do not accept it from a peer. `name` may contain only
+// a-z, A-Z, 0-9, '-', '.' and '_', and must not clash with the files of a node or of the CA. An
+// invalid name causes `invalid_argument`. The other errors are those of make_node_certificate().
 Result<void> make_api_certificate(const std::filesystem::path& directory, const std::string& name,
                                   const std::vector<std::string>& hosts, WallTime now,
                                   int valid_days = node_days, Existing existing = Existing::refuse);
@@ -51,8 +53,8 @@ std::filesystem::path authority_file(const std::filesystem::path& directory);
 std::filesystem::path node_certificate_file(const std::filesystem::path& directory, NodeId node);
 std::filesystem::path node_key_file(const std::filesystem::path& directory, NodeId node);
 
-// What a certificate file says; not whether it is trusted. Errors: not_found, io_error,
-// invalid_argument.
+// The contents of a certificate file. Reading it does not check whether the certificate is trusted.
+// The two functions below fail with `not_found`, `io_error` or `invalid_argument`.
 struct CertificateInfo {
   Identity identity;
   WallTime not_before;
@@ -61,10 +63,12 @@ struct CertificateInfo {
 };
 Result<CertificateInfo> read_certificate(const std::filesystem::path& path);
 
-// The same of a certificate that need not name a node: the identity is empty then.
+// Works like read_certificate(), but also accepts a certificate without a node identity. `identity`
+// is then empty.
 Result<CertificateInfo> read_any_certificate(const std::filesystem::path& path);
 
-// Whether a CA in the file `authorities` has issued the certificate, which may have expired.
+// Returns true if a CA in the file `authorities` has issued the certificate, even if the
+// certificate has expired.
 bool is_issued_by(const std::filesystem::path& certificate,
                   const std::filesystem::path& authorities);
 

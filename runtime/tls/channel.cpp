@@ -13,8 +13,8 @@ namespace mainstay::tls {
 
 namespace {
 
-// OpenSSL's own socket BIO writes without MSG_NOSIGNAL and would kill the process when a peer goes
-// away. This one is the same without that.
+// The following functions implement a socket BIO that sends with MSG_NOSIGNAL. OpenSSL's own socket
+// BIO omits that flag, so a disconnected peer would kill the process with SIGPIPE.
 int socket_of(BIO* bio) {
   return static_cast<int>(reinterpret_cast<std::intptr_t>(BIO_get_data(bio)));
 }
@@ -63,8 +63,9 @@ BIO* make_socket_bio(int socket) {
   return bio;
 }
 
-// OpenSSL looks at this thread's error queue to tell "try again" from a failure: what another
-// connection left there would break this one. To look costs a fraction of clearing.
+// OpenSSL uses this thread's error queue to distinguish "try again" from a failure, so errors left
+// by another connection would break this one. Peeking first is much cheaper than always clearing
+// the queue.
 void forget_errors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
@@ -95,7 +96,8 @@ Progress Channel::handshake() {
   forget_errors();
   const int result = SSL_do_handshake(ssl_);
   if (result == 1) {
-    // One recv() then takes whole records, and several, instead of a header and a body each.
+    // With read-ahead, one recv() fetches several whole records, instead of one call for each
+    // header and body.
     SSL_set_read_ahead(ssl_, 1);
     return Progress::done;
   }

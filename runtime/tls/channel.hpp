@@ -1,5 +1,5 @@
-// One TLS connection over a non-blocking socket: what is the same whoever speaks and whatever is
-// proven by the certificates. Between nodes: stream.hpp; for the HTTP API: api_context.hpp.
+// One TLS connection over a non-blocking socket. Channel holds the code that is common to
+// connections between nodes (stream.hpp) and connections of the HTTP API (api_context.hpp).
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,8 @@ enum class Role : std::uint8_t { dialler, listener };
 
 enum class Progress : std::uint8_t { done, want_read, want_write, failed };
 
-// Not thread-safe: one thread at a time. Does not own the socket. Never raises SIGPIPE.
+// Only one thread at a time may use a channel. It does not own the socket, and never raises
+// SIGPIPE.
 class Channel {
  public:
   // `owner` keeps `context` alive. REQUIRES: `socket` is connected and non-blocking, and outlives
@@ -25,30 +26,34 @@ class Channel {
   Channel(const Channel&) = delete;
   Channel& operator=(const Channel&) = delete;
 
-  // Goes on with the handshake; call again when the socket is readable or writable as the answer
-  // says.
+  // Continues the handshake. After `want_read` or `want_write`, call it again when the socket is
+  // readable or writable.
   Progress handshake();
   const std::string& failure_text() const { return failure_text_; }
-  // The handshake failed because the other side's certificate is not trusted; failure_text() says
-  // what to do about it.
+  // Returns true if the handshake failed because the peer's certificate is not trusted.
+  // failure_text() then gives the remedy.
   bool distrusted() const { return !distrust_.empty(); }
-  int failure_reason() const { return failure_reason_; }  // OpenSSL's number; 0: closed
-  // The other side speaks plain HTTP: it may be told so, on the socket.
+  // Returns OpenSSL's reason code, or 0 if the connection was closed.
+  int failure_reason() const { return failure_reason_; }
+  // Returns true if the peer sent plain HTTP instead of TLS. The caller may then write an HTTP
+  // error directly to the socket.
   bool heard_plain_http() const;
 
-  // `count` bytes went through; done with 0 bytes means that the other side has closed.
+  // The result of a read or write, which transferred `count` bytes. A read that is `done` with 0
+  // bytes means that the peer has closed the connection.
   struct Transfer {
     Progress progress = Progress::failed;
     std::size_t count = 0;
   };
   Transfer read(char* buffer, std::size_t size);
   Transfer write(const char* data, std::size_t size);
-  // Bytes that have left the socket already, so that its readiness will not announce them.
+  // Returns true if OpenSSL has buffered received bytes. Polling the socket does not report these
+  // bytes.
   bool has_pending() const;
-  // Tells the other side that nothing more comes, as far as the socket takes it at once.
+  // Sends TLS close_notify, if the socket accepts it without blocking.
   void say_end();
 
-  ssl_st* ssl() const { return ssl_; }  // for runtime/tls
+  ssl_st* ssl() const { return ssl_; }  // Only runtime/tls may call this method.
 
  private:
   Transfer moved(int result, std::size_t size);

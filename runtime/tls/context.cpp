@@ -1,3 +1,5 @@
+// Implements Context and ContextSource (stream.hpp), which load the certificates for mutual TLS
+// between nodes.
 #include <algorithm>
 
 #include "runtime/tls/certificates.hpp"
@@ -12,8 +14,8 @@ namespace {
 bool restrict_peers(SSL_CTX& context) {
   SSL_CTX_set_verify(&context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   SSL_CTX_set_verify_depth(&context, 2);
-  // No resumption: every connection proves its certificate, and nothing arrives after the handshake
-  // but data.
+  // Session resumption is disabled, so that every connection presents its certificate and only
+  // application data follows the handshake.
   SSL_CTX_set_session_cache_mode(&context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(&context, SSL_OP_NO_TICKET | SSL_OP_NO_COMPRESSION);
   SSL_CTX_set_mode(&context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |

@@ -1,4 +1,4 @@
-// SHA-256, HMAC and the comparison of secrets. Pure; any thread.
+// SHA-256, HMAC and the comparison of secrets. The functions are thread-safe.
 #pragma once
 
 #include <string>
@@ -11,13 +11,13 @@ namespace mainstay::tls {
 // Fails if this host's OpenSSL has no provider for the digests below. Programs check this at start.
 Result<void> check_digests();
 
-// 64 lower-case hexadecimal digits.
+// Returns the SHA-256 digest as 64 lowercase hexadecimal digits.
 std::string sha256_hex(std::string_view text);
 
-// HMAC-SHA256 (RFC 2104): as above.
+// Returns the HMAC-SHA256 (RFC 2104) as 64 lowercase hexadecimal digits.
 std::string hmac_sha256_hex(std::string_view key, std::string_view text);
 
-// Takes as long for a wrong secret as for a nearly right one of the same length.
+// Compares two secrets in a time that depends only on their length, to prevent timing attacks.
 bool same_secret(std::string_view a, std::string_view b);
 
 }  // namespace mainstay::tls

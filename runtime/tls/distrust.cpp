@@ -6,10 +6,11 @@ namespace mainstay::tls {
 
 namespace {
 
-constexpr int words_slot = 0;    // of the connection's own data
-constexpr int setting_slot = 0;  // of the context's own data
+constexpr int words_slot = 0;    // The index in the connection's ex_data.
+constexpr int setting_slot = 0;  // The index in the context's ex_data.
 
-// "cluster plant", of O=Mainstay,CN=cluster plant; the whole name where there is no common one.
+// Returns the common name, such as "cluster plant" for O=Mainstay,CN=cluster plant. Returns the
+// whole name if it has no common name.
 std::string text_of(const X509_NAME* name) {
   const int at = X509_NAME_get_index_by_NID(name, NID_commonName, -1);
   const BioPtr bio{BIO_new(BIO_s_mem())};
@@ -39,7 +40,8 @@ std::string wrong_name(X509_STORE_CTX& check, X509& certificate) {
          ". Connect with a name that the certificate lists, or issue a certificate for this name";
 }
 
-// Of an authority that never signs others': what it signed needs no certificate between.
+// Returns true if a Mainstay CA issued the certificate. Such a CA never signs other CAs, so no
+// intermediate certificate can be missing.
 bool is_made_by_us(X509& certificate) {
   char organization[64] = {};
   X509_NAME_get_text_by_NID(X509_get_issuer_name(&certificate), NID_organizationName, organization,
@@ -102,7 +104,7 @@ int note_distrust(int trusted, X509_STORE_CTX* check) {
   X509* const certificate = X509_STORE_CTX_get_current_cert(check);
   const auto* const setting =
       static_cast<const std::string*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), setting_slot));
-  // The first refusal ends the check, so there is one.
+  // The first rejection ends the verification, so the message is set only once.
   if (why != nullptr && certificate != nullptr)
     *why = words_for(X509_STORE_CTX_get_error(check), *check, *certificate,
                      setting == nullptr ? "the CA file" : *setting);

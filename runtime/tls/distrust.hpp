@@ -1,5 +1,5 @@
-// Inside runtime/tls only: why the other side's certificate is not trusted, in words that say what
-// to do about it.
+// Builds messages that explain why a peer's certificate is not trusted and how to fix that. This
+// header is internal to runtime/tls.
 #pragma once
 
 #include <string>
@@ -8,15 +8,16 @@
 
 namespace mainstay::tls {
 
-// From now on `why` gets the words when a certificate of this connection is refused. `why` outlives
-// the connection.
+// Registers `why` to receive the message if a certificate of this connection is rejected. `why`
+// must outlive the connection.
 void tell_distrust(SSL& ssl, std::string& why);
 
-// Names the setting that holds the trusted CAs, for the messages of all connections of `context`.
-// `setting` outlives the context.
+// Registers the name of the setting that holds the trusted CAs, for the messages of all connections
+// of `context`. `setting` must outlive the context.
 void name_ca_setting(SSL_CTX& context, std::string& setting);
 
-// For SSL_CTX_set_verify: leaves OpenSSL's verdict as it is, and puts it into words.
+// A callback for SSL_CTX_set_verify. It returns OpenSSL's verdict unchanged, and stores a message
+// for a rejection.
 int note_distrust(int trusted, X509_STORE_CTX* check);
 
 }  // namespace mainstay::tls

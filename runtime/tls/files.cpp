@@ -33,7 +33,7 @@ Result<Object> load_pem(const fs::path& path, const char* what, Read read) {
               "'" + path.string() + "' contains no " + what + " (PEM)" + sys::utf16_advice(path));
 }
 
-// The context owns the certificates.
+// Returns the context's chain certificates and trusted CAs. The context keeps ownership of them.
 std::vector<X509*> possible_issuers(SSL_CTX& context) {
   std::vector<X509*> all;
   STACK_OF(X509)* chain = nullptr;
@@ -51,8 +51,9 @@ WallTime not_after_of(const X509& certificate) {
   return wall_time_of(X509_get0_notAfter(&certificate));
 }
 
-// While a CA is being replaced, two CAs have the same name, so the signature decides. If a CA was
-// renewed with the same key, both certificates fit, and the one that lasts longer counts.
+// Finds the issuer of a certificate. While a CA is being replaced, two CAs have the same name, so
+// the signature decides. If a CA was renewed with the same key, both certificates match, and the
+// one that expires later is returned.
 X509* issuer_among(const std::vector<X509*>& candidates, X509& certificate) {
   X509* issuer = nullptr;
   for (X509* candidate : candidates)
@@ -87,7 +88,7 @@ Result<void> require_file(const fs::path& path) {
 }
 
 Result<void> load_pair(SSL_CTX& context, const fs::path& certificate, const fs::path& key) {
-  // A daemon has nobody to ask for a passphrase.
+  // A daemon cannot prompt for a passphrase.
   SSL_CTX_set_default_passwd_cb(&context, [](char*, int, int, void*) { return 0; });
   if (SSL_CTX_use_certificate_chain_file(&context, certificate.c_str()) != 1)
     return bad_file(certificate, "cannot be used as a certificate");

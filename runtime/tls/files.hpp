@@ -1,4 +1,4 @@
-// Inside runtime/tls only: certificate and key files as contexts take them.
+// Loads certificate and key files for TLS contexts. This header is internal to runtime/tls.
 #pragma once
 
 #include <filesystem>
@@ -10,39 +10,41 @@
 
 namespace mainstay::tls {
 
-// What was written into it.
+// Returns the content of a memory BIO.
 std::string bytes_of(BIO& memory);
 
 inline constexpr std::size_t pem_bytes_max = 64 * 1024;
 
-// The first certificate of a file (PEM), and a key without a passphrase. Errors: not_found,
-// io_error, invalid_argument.
+// load_certificate() returns the first certificate of a PEM file. load_key() returns a PEM key that
+// has no passphrase. Both fail with `not_found`, `io_error` or `invalid_argument`.
 Result<CertificatePtr> load_certificate(const std::filesystem::path& path);
 Result<KeyPtr> load_key(const std::filesystem::path& path);
 
-// "'…' cannot be used as …: " and what OpenSSL says.
+// Returns an `invalid_argument` error with the message "'<path>' <what>: <OpenSSL's errors>".
 Failure bad_file(const std::filesystem::path& path, const std::string& what);
 
-// That it can be read. Errors: not_found; io_error with the system's reason, such as "Permission
-// denied".
+// Checks that the file can be read. Fails with `not_found`, or with `io_error` and the system's
+// reason, such as "Permission denied".
 Result<void> require_file(const std::filesystem::path& path);
 
-// A certificate chain and its key. Errors: invalid_argument: no PEM, another certificate's key, a
-// key with a passphrase.
+// Loads a certificate chain and its key into the context. Fails with `invalid_argument` if a file
+// is not PEM, or if the key belongs to another certificate or has a passphrase.
 Result<void> load_pair(SSL_CTX& context, const std::filesystem::path& certificate,
                        const std::filesystem::path& key);
 
-// Until when the context's own certificate is good.
+// Returns the expiry time of the context's own certificate.
 WallTime expiry_of(const SSL_CTX& context);
 
-// The earliest expiry of the CA certificates above the context's own certificate. Looks in the
-// context's chain and among the CAs that it trusts; nothing if the issuer is in neither.
+// Returns the earliest expiry time of the CA certificates above the context's own certificate. It
+// searches the context's chain and its trusted CAs, and returns nullopt if the issuer is in
+// neither.
 std::optional<WallTime> issuer_expiry_of(SSL_CTX& context);
 
-// Size, time and number of a file: what changes when it is replaced.
+// Returns a string of the file's inode number, size and modification time, which changes when the
+// file is replaced.
 std::string stamp_of(const std::filesystem::path& path);
 
-// A line about files that were read again; `error` empty: taken.
+// Logs the result of reloading certificate files. An empty `error` means success.
 void log_renewal(const std::string& what, WallTime expires, const std::string& error);
 
 }  // namespace mainstay::tls

@@ -50,7 +50,7 @@ Result<Identity> identity_of_uri(std::string_view uri) {
   const std::string_view digits = rest.substr(slash + node_part.size());
   const char* last = digits.data() + digits.size();
   const auto [end, error] = std::from_chars(digits.data(), last, identity.node.value);
-  // Only the one spelling that uri_of() makes: "01" would be a second name for node 1.
+  // Only the canonical spelling is accepted. Otherwise "01" would be a second name for node 1.
   if (error != std::errc{} || end != last || !identity.node ||
       !check_cluster_name(identity.cluster) || uri_of(identity) != uri)
     return refuse();

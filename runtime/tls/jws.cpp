@@ -13,7 +13,8 @@ unsigned char* writable_bytes(std::string& text) {
   return reinterpret_cast<unsigned char*>(text.data());
 }
 
-// OpenSSL writes an ECDSA signature as DER. JWS wants its two numbers, each of `width` bytes.
+// Converts an ECDSA signature from OpenSSL's DER encoding to the JWS form, which is its two numbers
+// with `width` bytes each.
 std::string ecdsa_numbers(std::string der, int width) {
   const unsigned char* from = writable_bytes(der);
   const std::unique_ptr<ECDSA_SIG, Freer<ECDSA_SIG_free>> parsed{

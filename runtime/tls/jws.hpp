@@ -1,4 +1,4 @@
-// The cryptography of JSON Web Signatures (RFC 7515 and RFC 7518). Any thread.
+// The cryptography of JSON Web Signatures (RFC 7515 and RFC 7518). The functions are thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -9,9 +9,10 @@
 
 namespace mainstay::tls {
 
-// The signature of `text` as raw bytes. `key` is a PEM file without a passphrase. REQUIRES: the
-// algorithm is RS, PS or ES, followed by 256, 384 or 512. Errors: not_found, io_error,
-// invalid_argument (also if the key does not suit the algorithm).
+// Returns the signature of `text` as raw bytes. `key` is a PEM file without a passphrase. Fails
+// with `not_found`, `io_error` or `invalid_argument`. The last error includes a key that does not
+// suit the algorithm.
+// REQUIRES: the algorithm is RS, PS or ES, followed by 256, 384 or 512.
 Result<std::string> sign_jws(const std::filesystem::path& key, std::string_view algorithm,
                              std::string_view text);
 

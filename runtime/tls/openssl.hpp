@@ -1,4 +1,5 @@
-// Inside runtime/tls only: owning pointers and error texts for OpenSSL.
+// Smart pointers, error messages and certificate accessors for OpenSSL. This header is internal to
+// runtime/tls.
 #pragma once
 
 #include <memory>
@@ -31,18 +32,19 @@ using BioPtr = std::unique_ptr<BIO, Freer<BIO_free_all>>;
 using ExtensionPtr = std::unique_ptr<X509_EXTENSION, Freer<X509_EXTENSION_free>>;
 using NamesPtr = std::unique_ptr<GENERAL_NAMES, Freer<GENERAL_NAMES_free>>;
 
-// The texts of this thread's OpenSSL error queue, which is empty afterwards.
+// Returns the messages in this thread's OpenSSL error queue, and empties the queue.
 std::string take_openssl_errors();
 
-// The one identity URI of a certificate. Errors: invalid_argument when it has none or several.
+// Parses the identity URI of a certificate. Fails with `invalid_argument` if the certificate has no
+// URI or several.
 Result<Identity> identity_of(X509& certificate);
 
-// The DNS names and addresses that a certificate is for.
+// Returns the DNS names and IP addresses for which a certificate is valid.
 std::vector<std::string> hosts_of(X509& certificate);
 
 WallTime wall_time_of(const ASN1_TIME* time);
 
-// "certificate has expired" and the like, for the result of a chain check.
+// Returns the message for the result of a chain verification, such as "certificate has expired".
 std::string text_of_verify_result(long result);
 
 }  // namespace mainstay::tls

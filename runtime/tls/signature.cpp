@@ -11,7 +11,7 @@ namespace {
 
 using CmsPtr = std::unique_ptr<CMS_ContentInfo, Freer<CMS_ContentInfo_free>>;
 
-// Those that lead from the first one of the file to the authority.
+// Adds the intermediate certificates, which follow the first certificate in the PEM text.
 void add_chain(CMS_ContentInfo& signature, const std::string& pem) {
   const BioPtr bio{BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
   const auto next = [&bio] {
@@ -19,7 +19,7 @@ void add_chain(CMS_ContentInfo& signature, const std::string& pem) {
   };
   next();
   while (const CertificatePtr one = next()) CMS_add1_cert(&signature, one.get());
-  take_openssl_errors();  // the end of the file is one
+  take_openssl_errors();  // Reaching the end of the file leaves an error in the queue.
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// Signatures of texts by the certificate of a node, as anybody checks them with OpenSSL's tool:
+// Signs a text with a node's certificate. Anyone can verify the signature with OpenSSL's tool:
+//
 //   openssl cms -verify -binary -purpose any -CAfile ca.pem -inform DER -in SIGNATURE -content TEXT
 #pragma once
 
@@ -10,8 +11,9 @@
 
 namespace mainstay::tls {
 
-// CMS (RFC 5652) in DER, with the certificate and the time, without the text. Both files are PEM.
-// Errors: not_found, io_error, invalid_argument.
+// Returns a detached CMS signature (RFC 5652) in DER. It includes the certificate and the signing
+// time, but not the text. Both files are PEM. Fails with `not_found`, `io_error` or
+// `invalid_argument`.
 Result<std::string> sign_text(const std::filesystem::path& certificate,
                               const std::filesystem::path& key, std::string_view text);
 

@@ -10,7 +10,7 @@ namespace mainstay::tls {
 
 namespace {
 
-// Node certificates are used at both ends; one that is good for only one of them is not a node's.
+// Nodes act as both servers and clients, so a node certificate must allow both uses.
 bool is_for_both_ends(X509& certificate) {
   constexpr std::uint32_t both = XKU_SSL_SERVER | XKU_SSL_CLIENT;
   return (X509_get_extension_flags(&certificate) & EXFLAG_XKUSAGE) != 0 &&

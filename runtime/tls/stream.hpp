@@ -1,8 +1,9 @@
-// Mutual TLS 1.3 between nodes. A Context holds a node's own certificate and the authority it
-// trusts; a Stream is one connection over a non-blocking socket. Both sides check: the chain up to
-// the cluster's authority, the validity, that the certificate is for servers and for clients, and
-// that its identity (identity.hpp) names a node of the same cluster. Which node may speak is the
-// caller's check.
+// Mutual TLS 1.3 between nodes. A Context holds a node's own certificate and the certificate
+// authority (CA) that it trusts. A Stream is one connection over a non-blocking socket.
+//
+// Each side verifies that the peer's certificate chains to the cluster's CA, is within its validity
+// period, and allows both server and client use. Its identity (identity.hpp) must name a node of
+// the same cluster. The caller must check whether it is the expected node.
 #pragma once
 
 #include <array>
@@ -26,12 +27,13 @@ struct Files {
   std::filesystem::path key;
 };
 
-// Immutable; thread-safe; shared by the streams made from it.
+// A Context is immutable and thread-safe. The streams that are created from it share it.
 class Context {
  public:
-  // Reads the files and checks that they belong together and name `expected`. Errors: not_found,
-  // io_error, invalid_argument (no PEM, key of another certificate, ...), wrong_cluster (another
-  // identity).
+  // Reads the files, and checks that they belong together and have the identity `expected`. Fails
+  // with `wrong_cluster` for another identity. Fails with `invalid_argument` if, for example, a
+  // file is not PEM or the key belongs to another certificate. May also fail with `not_found` or
+  // `io_error`.
   static Result<std::shared_ptr<const Context>> load(const Files& files, const Identity& expected);
 
   ~Context();
@@ -39,9 +41,10 @@ class Context {
   Context& operator=(const Context&) = delete;
 
   const Identity& identity() const { return identity_; }
-  // When the first certificate of the chain expires, which may be a CA's.
+  // Returns the earliest expiry time in the certificate chain, which may be a CA's.
   WallTime expires() const { return expires_; }
-  // The same for the CAs alone; nothing if the files do not contain the issuer.
+  // Returns the earliest expiry time of the CAs alone, or nullopt if the files do not contain the
+  // issuer.
   std::optional<WallTime> ca_expires() const { return ca_expires_; }
 
  private:
@@ -59,9 +62,9 @@ class Context {
   const std::optional<WallTime> ca_expires_;
 };
 
-// Gives the newest Context: files that changed are read again for the next connection, so that a
-// renewed certificate needs no restart. Files that are missing or bad at that moment change nothing
-// but last_error() and get a line in the log. Thread-safe.
+// Provides the current Context. Changed files are reloaded for the next connection, so a renewed
+// certificate needs no restart. If the files are missing or invalid, the previous context stays in
+// use, and the error is logged and kept in last_error(). The class is thread-safe.
 class ContextSource {
  public:
   static Result<std::unique_ptr<ContextSource>> open(Files files, Identity expected);
@@ -84,31 +87,33 @@ class ContextSource {
 
 enum class HandshakeFailure : std::uint8_t {
   none,
-  protocol,       // not TLS 1.3, an alert of the other side, a broken connection
-  stranger,       // certificate missing, expired, not of this authority, or without an identity
-  wrong_cluster,  // a good certificate of this authority for another cluster name
+  protocol,  // The peer does not use TLS 1.3 or sent an alert, or the connection broke.
+  // The certificate is missing, has expired, is from another CA, or has no node identity.
+  stranger,
+  wrong_cluster,  // The certificate is valid and from this CA, but names another cluster.
 };
 
-// Not thread-safe: one thread at a time. Does not own the socket. Never raises SIGPIPE.
+// Only one thread at a time may use a stream. It does not own the socket, and never raises SIGPIPE.
 class Stream {
  public:
   // REQUIRES: `socket` is connected and non-blocking, and outlives the stream.
   Stream(std::shared_ptr<const Context> context, int socket, Role role);
 
-  // Goes on with the handshake; call again when the socket is readable or writable as the answer
-  // says. A dialler is done before the listener has judged the dialler's certificate: only the
-  // first bytes received show that it was accepted.
+  // Continues the handshake. After `want_read` or `want_write`, call it again when the socket is
+  // readable or writable. The connecting side finishes before the listener has verified its
+  // certificate. Only the first bytes that it receives prove that the listener accepted it.
   Progress handshake();
   HandshakeFailure failure() const { return failure_; }
   const std::string& failure_text() const { return failure_text_; }
 
-  // After the handshake.
+  // Returns the peer's identity. It is valid after a successful handshake.
   const Identity& peer() const { return peer_; }
-  // The same on both sides of this connection and known to nobody else (RFC 5705 exporter): proves
-  // that something said elsewhere was said by the holder of this connection.
+  // Returns a channel binding value (RFC 5705 exporter), which is equal on both sides of this
+  // connection and secret from everyone else. A message sent by another route can include it to
+  // prove that it comes from this connection's peer.
   std::array<std::uint64_t, 2> binding() const;
 
-  // As Channel's.
+  // These methods work like those of Channel.
   using Transfer = Channel::Transfer;
   Transfer read(char* buffer, std::size_t size) { return channel_.read(buffer, size); }
   Transfer write(const char* data, std::size_t size) { return channel_.write(data, size); }

@@ -1,5 +1,5 @@
-// The subcommands and what they share; internal to the tool. Each registers its options and an
-// action, in a file by topic.
+// Declares the subcommands of the `mainstay` tool and the helpers that they share. Each add_…()
+// function registers the options and actions of one topic. This header is internal to the tool.
 #pragma once
 
 #include <functional>
@@ -18,55 +18,57 @@
 
 namespace mainstay::tool {
 
-// One run of the tool.
+// The state of one invocation of the tool.
 struct Run {
   const World& world;
   const std::string version;
   ContextFlags flags = {};
   std::string deadline_text = "10s";
   bool json = false;
-  bool plan = false;  // of the subcommands that have it: tell, change nothing
-  // Set by the subcommand that was chosen; returns the exit code.
+  // True with --dry-run or --plan. The command then only prints what it would do.
+  bool plan = false;
+  // The action of the chosen subcommand. It returns the exit code.
   std::function<Result<int>()> action = nullptr;
   std::unique_ptr<client::Session> opened = nullptr;
-  Millis deadline{};          // with the session
-  bool has_token = false;     // whether the session sends one
-  bool has_deadline = false;  // whether --deadline was given
-  std::string note = {};      // sent with every write
+  Millis deadline{};          // The parsed `deadline_text`, which is set when the session opens.
+  bool has_token = false;     // True if the session sends a token.
+  bool has_deadline = false;  // True if --deadline was given.
+  std::string note = {};      // A note that is sent with every request in the Mainstay-Note header.
 
-  // How long to wait when all nodes are asked at once. REQUIRES: the session is open.
+  // Returns how long to wait when all nodes are queried at once. REQUIRES: the session is open.
   Millis look_wait() const;
 
-  // The session with the cluster, opened when it is first asked for. Errors: those of the context.
+  // Returns the session with the cluster, and opens it on the first call. Errors of find_context()
+  // are passed on.
   Result<client::Session*> session();
-  // Opens it with another context than that of the flags and the environment. Errors about
-  // certificates name `ca_option`.
+  // Opens the session with `context` instead of the context from the flags and the environment.
+  // Certificate errors refer the user to `ca_option`.
   Result<void> open(Context context, const char* ca_option);
   Result<http::Reply> ask(const http::Call& call, client::Repeat repeat = client::Repeat::always,
                           Millis attempt_max = Millis{3000});
-  // GET, and the JSON object that comes.
+  // Sends a GET request and returns the JSON object in the response.
   Result<json::Value> get(const std::string& target);
 };
 
+// Makes `action` the action of this run if the command line selects `command`.
 void on(Run& run, CLI::App* command, std::function<Result<int>()> action);
-// A command that only has others below it.
+// Adds a command that only groups subcommands.
 CLI::App* add_group(CLI::App& app, const char* name, const char* text);
 void add_plan(Run& run, CLI::App* command);
-// Of a write: its operation id, and --plan.
+// Adds the options of a write, which are --operation for its idempotency key, and --dry-run.
 void add_operation(Run& run, CLI::App* command, std::string& operation);
 
-// With --plan: prints what would happen, as {"plan":…} or "would …".
+// Prints the result of a dry run, as "would …", or as {"plan":…} with --json.
 int tell_plan(const Run& run, const std::string& what);
 
-// To standard error, with --json as JSON: why something failed; what is good to know beside a
-// result.
+// These two functions print an error or a notice to standard error. With --json, they print JSON.
 void tell_problem(const Run& run, const Error& error);
 void tell_notice(const Run& run, const std::string& what);
 
-// `document` with --json, else `text`; both end with a newline that is added here.
+// Prints `document` with --json, and otherwise `text`. Appends a newline.
 int print(const Run& run, const json::Value& document, const std::string& text);
-// Rows of a table: names of members are the columns. With --json each document on a line of its
-// own.
+// A column for print_rows(), which shows the JSON field `member` of each document. With --json,
+// print_rows() instead prints each document on its own line.
 struct Column {
   std::string title;
   std::string member;
@@ -74,35 +76,38 @@ struct Column {
 int print_rows(const Run& run, const json::Array& documents, const std::vector<Column>& columns);
 
 std::string new_operation_id(const Run& run);
-std::string new_token(const Run& run);  // for the API, known to nobody yet
+std::string new_token(const Run& run);  // Generates a random secret for an API token.
 
-// A write under an operation id, whatever node takes it. An unknown outcome says how to ask for it.
+// A write request with an idempotency key, so that it can be retried on any node. If the outcome is
+// unknown, the error of send_write() explains how to query it.
 struct Write {
   http::Method method = http::Method::put;
   std::string target;
   std::string body = {};
   std::string content_type = {};
-  std::string operation = {};  // "": one is made
+  std::string operation = {};  // The idempotency key. If it is empty, a key is generated.
   std::vector<std::pair<std::string, std::string>> headers = {};
 };
 Result<http::Reply> send_write(Run& run, Write write);
 
-// The pages of a list, one after the other: `take` gets each item of `member` and says whether to
-// go on. Returns whether there are more.
+// Fetches the pages of a list, and passes each item of the JSON array `member` to `take` until
+// `take` returns false. Returns true if unread items remain.
 Result<bool> each_item(Run& run, const std::string& target, const std::string& member,
                        const std::string& after,
                        const std::function<bool(const json::Value&)>& take);
 
-// As the node that answers sees it.
+// Returns the cluster's state as the responding node sees it.
 Result<cluster::ClusterView> cluster_view(Run& run);
-// The revision up to which everything is committed now.
+// Returns the latest committed revision.
 Result<std::uint64_t> newest_revision(Run& run);
-// The change feed still has all changes after this revision.
+// Returns the revision after which the change feed still holds all changes.
 Result<std::uint64_t> held_from(Run& run);
 
-// A value given as an argument, - for standard input, or --file. Errors: invalid_argument.
+// Returns a value that was given as an argument, on standard input (the argument "-"), or with
+// --file. Fails with `invalid_argument` unless exactly one of `value` and `file` is given.
 Result<std::string> value_of(const Run& run, const std::string& value, const std::string& file);
-// The same for JSON, which an editor may have saved with a byte order mark or as UTF-16.
+// Works like value_of(), for JSON that an editor may have saved with a byte order mark or as
+// UTF-16.
 Result<std::string> json_text_of(const Run& run, const std::string& value, const std::string& file);
 
 std::string header_of(const http::Reply& reply, std::string_view name);
@@ -111,16 +116,16 @@ std::string record_target(const std::string& collection, const std::string& key)
 
 void add_status_command(CLI::App& app, Run& run);
 void add_collection_commands(CLI::App& app, Run& run);
-void add_record_commands(CLI::App& app, Run& run);  // get put patch delete
-void add_list_commands(CLI::App& app, Run& run);    // list history
+void add_record_commands(CLI::App& app, Run& run);  // get, put, patch, delete
+void add_list_commands(CLI::App& app, Run& run);    // list, history
 void add_watch_command(CLI::App& app, Run& run);
 void add_transaction_commands(CLI::App& app, Run& run);  // txn
-void add_ledger_commands(CLI::App& app, Run& run);       // ledger post entries balances
-void add_operation_commands(CLI::App& app, Run& run);    // op status fence
-void add_cluster_commands(CLI::App& app, Run& run);      // member transfer drain
+void add_ledger_commands(CLI::App& app, Run& run);       // ledger post, entries, balances
+void add_operation_commands(CLI::App& app, Run& run);    // op status, op fence
+void add_cluster_commands(CLI::App& app, Run& run);      // member, transfer, drain
 void add_import_command(CLI::App& app, Run& run);
 void add_export_command(CLI::App& app, Run& run);
-void add_token_commands(CLI::App& app, Run& run);  // token audit
+void add_token_commands(CLI::App& app, Run& run);  // token, audit
 void add_certs_commands(CLI::App& app, Run& run);
 void add_backup_commands(CLI::App& app, Run& run);
 void add_backup_service_commands(CLI::App& backup, Run& run);  // backup status, backup run
@@ -131,7 +136,7 @@ void add_bench_command(CLI::App& app, Run& run);
 void add_torture_command(CLI::App& app, Run& run);
 void add_doctor_command(CLI::App& app, Run& run);
 void add_debug_commands(CLI::App& app, Run& run);
-void add_flow_commands(CLI::App& app, Run& run);  // of the integration hub
+void add_flow_commands(CLI::App& app, Run& run);  // These belong to the integration hub.
 void add_service_commands(CLI::App& app, Run& run);
 void add_metrics_commands(CLI::App& app, Run& run);
 void add_sla_command(CLI::App& app, Run& run);
@@ -141,8 +146,9 @@ void add_retention_commands(CLI::App& app, Run& run);
 void add_region_commands(CLI::App& app, Run& run);
 void add_conflict_commands(CLI::App& app, Run& run);
 void add_upgrade_commands(CLI::App& app, Run& run);
-void add_map_commands(CLI::App& app, Run& run);         // of the integration hub
-void add_help_commands(CLI::App& app, Run& run);        // help version
-void add_completion_commands(CLI::App& app, Run& run);  // completion, and the reference of docs
+void add_map_commands(CLI::App& app, Run& run);   // These belong to the integration hub.
+void add_help_commands(CLI::App& app, Run& run);  // help, version
+// Adds shell completion, and the generator of the command reference for the documentation.
+void add_completion_commands(CLI::App& app, Run& run);
 
 }  // namespace mainstay::tool

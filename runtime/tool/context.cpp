@@ -27,7 +27,8 @@ Result<void> check_name(const std::string& name, const std::string& where) {
                   "'. The valid settings are 'endpoints', 'token', 'token_file' and 'ca'");
 }
 
-// The members of context `name`; "" is the one at the top of the file.
+// Returns the settings of the context `name`. The name "" selects the default context at the top of
+// the file.
 Result<Values> read_context(const std::string& path, const std::string& name, bool required) {
   auto content = sys::read_file(path, file_bytes_max);
   if (!content) {
@@ -65,7 +66,8 @@ Result<std::string> read_token(const std::string& path) {
   return text;
 }
 
-// Takes the scheme off an address: whether it is to be spoken to over TLS, if it says so.
+// Removes the scheme from an address. Returns true for https, false for http, and nullopt if there
+// is no scheme.
 std::optional<bool> take_scheme(std::string& address) {
   for (const std::string_view scheme : {"http://", "https://"})
     if (address.starts_with(scheme)) {
@@ -94,8 +96,8 @@ Result<void> add_endpoint(const std::string& address, std::optional<bool> tls, C
   return {};
 }
 
-// What an address says of itself holds. One without a scheme is spoken to over TLS when there is an
-// authority, or when another one asks for TLS.
+// Parses a comma-separated list of endpoints. An explicit scheme is always honoured. An address
+// without a scheme uses TLS if a CA is set, or if another address uses https.
 Result<void> add_endpoints(const std::string& list, Context& context) {
   std::istringstream parts{list};
   bool plain = false, secure = false, open = false;
@@ -129,7 +131,8 @@ bool share_an_endpoint(const std::string& list, const std::string& other_list) {
   return std::ranges::find_first_of(one.prefixes, other.prefixes) != one.prefixes.end();
 }
 
-// The Base64 text of each certificate. Empty if the file cannot be read.
+// Returns the Base64 text of each certificate in the file, or an empty list if the file cannot be
+// read.
 std::vector<std::string> certificates_of_ca(const std::string& path) {
   std::string text = sys::read_file(path, ca_bundle_bytes_max).value_or("");
   std::erase_if(text, [](char c) { return c <= ' '; });
@@ -142,8 +145,10 @@ std::vector<std::string> certificates_of_ca(const std::string& path) {
   return all;
 }
 
-// Variables must not lead --context to another cluster. Other addresses may be those of a tunnel or
-// a balancer, so the CA must differ too. The other cluster's token must not be sent to this one.
+// Removes the connection variables from the environment if they point to another cluster than
+// --context does. Different addresses could be those of a tunnel or a load balancer, so the CA must
+// differ too. The token variables are also removed, so that the other cluster's token is not sent
+// to this one.
 config::Settings without_other_cluster(config::Settings environment, const std::string& name,
                                        Values& context, std::string& warning) {
   const std::string endpoints = variable(environment, "MAINSTAY_ENDPOINTS");
@@ -210,7 +215,7 @@ Result<Context> find_context(const ContextFlags& flags, const config::Settings& 
   TRY(add_endpoints(endpoints, context));
   if (context.endpoints.empty())
     return fail(Errc::invalid_argument, "no endpoint is given. Use --endpoint HOST:PORT");
-  // A token is taken from the first place that has one, as text or as a file.
+  // The token comes from the first source that has one, either as text or in a file.
   const std::pair<std::string, std::string> tokens[] = {
       {flags.token, flags.token_file},
       {variable(variables, "MAINSTAY_TOKEN"), variable(variables, "MAINSTAY_TOKEN_FILE")},

@@ -1,14 +1,15 @@
-// Which cluster the tool talks to, and as whom: flags, then the environment, then the context file.
+// A context determines the cluster to which the tool connects, and the credentials that it uses.
+// Flags take precedence over the environment, which takes precedence over the context file. That
+// file is ~/.config/mainstay/context.toml, unless MAINSTAY_CONTEXT_FILE names another. For example:
 //
-//   ~/.config/mainstay/context.toml        (MAINSTAY_CONTEXT_FILE names another)
-//     endpoints = "10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400"     of the default context
-//     token_file = "~/.config/mainstay/token"
-//     ca = "/etc/mainstay/ca.pem"
-//     [plant-b]                                                   chosen by --context plant-b
-//     endpoints = "https://10.1.0.1:7400"
+//   endpoints = "10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400"     # the default context
+//   token_file = "~/.config/mainstay/token"
+//   ca = "/etc/mainstay/ca.pem"
+//   [plant-b]                                                   # chosen by --context plant-b
+//   endpoints = "https://10.1.0.1:7400"
 //
-// Endpoints are host:port or http(s)://host[:port][/prefix]; with a `ca`, host:port is https.
-// If no endpoint is given anywhere, the tool uses the node on this host (local_node.hpp).
+// An endpoint is host:port or http(s)://host[:port][/prefix]. If `ca` is set, host:port means
+// HTTPS. If no endpoint is given anywhere, the tool uses the node on this host (local_node.hpp).
 #pragma once
 
 #include <map>
@@ -23,27 +24,32 @@ namespace mainstay::tool {
 struct Context {
   std::vector<config::Endpoint> endpoints;
   bool tls = false;
-  std::string token;                                 // "" none
-  std::string ca;                                    // file (PEM); "": the system's authorities
-  std::map<std::string, std::string> prefixes = {};  // of gateways' paths, by "host:port"
-  std::string token_file = {};                       // where `token` was read, or ""
-  std::string warning = {};  // if MAINSTAY_ENDPOINTS and --context have no address in common
+  std::string token;  // The API token, or "" for none.
+  std::string ca;     // A PEM file with the trusted CAs, or "" for the system's CAs.
+  // The path prefixes of gateways, keyed by "host:port".
+  std::map<std::string, std::string> prefixes = {};
+  std::string token_file = {};  // The file from which `token` was read, or "".
+  // A warning for the user if MAINSTAY_ENDPOINTS and --context have no address in common.
+  std::string warning = {};
 };
 
-// As given on the command line; "" not given.
+// The context options from the command line. An empty value means that the option was not given.
 struct ContextFlags {
   std::vector<std::string> endpoints;
   std::string context, token, token_file, ca;
-  std::vector<std::string> configurations = {};  // of nodes on this host (--config)
+  // The configuration files of nodes on this host (--config).
+  std::vector<std::string> configurations = {};
 };
 
-// The context file's place; "" when there is no home directory.
+// Returns the path of the context file, or "" if there is no home directory.
 std::string context_file(const config::Settings& environment);
 
-// Errors: invalid_argument naming the place (file and line, variable or flag); not_found for a
-// named context or a token file that is not there.
+// Combines the flags, the environment and the context file. Fails with `invalid_argument` and names
+// the file and line, variable or flag that is wrong. Fails with `not_found` if a named context or a
+// token file does not exist.
 Result<Context> find_context(const ContextFlags& flags, const config::Settings& environment);
 
-std::string variable(const config::Settings& environment, std::string_view name);  // "" not set
+// Returns the value of an environment variable, or "" if it is not set.
+std::string variable(const config::Settings& environment, std::string_view name);
 
 }  // namespace mainstay::tool

@@ -1,5 +1,4 @@
-// Reading the JSON that nodes answer: members by name, and what a missing or foreign one counts as.
-// Pure.
+// Helpers for reading the JSON responses of nodes and for building JSON output. They do no I/O.
 #pragma once
 
 #include <concepts>
@@ -12,19 +11,22 @@
 
 namespace mainstay::tool {
 
-// The JSON object that an answer is. Errors: internal, when it is none.
+// Parses the response body. Fails with `internal` if it is not a JSON object.
 Result<json::Value> object_of(const http::Reply& reply);
 
-// Unix seconds of "2026-11-22T22:47:05.123Z"; 0: absent or another form.
+// Parses a field such as "2026-11-22T22:47:05.123Z" as Unix seconds. Returns 0 if the field is
+// missing or has another format.
 std::int64_t time_at(const json::Value& object, std::string_view name);
 
-// A cell of a table: a string as it is, anything else as JSON.
+// Formats a value for a table cell. A string stays unchanged, a missing or null value becomes "-",
+// and any other value becomes JSON.
 std::string cell_of(const json::Value* value);
 
-// Of an actor of a node, as GET /v1/cluster has it: it does not do what it is there for.
+// Returns true if this state, as reported by GET /v1/cluster, means that a node's internal actor is
+// not working.
 bool is_trouble(std::string_view actor_state);
 
-// For building documents.
+// Shorthands for building JSON values.
 inline json::Value number(std::integral auto value) {
   return json::Value::number(value);
 }

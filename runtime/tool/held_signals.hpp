@@ -1,4 +1,4 @@
-// Signals that end the process wait until a command has tidied up.
+// Defers termination signals until a command has cleaned up.
 #pragma once
 
 #include <array>
@@ -6,12 +6,13 @@
 
 namespace mainstay::tool {
 
-// While it lives, a signal that would end the process waits until this is gone, and what was made
-// meanwhile; the second one does not. One at a time.
+// While this object lives, SIGHUP, SIGINT and SIGTERM are deferred. Objects created after it are
+// therefore destroyed before the process ends. A second signal of the same kind ends the process at
+// once. Only one HeldSignals may exist at a time.
 class HeldSignals {
  public:
   HeldSignals();
-  ~HeldSignals();  // passes it on
+  ~HeldSignals();  // Raises the deferred signal, if there is one.
   HeldSignals(const HeldSignals&) = delete;
   HeldSignals& operator=(const HeldSignals&) = delete;
 
@@ -19,11 +20,11 @@ class HeldSignals {
   std::array<void (*)(int), 3> before_{};
 };
 
-// One is held.
+// Returns true if a signal has been deferred.
 bool is_ended();
 
-// Leaves the work through all destructors.
+// An exception that aborts the command and runs all destructors.
 struct Ended {};
-void stop_if_ended();  // throws Ended
+void stop_if_ended();  // Throws Ended if a signal has been deferred.
 
 }  // namespace mainstay::tool

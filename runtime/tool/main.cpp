@@ -1,3 +1,4 @@
+// The entry point of the `mainstay` command-line tool.
 #include <csignal>
 #include <iostream>
 
@@ -11,8 +12,9 @@
 
 namespace {
 
-// Where one of them was closed, a connection would get its number, and what is printed with it.
-// These take nothing and give nothing.
+// Opens /dev/null for each standard stream that is closed. Otherwise a network connection could get
+// that descriptor and receive the tool's output. The access mode is reversed, so that using the
+// stream still fails.
 void keep_standard_streams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
     if (::fcntl(stream, F_GETFD) < 0)
@@ -24,7 +26,7 @@ void keep_standard_streams() {
 int main(int count, char** arguments) {
   using namespace mainstay;
   keep_standard_streams();
-  std::signal(SIGPIPE, SIG_IGN);  // a closed pipe is output that was not written
+  std::signal(SIGPIPE, SIG_IGN);  // A closed pipe is reported as a write error instead.
   if (const auto digests = tls::check_digests(); !digests) {
     std::cerr << "mainstay: " << digests.error().message << '\n';
     return exit_code_of(digests.error().code);

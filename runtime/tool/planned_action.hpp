@@ -1,4 +1,4 @@
-// --dry-run of the actions that a node can plan.
+// Implements --dry-run for the actions whose effects a node can predict.
 #pragma once
 
 #include <string>
@@ -8,20 +8,22 @@
 
 namespace mainstay::tool {
 
-// Whether the node does not know this query parameter for the request, as in release 0.5.
+// Returns true if the error means that the node does not support this query parameter, as in
+// release 0.5.
 bool rejects_parameter(const Error& error, std::string_view name);
 
-// A dry run fails as its action would. If the error only shows that the cluster could not be asked,
-// it is a notice, because in release 0.5 a dry run needed no node and no role.
+// Makes a dry run fail as its action would. A server error or an authorization error only prints a
+// notice, because a dry run in release 0.5 needed neither a node nor a role.
 Result<void> fail_if_rejected(const Run& run, const Error& error);
 
-// A POST that is safe to repeat. `body` is JSON, or "".
+// Sends a POST request that is safe to retry. `body` is JSON, or "".
 Result<json::Value> post_json(Run& run, const std::string& target, const std::string& body);
 
 // Prints a plan that a node has returned, with its warnings as notices.
 int print_planned_action(const Run& run, const json::Value& plan);
 
-// Asks a node what the POST would do, and prints that. Prints `fallback` if no node returns a plan.
+// Sends the POST request as a dry run and prints the node's plan. Prints `fallback` if no node
+// returns a plan.
 Result<int> tell_planned_action(Run& run, const std::string& target, const std::string& body,
                                 const std::string& fallback);
 

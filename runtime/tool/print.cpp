@@ -20,8 +20,8 @@ constexpr Millis redraw_interval{200};
 constexpr Millis line_interval{5000};
 constexpr std::size_t bar_columns = 30;
 
-// The columns of a screen that UTF-8 text takes: Chinese characters take two, accents of their own
-// none. The C library knows, in a locale that has UTF-8.
+// Returns the number of terminal columns that UTF-8 text occupies. Chinese characters take two
+// columns, and combining accents none. The C library provides these widths only in a UTF-8 locale.
 std::size_t width_of(const std::string& text) {
   static const ::locale_t utf8 = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
   const ::locale_t before = ::uselocale(utf8);
@@ -105,7 +105,7 @@ std::string Progress::line(std::uint64_t done, std::uint64_t count) const {
 }
 
 void Progress::show(std::uint64_t done, std::uint64_t count, MonotonicTime now) {
-  if (shown_ == MonotonicTime{} && !terminal_) shown_ = now;  // short runs print no line
+  if (shown_ == MonotonicTime{} && !terminal_) shown_ = now;  // A short run prints no line.
   if (shown_ != MonotonicTime{} && now - shown_ < (terminal_ ? redraw_interval : line_interval))
     return;
   shown_ = now;

@@ -1,4 +1,4 @@
-// How the tool shows things: tables of text, sizes, times, progress. Pure, but for Progress.
+// Formats the tool's output, such as tables, sizes, times and progress. Only Progress does I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,14 @@
 
 namespace mainstay::tool {
 
-// Text as it is shown on one line: a line break in it, or what else would move the cursor or
-// command the terminal, is written out.
+// Escapes line breaks and other control characters, so that the text stays on one line and cannot
+// send commands to the terminal.
 std::string on_one_line(std::string_view text);
 
 using Row = std::vector<std::string>;
-// Columns as wide as their widest cell, two spaces between, one line a row. All rows have as many
-// cells as the first. Cells are shown as on_one_line() does.
+// Formats a table with one line per row. Each column is as wide as its widest cell, and two spaces
+// separate the columns. Cells are escaped with on_one_line(). All rows must have as many cells as
+// the first.
 std::string table_text(std::vector<Row> rows);
 
 std::string count_text(std::uint64_t count, std::string_view noun);  // "1 record", "2 records"
@@ -25,13 +26,14 @@ std::string size_text(std::uint64_t bytes);                          // "1.5 GiB
 std::string time_text(std::int64_t unix_seconds);                    // "2026-11-22T22:47:05Z"
 std::string time_text(WallTime time);
 
-// How far a long command has come: a bar that redraws itself on a terminal, else a line now and
-// then.
+// Shows the progress of a long command. On a terminal it redraws a bar, and otherwise it prints a
+// line every few seconds.
 class Progress {
  public:
-  // `goal` 0: not known.
+  // A `goal` of 0 means that the total is unknown.
   Progress(std::ostream& out, bool terminal, std::string what, std::uint64_t goal);
-  // `done` of `goal`; `count` things (records) so far.
+  // Shows that `done` of `goal` is complete, and that `count` items, such as records, have been
+  // processed.
   void show(std::uint64_t done, std::uint64_t count, MonotonicTime now);
   // Ends the bar's line.
   void finish(std::uint64_t count);

@@ -16,7 +16,7 @@ namespace {
 
 constexpr Millis says_version_within{10'000};
 
-// Where the packages put them.
+// Returns the directory in which the packages install the releases.
 Result<fs::path> releases_folder(const config::Settings& environment) {
   if (const std::string given = variable(environment, upgrade::releases_variable); !given.empty())
     return given;
@@ -36,7 +36,8 @@ Result<fs::path> installed_release(const config::Settings& environment, const st
                                                 : ". Installed releases:" + all));
 }
 
-// Where releases are installed side by side, `mainstayd` starts the newest.
+// Returns the `mainstayd` of this tool's release. If several releases are installed, the plain
+// `mainstayd` would start the newest one.
 Result<fs::path> own_release(const config::Settings& environment) {
   auto installed = installed_release(environment, MAINSTAY_VERSION);
   return installed ? installed : find_daemon(environment);

@@ -1,4 +1,4 @@
-// The programs of this release that commands start.
+// Locates the Mainstay executables that commands start.
 #pragma once
 
 #include <filesystem>
@@ -10,12 +10,13 @@
 namespace mainstay::tool {
 
 Result<std::filesystem::path> this_program();
-// `mainstayd` beside this program, as in a build and where it is installed; else the one in PATH.
-// `given`: another one, for tests. Errors: not_found.
+// Finds `mainstayd` next to this program, as in a build tree or an installation, or else in PATH.
+// Tests can override the path with `given`. Fails with `not_found`.
 Result<std::filesystem::path> find_daemon(const config::Settings& environment,
                                           const std::string& given = {});
-// Another release's `mainstayd`: its path, the name of one of the releases that are installed
-// with this program, or "this". Errors: not_found; invalid_argument: it is none.
+// Finds the `mainstayd` of a release. `name` is a path, the name of a release that is installed
+// with this program, or "this". Fails with `not_found`, or with `invalid_argument` if the file is
+// not a `mainstayd` executable.
 Result<std::filesystem::path> find_release(const config::Settings& environment,
                                            const std::string& name);
 

@@ -21,7 +21,8 @@ void remove_directory(const fs::path& path) {
   if (error) log_warn("tool", "cannot remove '{}': {}", path.string(), error.message());
 }
 
-// Removes it if its maker is gone. One that was made a moment ago may not be locked yet.
+// Removes a scratch directory whose command has ended. A directory that is less than a minute old
+// is kept, because it may not be locked yet.
 void remove_left_behind(const fs::path& path) {
   std::error_code error;
   const auto made = fs::last_write_time(path / in_use, error);

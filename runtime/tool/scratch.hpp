@@ -1,4 +1,4 @@
-// A directory for what a command needs for a while, such as all records of a backup.
+// A temporary directory for a command's working data, such as all records of a backup.
 #pragma once
 
 #include <filesystem>
@@ -9,12 +9,12 @@
 
 namespace mainstay::tool {
 
-// A new one in `parent`, or where the system has its temporary files. Nobody else can open it: what
-// was sealed lies open there. What commands that were killed left beside it is removed. Errors:
-// io_error.
+// Creates a directory in `parent`, or in the system's temporary directory if `parent` is empty.
+// Other users cannot open it, because it holds decrypted data. The function also removes the
+// directories that killed commands left in the same parent. Fails with `io_error`.
 Result<std::filesystem::path> make_own_directory(const std::string& parent);
 
-// Removes it at the end.
+// Owns such a directory, and removes it on destruction.
 class Scratch {
  public:
   explicit Scratch(std::filesystem::path path);
@@ -26,7 +26,7 @@ class Scratch {
 
  private:
   const std::filesystem::path path_;
-  std::optional<sys::LockFile> lock_;  // says that somebody is at work there
+  std::optional<sys::LockFile> lock_;  // The lock marks the directory as in use.
 };
 
 }  // namespace mainstay::tool
