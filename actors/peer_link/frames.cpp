@@ -1,4 +1,5 @@
-// The part of Links that frames go through: introductions, credit, and who gets what comes in.
+// The part of the Links actor that sends and receives frames. It exchanges Hello messages and clock
+// reports, applies credit-based flow control, and passes each incoming frame to its receiver.
 #include <utility>
 
 #include <caf/all.hpp>
@@ -10,7 +11,7 @@
 
 namespace mainstay::peer_link {
 
-// --- what goes out ---
+// --- outgoing frames ---
 
 void Links::send_hello(Link& link) {
   wire::Hello hello;
@@ -27,7 +28,8 @@ void Links::send_hello(Link& link) {
   send_body(link, first_group, Incarnation{}, std::move(hello));
 }
 
-// Again and again, to every peer: who notices that clocks differ need not be who leads.
+// Periodically sends this node's clock to every peer, not only to the leader, because any node may
+// need to detect a clock difference.
 void Links::report_clock() {
   for (auto& [node, link] : links_)
     if (link->report.state == LinkState::up) send_clock(*link);
@@ -47,7 +49,8 @@ std::uint64_t Links::monotonic_micros() {
 
 bool Links::send_body(Link& link, GroupId group, Incarnation to, wire::Body body) {
   wire::Frame frame;
-  // Before the other's Hello the version is not known yet; a Hello is the same in all of them.
+  // The protocol version is unknown until the peer's Hello arrives. A Hello has the same format in
+  // every version.
   frame.version = link.version != 0 ? link.version : wire::protocol_version_max;
   frame.cluster = self_.cluster;
   frame.group = group;
@@ -79,6 +82,7 @@ bool Links::send_body(Link& link, GroupId group, Incarnation to, wire::Body body
   return true;
 }
 
+// Acknowledges received bytes with an empty parcel if no outgoing frame has done so recently.
 void Links::return_credit(Link& link) {
   if (!link.flow.must_tell() || !link.gateway) return;
   link.flow.told = link.flow.received;
@@ -96,12 +100,13 @@ PeerUp Links::up_event(const Link& link) const {
   return PeerUp{link.report.node, link.peer.incarnation, link.peer.boot, link.cluster, link.hello};
 }
 
-// --- what comes in ---
+// --- incoming frames ---
 
 void Links::on_wire_frame(kit::WireFrame& wire_frame) {
   auto parcel = open_parcel(std::move(wire_frame.blob));
   Link* link = parcel ? find_token(parcel->token) : nullptr;
-  if (link == nullptr) return;  // of a connection that is gone, or from someone who guesses
+  // The parcel belongs to a closed connection, or its token is forged.
+  if (link == nullptr) return;
   link->flow.taken(parcel->received);
   tell_congestion(*link);
   if (parcel->frame.empty()) return;
@@ -111,8 +116,8 @@ void Links::on_wire_frame(kit::WireFrame& wire_frame) {
   auto frame = wire::decode_frame(std::move(parcel->frame));
   if (!frame) {
     ++link->report.dropped_received;
-    // TLS keeps bytes intact and both ends agreed on a version: whoever sends this does not speak
-    // our language.
+    // TLS protects the bytes, and both ends have agreed on a version. An undecodable frame
+    // therefore means that the peer is incompatible, so the connection is closed.
     if (frame.error().code == Errc::wrong_version)
       refuse(Refusal::wrong_version, frame.error().message);
     end_connection(*link, "the peer sent an invalid message: " + frame.error().message);
@@ -191,7 +196,8 @@ void Links::on_clock_report(Link& link, const wire::ClockReport& report) {
   pass_clock_on(link, report);
 }
 
-// A new receiver learns the peer's clock at once, because the first write after a start needs it.
+// Sends the peer's estimated time to a receiver that has just subscribed. The receiver cannot wait
+// for the next report, because the first write after a start needs the peers' clocks.
 void Links::repeat_clock(const Link& link) {
   if (!link.clock.is_known()) return;
   pass_clock_on(link, {options_.wall_millis() + static_cast<std::uint64_t>(link.clock.millis())});

@@ -1,5 +1,5 @@
-// Who may be linked with, and which frames are taken: the checks on a peer's Hello and on every
-// frame after it. Pure.
+// Validates a peer's Hello, which decides whether a link may open, and validates every later frame.
+// This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -11,12 +11,12 @@
 
 namespace mainstay::peer_link {
 
-// One end of a link, as it says itself in its frames.
+// The identity of one end of a link, as stated in its frames.
 struct Party {
   NodeId node;
   Incarnation incarnation;
   BootId boot;
-  ClusterId cluster;  // zero: belongs to none yet
+  ClusterId cluster;  // Zero if the node does not belong to a cluster yet.
 };
 
 struct Refused {
@@ -24,17 +24,19 @@ struct Refused {
   std::string text;
 };
 
-// The highest protocol version that both know; 0 when there is none.
+// Returns the highest protocol version that both nodes support, or 0 if there is none.
 std::uint32_t common_version(const wire::Hello& theirs);
 
-// Nodes of one cluster, or of which one is still to be formed into it.
+// Returns true if the IDs are equal, or if either node has no cluster yet.
 bool may_share_cluster(ClusterId a, ClusterId b);
 
-// `certified`: the node that the certificate of the connection names. None: the Hello is good.
+// Returns the reason to reject a Hello, or nothing if it is valid. `certified` is the node named in
+// the connection's certificate.
 std::optional<Refused> check_hello(const Party& self, NodeId certified, const wire::Frame& frame,
                                    const wire::Hello& hello);
 
-// A frame after the Hello. None: it is from `peer` and for `self`.
+// Returns the reason to drop a frame that follows the Hello, or nothing if the frame is from `peer`
+// and addressed to `self`.
 std::optional<std::string> check_frame(const Party& self, const Party& peer,
                                        const wire::Frame& frame);
 

@@ -1,6 +1,6 @@
-// The part of Links that isolates a zone for a drill. Only the nodes of that zone know of the
-// isolation, and each of them ends it by its own timer. A request for zero seconds shortens
-// this node's isolation.
+// The part of the Links actor that cuts a zone off from the other zones for a drill. Only the nodes
+// in that zone enforce the isolation, and each ends it with its own timer. A request for zero
+// seconds ends this node's isolation early.
 #include <algorithm>
 
 #include <caf/all.hpp>
@@ -13,16 +13,18 @@ namespace mainstay::peer_link {
 
 namespace {
 
-// The links first fall silent, as in a power failure, so that the other zones have to detect the
-// loss by their timeouts. A closed connection would start an election sooner.
+// For this long the links only drop frames, as in a power failure, so that the other zones must
+// detect the loss through timeouts. Closing the connections at once would trigger an election
+// sooner.
 constexpr Millis isolation_silent_for{1'000};
 
 }  // namespace
 
 void Links::on_isolate_zone(const IsolateZone& request) {
-  // Zero is not forwarded, because release 0.6 would take it for the start of a drill.
+  // A request for zero seconds is not forwarded, because release 0.6 would treat it as the start of
+  // a drill.
   if (request.seconds == 0) {
-    // The links have dropped frames, so the isolation must last until they are closed.
+    // Frames have been dropped, so the isolation must last until the connections have been closed.
     if (options_.zone != request.zone || isolated_for() <= isolation_silent_for) return;
     isolated_until_ = kit::now_of(*this) + isolation_silent_for;
     return after(isolation_silent_for, [this] { end_isolation(); });

@@ -1,4 +1,4 @@
-// What Links knows about one peer. Plain state: Links acts on it.
+// The state that the Links actor keeps for one peer. All the logic is in the actor.
 #pragma once
 
 #include <memory>
@@ -18,29 +18,33 @@
 
 namespace mainstay::peer_link {
 
-inline constexpr const char* component = "peer_link";  // in the log
+inline constexpr const char* component = "peer_link";  // The component name in log lines.
 inline constexpr const char* isolation_reason = "a zone drill isolates this node";
 
-// Credit of one connection, counted in frame bytes since it began. The sender takes credit for what
-// it sends; the receiver tells its total back, with its own frames or, when it has none, after
-// every `tell_every` bytes.
+// The credit-based flow control of one connection. All counters are in frame bytes since the
+// connection opened.
+//
+// The sender spends credit for each frame. The receiver returns credit by reporting the total that
+// it has received. It attaches this total to its own frames, or sends it separately after
+// `tell_every` bytes.
 struct Flow {
   explicit Flow(std::size_t limit_bytes)
       : credit{limit_bytes, limit_bytes / 2}, tell_every{limit_bytes / 8} {}
 
-  // False: the peer must first take what was sent before.
+  // Spends credit for a frame. Returns false if the peer must first acknowledge earlier frames.
   bool send(std::size_t bytes) {
     if (!credit.take(bytes)) return false;
     sent += bytes;
     return true;
   }
-  // The peer says how much it has taken. Totals that are impossible are ignored.
+  // Handles the peer's report of the total bytes that it has received. An impossible total is
+  // ignored.
   void taken(std::uint64_t total) {
     if (total <= acknowledged || total > sent) return;
     credit.give(static_cast<std::size_t>(total - acknowledged));
     acknowledged = total;
   }
-  // A new connection begins.
+  // Resets the counters for the next connection.
   void restart() {
     credit.reset();
     sent = acknowledged = received = told = 0;
@@ -52,6 +56,7 @@ struct Flow {
   std::uint64_t sent = 0;
   std::uint64_t acknowledged = 0;
   std::uint64_t received = 0;
+  // The value of `received` that was last reported to the peer.
   std::uint64_t told = 0;
 };
 
@@ -62,18 +67,21 @@ struct Link {
 
   bool is_open() const { return token != 0; }
 
-  LinkReport report;  // address, state, identity of the peer and counters
+  LinkReport report;  // The peer's address and identity, and the link's state and counters.
+  // False once the peer has been removed from the list of peers.
   bool listed = true;
-  std::vector<std::string> addresses;  // Where the peer may be.
+  std::vector<std::string> addresses;  // The addresses at which the peer may be reachable.
   std::size_t dials = 0;               // Selects the address for the next attempt.
   Backoff backoff;
-  std::uint64_t dial_round = 0;  // guards against an outdated dial timer
+  // Increases with each scheduled dial, so that an outdated dial timer is ignored.
+  std::uint64_t dial_round = 0;
 
-  // the present connection, from the hand-over to BASP until its scribe is gone
-  std::uint64_t token = 0;  // 0: none
-  UniqueFd socket;          // a duplicate, to cut it
+  // The fields from `token` to `congestion_told` describe the current connection, from its handover
+  // to CAF until CAF has released it.
+  std::uint64_t token = 0;  // 0 if there is no connection.
+  UniqueFd socket;          // A duplicate descriptor, used to shut the connection down.
   bool cutting = false;
-  caf::actor gateway;  // the peer's Links
+  caf::actor gateway;  // The peer's Links actor.
   Party peer;
   ClusterId cluster;
   wire::Hello hello;
@@ -83,7 +91,7 @@ struct Link {
   RoundTrip round_trip;
   bool congestion_told = false;
 
-  // authenticated, waits until the present one is gone
+  // An authenticated connection that will be opened once the current connection has closed.
   std::shared_ptr<Connection> next;
 };
 

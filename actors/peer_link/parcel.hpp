@@ -1,8 +1,12 @@
-// What a kit::WireFrame holds: an encoded wire::Frame, or nothing, and a trailer of 16 bytes:
-//   8 bytes  token     little-endian: which connection this was sent on (from the TLS exporter, so
-//   that only its two ends know it) 8 bytes  received  little-endian: how many frame bytes the
-//   sender has taken from this connection so far (returns credit)
-// The trailer is last so that frames need not be moved in memory.
+// A parcel is the payload of a kit::WireFrame. It holds an optional encoded wire::Frame and a
+// trailer of two 64-bit little-endian integers:
+//
+//   token      Identifies the connection. It is derived from the TLS exporter, so only the
+//              two ends of the connection know it.
+//   received   The total frame bytes that the sender has received on this connection. This
+//              returns flow control credit to the other end.
+//
+// The trailer comes last so that the frame need not be moved in memory. See
 // docs/decisions/0003-frames-over-basp.md.
 #pragma once
 
@@ -15,15 +19,17 @@
 namespace mainstay::peer_link {
 
 struct Parcel {
-  Bytes frame;  // empty: the parcel only returns credit
+  Bytes frame;  // Empty if the parcel only returns credit.
   std::uint64_t token = 0;
   std::uint64_t received = 0;
 };
 
 inline constexpr std::size_t parcel_trailer_bytes = 16;
 
+// Appends the trailer to an encoded frame.
 std::string seal_parcel(std::string frame, std::uint64_t token, std::uint64_t received);
-// Any bytes are safe to give; none when they are no parcel.
+// Splits a parcel into frame and trailer. Any input is safe. Returns nothing if `blob` is too
+// short.
 std::optional<Parcel> open_parcel(std::string blob);
 
 }  // namespace mainstay::peer_link

@@ -29,7 +29,8 @@ Links::Links(caf::actor_config& config, LinksConfig options, std::shared_ptr<Ope
       random_{options_.seed} {
   if (!options_.wall_millis)
     options_.wall_millis = [] { return sys::millis_of(sys::system_clock().wall()); };
-  // The threads hold this actor weakly: they end with it, in on_exit().
+  // The Connector's callbacks hold only a weak reference, so that they do not keep this actor
+  // alive. on_exit() stops the Connector.
   const auto weak = caf::actor_cast<caf::weak_actor_ptr>(ctrl());
   const auto tell = [weak](auto message) {
     if (auto strong = weak.lock())
@@ -96,7 +97,7 @@ void Links::on_send(SendFrame& send) {
     ++link->report.dropped_down;
     return;
   }
-  // The peer may have restarted with an older release since the sender last heard of it.
+  // The peer may have restarted with an older release without the sender noticing yet.
   if (!wire::is_understood(send.body, link->hello)) return;
   send_body(*link, send.group, send.to_incarnation, std::move(send.body));
 }

@@ -1,13 +1,15 @@
-// Links: one actor a node that keeps a link to every peer. Between each two nodes the one with the
-// smaller id dials. A connection is made and authenticated by the connector's threads, carried by
-// CAF's BASP, and counts as a link once both have introduced themselves (Hello).
+// The Links actor keeps a link to every peer. Each node has one such actor. Of two nodes, the node
+// with the smaller ID dials. The Connector establishes and authenticates the connection, and BASP
+// (CAF's network protocol) then carries the frames. The link is up once both nodes have exchanged a
+// Hello.
 //
-// Threads: Links itself runs on CAF's network thread, as the broker does that hands it the frames,
-// and never blocks. Beside it there are the connector's thread and, while a name is looked up, the
-// resolver's. It is not detached: with CAF 0.17.6 an actor system did not end in 3 of 12 runs when
-// Links was (its last reference was never dropped).
-// Ends with an error when the network broker dies: the process must stop then, see
-// LinksConfig::on_broken.
+// Links runs on CAF's network thread, like the BASP broker that passes it the frames, and never
+// blocks. The Connector and the Resolver each have their own thread. Links must not be a detached
+// actor, because CAF 0.17.6 then sometimes never drops its last reference, and the actor system
+// cannot shut down.
+//
+// If the BASP broker dies, Links exits with an error and the process must stop (see
+// LinksConfig::on_broken).
 #pragma once
 
 #include <functional>
@@ -31,37 +33,40 @@
 namespace mainstay::peer_link {
 
 struct LinksConfig {
-  std::string cluster_name;  // as in the certificates
+  std::string cluster_name;  // Must match the name in the certificates.
   NodeId node;
   Incarnation incarnation;
   BootId boot;
-  ClusterId cluster;  // zero: not formed yet
+  ClusterId cluster;  // Zero if the node does not belong to a cluster yet.
   std::string release;
-  std::string listen;        // host:port, port 0: any free one
-  std::string peer_address;  // advertised in the Hello
+  std::string listen;        // host:port. Port 0 selects any free port.
+  std::string peer_address;  // The address that the Hello advertises.
   std::string api_address;
   std::string zone;
   std::uint8_t priority = limits::node_priority_default;
   tls::Files files;
   std::vector<Peer> peers;
-  std::uint64_t seed = 0;  // of the jitter
+  std::uint64_t seed = 0;  // Seeds the jitter of the reconnect backoff.
 
   Millis clock_report_every{1'000};
-  // this node's wall clock, milliseconds since 1970; none: the system's
+  // Returns this node's wall time in milliseconds since the Unix epoch. The default is the system
+  // clock.
   std::function<std::uint64_t()> wall_millis;
-  Millis hello_ms{2'000};  // from the hand-over to BASP until both have introduced themselves
+  // The time allowed for exchanging Hellos after a connection is handed to BASP.
+  Millis hello_ms{2'000};
   Millis backoff_ms_min{50};
   Millis backoff_ms_max{2'000};
   ConnectorLimits connector;
-  std::size_t credit_bytes =
-      limits::link_output_bytes_max / 4 * 3;  // sent to a peer and not yet taken by it
+  // The most bytes that may be sent to a peer without being acknowledged.
+  std::size_t credit_bytes = limits::link_output_bytes_max / 4 * 3;
   std::size_t frame_bytes_max = limits::frame_bytes_max;
-  // CAF's network broker died: this node can never speak again. Called once, on any thread.
+  // Called once, on any thread, if the BASP broker dies. The node can then no longer reach its
+  // peers.
   std::function<void(std::string)> on_broken;
 };
 
-// Opens the certificates and the port, so that bad ones are an error at the start, and spawns
-// Links. The port is free again when Links has ended.
+// Loads the certificates, opens the listening port and spawns Links. A bad certificate or address
+// is therefore reported at startup. The port is released when Links exits.
 Result<caf::actor> spawn_links(caf::actor_system& system, LinksConfig config);
 
 class Links final : public kit::NetworkActor {
@@ -76,7 +81,7 @@ class Links final : public kit::NetworkActor {
   const char* name() const override { return "peer_link"; }
   void on_exit() override;
 
-  // Messages of its own: from its threads and its timers.
+  // Internal messages from the Connector's callbacks, closed connections and timers.
   struct ConnectionReady {
     std::shared_ptr<Connection> connection;
   };
@@ -95,14 +100,14 @@ class Links final : public kit::NetworkActor {
   struct AlarmTick {};
 
  private:
-  // requests
+  // Requests from other actors.
   void on_send(SendFrame& send);
   void on_subscribe(const Subscribe& wish);
   void on_set_peers(const SetPeers& wanted);
   void on_set_cluster(const SetCluster& set);
   void on_go_away();
   LinkStatus on_status();
-  // peers and timers
+  // Peers and timers.
   Link* find(NodeId node);
   Link* find_token(std::uint64_t token);
   bool dials(NodeId node) const { return options_.node < node; }
@@ -113,7 +118,7 @@ class Links final : public kit::NetworkActor {
   void after(Millis time, std::function<void()> action);
   void on_alarm();
 
-  // the life of a connection: connections.cpp
+  // Opening and closing connections (connections.cpp).
   void dial(NodeId node, std::uint64_t round);
   void on_dial_failed(const DialFailed& failed);
   void on_connection_ready(const ConnectionReady& ready);
@@ -127,14 +132,14 @@ class Links final : public kit::NetworkActor {
   void set_down(Link& link, const std::string& why);
   void refuse(Refusal reason, const std::string& text);
 
-  // zone drills: isolation.cpp
+  // Zone drills (isolation.cpp).
   void on_isolate_zone(const IsolateZone& request);
   void isolate(std::uint32_t seconds);
   void end_isolation();
   Millis isolated_for();
   bool is_isolated_from(const wire::Hello& peer);
 
-  // what goes out and what comes in: frames.cpp
+  // Sending and receiving frames (frames.cpp).
   void send_hello(Link& link);
   void report_clock();
   void send_clock(Link& link);
@@ -154,12 +159,11 @@ class Links final : public kit::NetworkActor {
   void repeat_clock(const Link& link);
   void pass_clock_on(const Link& link, const wire::ClockReport& report);
 
-  // constant after construction
+  // These members do not change after construction.
   LinksConfig options_;
   const std::shared_ptr<tls::ContextSource> contexts_;
-  // state
   Party self_;
-  consensus::Membership membership_;  // told in every Hello
+  consensus::Membership membership_;  // Included in every Hello.
   SeededRandom random_;
   std::map<NodeId, std::unique_ptr<Link>> links_;
   std::map<BodyKind, caf::actor> receivers_;
@@ -168,7 +172,6 @@ class Links final : public kit::NetworkActor {
   std::array<MonotonicTime, refusals> refused_logged_{};
   std::multimap<MonotonicTime, std::function<void()>> timers_;
   MonotonicTime isolated_until_{};
-  // handles
   caf::actor broker_;
   std::unique_ptr<Connector> connector_;
 };

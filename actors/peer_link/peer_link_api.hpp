@@ -1,6 +1,5 @@
-// Messages of Links, the actor that keeps one link to every other node. One Links a node.
-// Everything here stays in the process; what crosses to other nodes is kit::WireFrame, which only
-// Links touches.
+// The messages of the Links actor, which keeps one link to every other node. These messages stay
+// inside the process. Only kit::WireFrame travels between nodes, and only Links handles it.
 #pragma once
 
 #include <array>
@@ -19,18 +18,19 @@ namespace mainstay::peer_link {
 
 // --- to Links ---
 
-// Sends `body` to a node; the envelope (cluster, identities, version, checksum) is Links' work.
-// Dropped and counted when the link is down or the peer has not taken enough of what was sent
-// before (PeerCongested): senders repeat by their own rules, as over any network. A body that the
-// peer's release does not understand is dropped, too.
+// Sends `body` to a node. Links adds the envelope (cluster, identities, version and checksum).
+//
+// The frame is dropped and counted if the link is down or congested (see PeerCongested). It is also
+// dropped if the peer's release does not understand the body. As on any network, the sender is
+// responsible for retries.
 struct SendFrame {
   NodeId to;
-  Incarnation to_incarnation;  // 0: whichever life of the node is there
+  Incarnation to_incarnation;  // 0 accepts any incarnation of the node.
   GroupId group = first_group;
   wire::Body body;
 };
 
-// The kinds of body an actor can receive: the alternatives of wire::Body by number, see kind_of().
+// The type of a frame's body, as its index in the variant wire::Body. kind_of<T>() returns it.
 using BodyKind = std::uint32_t;
 constexpr BodyKind bodies = static_cast<BodyKind>(std::variant_size_v<wire::Body>);
 template <class T, std::size_t Index = 0>
@@ -42,61 +42,64 @@ constexpr BodyKind kind_of() {
     return kind_of<T, Index + 1>();
 }
 
-// From now on `who` receives PeerUp, PeerDown and PeerCongested, and FrameReceived for each of
-// `kinds` (each kind has one receiver: the latest to ask). PeerUp comes at once for every link that
-// is up. Ends by itself when `who` ends. Send it again after Links was restarted.
+// Subscribes the actor `who` to PeerUp, PeerDown and PeerCongested, and to FrameReceived for each
+// of `kinds`. Each kind has only one receiver, the latest subscriber. The subscriber immediately
+// gets a PeerUp for every link that is up. The subscription ends when the subscriber exits, and it
+// must be repeated after Links has restarted.
 struct Subscribe {
   caf::actor who;
   std::vector<BodyKind> kinds;
 };
 
-// The nodes to keep links with, replacing the previous list; this node itself is skipped. A changed
-// address counts from the next dial. Links that are up are told by a new Hello when `membership`
-// changes.
+// A node to keep a link to.
 struct Peer {
   NodeId id;
-  std::string address;                            // host:port
-  std::vector<std::string> other_addresses = {};  // Tried in turn, in case the peer has moved.
+  std::string address;  // host:port
+  // These are tried in turn, in case the peer has moved.
+  std::vector<std::string> other_addresses = {};
 };
+// Replaces the list of peers. An entry for this node itself is ignored. A changed address takes
+// effect at the next dial. If `membership` has changed, each connected peer receives another Hello.
 struct SetPeers {
   std::vector<Peer> peers;
-  consensus::Membership membership;  // as far as this node knows
+  consensus::Membership membership;  // The latest membership that this node has.
 };
 
-// This node now belongs to `cluster` (formed, adopted or loaded). Every link is told by a new
-// Hello; links to nodes of another cluster end.
+// Announces that this node belongs to `cluster`. Each connected peer receives another Hello, and
+// links to nodes of a different cluster are closed.
 struct SetCluster {
   ClusterId cluster;
 };
 
-// Tells every peer that this node is about to stop (wire::GoAway). Answered by GoAwaySent.
+// Notifies every peer that this node is about to stop (wire::GoAway). The response is GoAwaySent.
 struct SendGoAway {};
 struct GoAwaySent {};
 
-// Tells every linked node of the zone, and this node if it is in the zone, to drop its links to the
-// other zones for this time. There is no answer.
+// Makes each connected node in `zone`, including this node, drop its links to other zones for
+// `seconds`. There is no response.
 struct IsolateZone {
   std::string zone;
   std::uint32_t seconds = 0;
 };
 
-// Answered by LinkStatus.
+// Requests a LinkStatus.
 struct GetLinkStatus {};
 
 // --- from Links ---
 
-// A link is up: TLS, certificate, cluster and Hello are checked both ways. Sent again with the same
-// boot when the peer's Hello changed (it was formed into the cluster, or knows other members).
+// Reports that a link is up, which means that both ends have verified the certificate, the cluster
+// and the Hello. It is sent again with the same `boot` when the peer's Hello changes, for example
+// after a membership change.
 struct PeerUp {
   NodeId node;
   Incarnation incarnation;
   BootId boot;
-  ClusterId cluster;  // zero: not formed yet
+  ClusterId cluster;  // Zero if the peer does not belong to a cluster yet.
   wire::Hello hello;
 };
 
-// A link that was up is not any more. Comes at once when the peer's process ends, after the
-// heartbeat time-out when it is silent.
+// Reports that a link has gone down. This happens immediately if the peer's process ends, and after
+// the heartbeat timeout if the peer stops responding.
 struct PeerDown {
   NodeId node;
   Incarnation incarnation;
@@ -104,15 +107,15 @@ struct PeerDown {
   std::string reason;
 };
 
-// The peer takes frames slower than they are sent: SendFrame to it is dropped until `congested` is
-// false again.
+// Reports that a peer receives frames more slowly than they are sent, or that it has recovered.
+// While `congested` is true, a SendFrame to that peer may be dropped.
 struct PeerCongested {
   NodeId node;
   bool congested = false;
 };
 
-// A frame from the node that its certificate and Hello say it is, for this node and this life of
-// it, checksum good.
+// A validated incoming frame. Its checksum is correct, its sender matches the link's certificate
+// and Hello, and it is addressed to this incarnation of this node.
 struct FrameReceived {
   wire::Frame frame;
 };
@@ -120,9 +123,9 @@ struct FrameReceived {
 // --- status ---
 
 enum class LinkState : std::uint8_t {
-  waiting,     // for the peer to dial (it has the smaller id), or for the next try
-  connecting,  // connection and TLS handshake are under way
-  joining,     // handed to BASP, Hello under way
+  waiting,     // Waiting for the next attempt, or for a peer with a smaller ID to dial.
+  connecting,  // The TCP connect or the TLS handshake is in progress.
+  joining,     // The connection is authenticated, and the Hello exchange is in progress.
   up,
 };
 std::string_view to_string(LinkState state);
@@ -131,38 +134,38 @@ struct LinkReport {
   NodeId node;
   std::string address;
   LinkState state = LinkState::waiting;
-  bool dials = false;  // this side dials
+  bool dials = false;  // True if this node dials the peer.
   Incarnation incarnation;
   BootId boot;
-  std::string last_error;            // "" after a successful Hello
-  std::string release;               // as in its last Hello
-  std::uint32_t protocol = 0;        // version spoken on the link; 0: not up
-  std::int64_t clock_offset_ms = 0;  // its wall clock minus this node's; 0 until it has told it
+  std::string last_error;      // Empty after a successful Hello.
+  std::string release;         // The release in the peer's last Hello.
+  std::uint32_t protocol = 0;  // The link's protocol version, or 0 if the link is not up.
+  // The peer's wall time minus this node's, or 0 before the first report.
+  std::int64_t clock_offset_ms = 0;
   std::uint64_t connects = 0;
   std::uint64_t disconnects = 0;
   std::uint64_t frames_sent = 0;
   std::uint64_t bytes_sent = 0;
   std::uint64_t frames_received = 0;
   std::uint64_t bytes_received = 0;
-  std::uint64_t dropped_down = 0;       // link not up
-  std::uint64_t dropped_congested = 0;  // credit used up
-  std::uint64_t dropped_oversize = 0;   // larger than a frame may be
-  std::uint64_t dropped_received = 0;   // frames that failed a check or had no receiver
-  std::size_t bytes_in_flight = 0;      // sent and not yet taken by the peer
-  std::string zone = {};                // As in its last Hello, like the next.
+  std::uint64_t dropped_down = 0;       // Frames not sent because the link was down.
+  std::uint64_t dropped_congested = 0;  // Frames not sent because there was no credit.
+  std::uint64_t dropped_oversize = 0;   // Frames not sent because they were too large.
+  std::uint64_t dropped_received = 0;   // Received frames that were invalid or had no receiver.
+  std::size_t bytes_in_flight = 0;      // Bytes sent but not yet acknowledged by the peer.
+  std::string zone = {};  // The zone and the priority come from the peer's last Hello.
   std::uint8_t priority = limits::node_priority_default;
   std::uint64_t rtt_us = 0;  // The round-trip time, or 0 if it is unknown or the link is down.
 };
 
-// Why a connection was refused; each is counted.
+// The reasons for rejecting a connection. Each reason has its own counter.
 enum class Refusal : std::uint8_t {
-  handshake,      // no TLS, or none within the time
-  stranger,       // certificate missing, expired, or of another authority
-  wrong_cluster,  // certificate or Hello of another cluster
-  wrong_node,  // certificate of a node that is not a peer, or not the one that was dialled or that
-               // speaks
-  wrong_version,  // no protocol version in common
-  overload,       // too many handshakes at once
+  handshake,      // The TLS handshake failed or timed out.
+  stranger,       // The certificate is missing, expired or signed by another CA.
+  wrong_cluster,  // The certificate or the Hello belongs to another cluster.
+  wrong_node,     // The node is not a known peer, or is not the node that was expected.
+  wrong_version,  // The nodes have no protocol version in common.
+  overload,       // Too many handshakes are in progress.
 };
 constexpr std::size_t refusals = 6;
 std::string_view to_string(Refusal reason);
@@ -170,10 +173,11 @@ std::string_view to_string(Refusal reason);
 struct LinkStatus {
   std::vector<LinkReport> links;
   std::array<std::uint64_t, refusals> refused{};
-  std::uint16_t port = 0;                     // where this node listens
-  std::int64_t certificate_expires_unix = 0;  // seconds; the earliest date in the chain
-  std::int64_t ca_expires_unix = 0;           // seconds; 0: unknown
-  Millis isolated_for{0};                     // The remaining time of a zone drill on this node.
+  std::uint16_t port = 0;  // The port on which this node listens.
+  // The earliest expiry in the certificate chain, as Unix time in seconds.
+  std::int64_t certificate_expires_unix = 0;
+  std::int64_t ca_expires_unix = 0;  // The CA's expiry as Unix time in seconds, or 0 if unknown.
+  Millis isolated_for{0};            // The remaining time of a zone drill on this node.
 };
 
 }  // namespace mainstay::peer_link

@@ -1,5 +1,6 @@
-// Measures the round-trip time to a peer with the clock reports that both sides send. Each report
-// echoes the peer's last timestamp, advanced by the time for which this node held it. Pure.
+// Measures the round-trip time to a peer from the clock reports that both sides send. Each report
+// echoes the other side's last timestamp, plus the time that has passed since that timestamp
+// arrived. The original sender subtracts the echo from its current time to get the round-trip time.
 #pragma once
 
 #include <algorithm>
@@ -9,7 +10,7 @@
 
 namespace mainstay::peer_link {
 
-// All times are microseconds of a monotonic clock, and 0 means none.
+// All times are in microseconds of a monotonic clock. The value 0 means that there is no time.
 class RoundTrip {
  public:
   void received(std::uint64_t sent, std::uint64_t echoed, std::uint64_t now) {
@@ -21,7 +22,7 @@ class RoundTrip {
   std::uint64_t echo(std::uint64_t now) const {
     return peer_sent_ == 0 ? 0 : peer_sent_ + (now - received_at_);
   }
-  // The smallest recent sample, because a busy host or a queue can only add time.
+  // Returns the smallest recent sample, because a busy host or a queue can only add time.
   std::uint64_t micros() const {
     const auto known = static_cast<std::ptrdiff_t>(std::min(count_, samples_.size()));
     return known == 0 ? 0 : *std::min_element(samples_.begin(), samples_.begin() + known);

@@ -1,4 +1,5 @@
-// The few calls to TCP sockets that links need. All sockets are non-blocking and close-on-exec.
+// Thin wrappers around the TCP socket calls that the peer links use. All sockets are non-blocking
+// and close-on-exec.
 #pragma once
 
 #include <cstdint>
@@ -39,35 +40,39 @@ struct SocketAddress {
   ::socklen_t size = 0;
 };
 
-// "10.0.0.1:7401", "node-1.plant:7401", "[::1]:7401". Errors: invalid_argument.
+// The parts of an address such as "10.0.0.1:7401", "node-1.plant:7401" or "[::1]:7401".
+// split_address() fails with invalid_argument if the text has another form.
 struct HostPort {
   std::string host;
   std::uint16_t port = 0;
 };
 Result<HostPort> split_address(const std::string& address);
 
-// Addresses written as numbers, without asking anyone; empty when `host` is a name.
+// Parses a numeric IP address without a DNS lookup. Returns an empty list if `host` is a name.
 std::vector<SocketAddress> numeric_addresses(const HostPort& where);
-// Asks the name service: may block for many seconds. Errors: unavailable.
+// Resolves a host name, which may block for many seconds. Errors: unavailable.
 Result<std::vector<SocketAddress>> resolve(const HostPort& where);
 
-// Errors: invalid_argument, io_error (address in use, ...).
+// Errors: invalid_argument, or io_error (for example, if the address is in use).
 Result<UniqueFd> listen_on(const std::string& address);
 std::uint16_t port_of(int socket);
 std::string remote_address_of(int socket);
-// The time since data last arrived, or Millis::max() if the connection has ended.
+// Returns the time since data last arrived, or Millis::max() if the connection has ended.
 Millis silence_of(int socket);
 
-// Begins to connect; finished when the socket is writable and connect_error() is 0. Errors:
-// unavailable.
+// Starts a non-blocking connect. It has succeeded when the socket is writable and connect_error()
+// returns 0. Errors: unavailable.
 Result<UniqueFd> begin_connect(const SocketAddress& to);
 int connect_error(int socket);
 
-// The next waiting connection; an empty UniqueFd when none waits.
+// Accepts the next pending connection. Returns an empty UniqueFd if there is none or accepting
+// fails.
 UniqueFd accept_one(int listener);
-// Small messages at once; a dead host noticed by the kernel too.
+// Enables TCP_NODELAY so that small messages are sent at once, and keepalive so that the kernel
+// detects a dead host.
 void tune(int socket);
 UniqueFd duplicate(int fd);
+// Shuts down both directions of the connection without closing the descriptor.
 void cut(int socket);
 
 }  // namespace mainstay::peer_link

@@ -18,10 +18,11 @@ namespace mainstay::peer_link {
 
 namespace {
 
-// Of one connection, before the others and the actors have their turn.
+// The most bytes to read from one connection before yielding to other connections and actors.
 constexpr std::size_t received_bytes_max = 256 * limits::kib;
 
-// On the network thread. Whatever waits for the socket keeps it alive.
+// Runs on the network thread. Each pending socket operation holds a reference that keeps the scribe
+// alive.
 class TlsScribe final : public caf::io::scribe {
  public:
   TlsScribe(kit::NetworkLoop& loop, Connection& connection, const ScribeLimits& limits,
@@ -35,7 +36,7 @@ class TlsScribe final : public caf::io::scribe {
         stream_{std::move(connection.stream)} {}
   ~TlsScribe() override { tell_closed(); }
 
-  // BASP announces here how many bytes come next.
+  // BASP calls this with the number of bytes to read next.
   void configure_read(caf::io::receive_policy::config config) override {
     ASSERT(config.first == caf::io::receive_policy_flag::exactly);
     wanted_ = config.second;
@@ -47,12 +48,12 @@ class TlsScribe final : public caf::io::scribe {
     if (output_.empty() || std::exchange(sending_, true)) return;
     loop_.at_end_of_turn([self = Self{this}] { self->send(); });
   }
-  void ack_writes(bool) override {}  // BASP does not ask for it
+  void ack_writes(bool) override {}  // BASP does not use write acknowledgements.
   std::vector<char>& wr_buf() override { return output_; }
   std::vector<char>& rd_buf() override { return input_; }
   std::string addr() const override { return remote_address_of(descriptor_); }
   std::uint16_t port() const override { return port_of(descriptor_); }
-  // What the socket takes at once still leaves.
+  // Sends as much pending output as the socket accepts without blocking, and then closes.
   void graceful_shutdown() override {
     write();
     ::shutdown(descriptor_, SHUT_WR);
@@ -61,19 +62,19 @@ class TlsScribe final : public caf::io::scribe {
   }
   void add_to_loop() override {
     if (std::exchange(receiving_, true)) return;
-    // BASP counts the silence of a dialled connection from the start of its clock, and would end it
-    // with the next heartbeat: this makes it count from now.
+    // Reset BASP's idle time for this connection. For a dialled connection, BASP would otherwise
+    // measure it from its clock's zero point and close the connection at the next heartbeat.
     dynamic_cast<caf::io::basp_broker&>(*parent()).set_context(hdl());
     receive_soon();
   }
-  // BASP does that only when it lets go of the connection.
+  // BASP calls this only when it releases the connection.
   void remove_from_loop() override {
     boost::system::error_code ignored;
     socket_.cancel(ignored);
   }
 
  protected:
-  // Part of the detaching that follows every failure of the socket.
+  // CAF calls this while it detaches the scribe, which happens after every socket failure.
   caf::message detach_message() override {
     tell_closed();
     return caf::io::scribe::detach_message();
@@ -87,7 +88,8 @@ class TlsScribe final : public caf::io::scribe {
     boost::asio::post(loop_.context(), [self = Self{this}] { self->receive(); });
   }
 
-  // One read of the socket usually brings several headers and messages.
+  // One read from the socket usually yields several headers and messages, so this loops while TLS
+  // has buffered data.
   void receive() {
     for (std::size_t received = 0; !detached();) {
       if (wanted_ > limits_.frame_bytes_max) return go_on(tls::Progress::failed, nullptr);
@@ -109,7 +111,7 @@ class TlsScribe final : public caf::io::scribe {
     if (sending_) go_on(progress, &TlsScribe::send);
   }
 
-  // Done: all of the output has left.
+  // Writes pending output. Returns Progress::done once all of it has been written.
   tls::Progress write() {
     while (sent_ < leaving_.size() || !output_.empty()) {
       if (sent_ == leaving_.size()) {
@@ -125,7 +127,8 @@ class TlsScribe final : public caf::io::scribe {
     return tls::Progress::done;
   }
 
-  // After a read or write that moved nothing: `again` when the socket is ready, or the end.
+  // Handles a read or write that cannot continue. Calls `again` once the socket is ready, or closes
+  // the connection after a failure or the end of the stream.
   void go_on(tls::Progress progress, void (TlsScribe::*again)()) {
     if (detached()) return;
     if (progress == tls::Progress::done || progress == tls::Progress::failed) {
@@ -147,13 +150,15 @@ class TlsScribe final : public caf::io::scribe {
   const ScribeLimits limits_;
   std::function<void()> closed_;
   const int descriptor_;
-  Socket socket_;  // closes it
+  Socket socket_;  // Owns the descriptor.
   const std::unique_ptr<tls::Stream> stream_;
   std::vector<char> input_;
-  std::size_t wanted_ = 0, filled_ = 0;  // of the input
-  std::vector<char> output_;             // BASP appends to it
-  std::vector<char> leaving_;            // must stay as it is until TLS has taken all of it
-  std::size_t sent_ = 0;                 // of that
+  // The expected size of `input_`, and the bytes read into it so far.
+  std::size_t wanted_ = 0, filled_ = 0;
+  std::vector<char> output_;  // BASP appends to this buffer.
+  // The buffer being written. It must not change until TLS has consumed all of it.
+  std::vector<char> leaving_;
+  std::size_t sent_ = 0;  // The bytes of that buffer already written.
   bool receiving_ = false;
   bool sending_ = false;
 };

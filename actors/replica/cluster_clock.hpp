@@ -1,5 +1,6 @@
-// A clock whose wall time is the cluster time. The API, services and adapters read this clock, so
-// that a wrong system clock on their node does not affect them.
+// A clock whose wall time is the cluster time, on which a majority of the nodes' clocks agree. The
+// API, services and adapters read this clock, so that a wrong system clock on their node does not
+// affect them.
 #pragma once
 
 #include <atomic>
@@ -9,7 +10,7 @@
 
 namespace mainstay::replica {
 
-// Thread-safe. It shows the system clock until the replica has set the offset.
+// Thread-safe. It returns the system time until the replica has set the offset.
 class ClusterClock final : public sys::Clock {
  public:
   // `system` must outlive this clock.

@@ -19,7 +19,7 @@ constexpr Millis tick_period{limits::tick_ms};
 constexpr std::uint32_t ticks_per_publish = 5;  // 50 ms
 constexpr std::int64_t clock_warning_ms = 10'000;
 
-// In a signal handler.
+// Writes the Raft core's recent inputs to the crash dump. This runs in a signal handler.
 bool write_last_words(void* driver, int descriptor) {
   static_cast<const Driver*>(driver)->inputs().dump(
       [](void* to, std::string_view piece) {
@@ -105,7 +105,8 @@ caf::behavior Replica::make_behavior() {
   };
 }
 
-// Every input goes through here, because the ticks of a sleep have passed before it.
+// Returns the driver after delivering the ticks that were skipped while the replica was idle. Every
+// input goes through this function, because those ticks happened before the input.
 Driver& Replica::awake() {
   if (sleeps_ > 0) take_ticks();
   return driver_;
@@ -120,6 +121,7 @@ void Replica::take_ticks() {
   on_tick(tick.periods, slept, std::max(lateness, Micros{0}));
 }
 
+// Sets the alarm for the next tick that the driver needs. An idle driver lets several ticks pass.
 void Replica::await_tick() {
   if (!pace_) return;
   sleeps_ = driver_.ticks_to_sleep() - 1;
@@ -127,7 +129,7 @@ void Replica::await_tick() {
   if (due != std::exchange(alarm_due_, due)) set_alarm(due, caf::make_message(RunEffects{}));
 }
 
-// `slept` of the periods were skipped on purpose, and count as ticks that came in time.
+// Handles `periods` ticks. `slept` of them were skipped on purpose and do not count as late.
 void Replica::on_tick(std::uint32_t periods, std::uint32_t slept, Micros lateness) {
   for (std::uint32_t i = 0; i <= slept; ++i) {
     const Micros late = i == slept ? lateness : Micros{0};
@@ -149,8 +151,8 @@ void Replica::publish_soon() {
   soon();
 }
 
-// The message to itself goes to the end of the mailbox: what came meanwhile is taken in first, so
-// that one round of effects serves all of it.
+// Runs the driver once the mailbox has been drained. RunEffects goes to the end of the mailbox, so
+// that one run handles all inputs that are already waiting.
 void Replica::soon() {
   if (kit::nothing_else_waits(*this)) return on_run_effects();
   if (!std::exchange(scheduled_, true)) caf::event_based_actor::send(this, RunEffects{});
@@ -270,7 +272,7 @@ void Replica::measure(const View& view) {
       static_cast<double>(strangers - std::exchange(strangers_, strangers)));
 }
 
-// Only the current leader has these series, and only for current members.
+// Only the current leader exports these metric series, and only for current members.
 void Replica::measure_members(const consensus::Status& status) {
   for (const NodeId former : std::exchange(measured_members_, {}))
     if (std::ranges::count(status.members, former, &consensus::MemberStatus::id) == 0)
@@ -312,7 +314,7 @@ void Replica::read_points(std::vector<consensus::ReadState> points) {
   ports_->read_points(ReadPoints{std::move(points)});
 }
 
-// Who asks what came of it shall see it.
+// The view is published first, so that a client that receives the reply also sees the change.
 void Replica::administered(const wire::AdminReply& reply) {
   publish();
   ports_->administered(AdministerReply{reply});

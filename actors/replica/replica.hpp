@@ -1,6 +1,7 @@
-// The replica actor: the shell around Driver. On the network thread, which nothing that blocks may
-// enter, with a timer on that thread; writes to no disk, and reads it only for entries of the log
-// that are not in memory any more. A failure stops the process (promise P7).
+// The replica actor runs the Driver, which contains this node's Raft core, and connects it to the
+// other actors. The actor and its timer run on the network thread, so it must not block. It never
+// writes to disk, and it reads from disk only log entries that are no longer in memory. If it
+// fails, the process stops (guarantee P7 in docs/guarantees.md).
 #pragma once
 
 #include <functional>
@@ -25,8 +26,8 @@
 
 namespace mainstay::replica {
 
-// Where the replica's effects end. Set by the node; called from the replica's thread; must not
-// block.
+// The callbacks through which the replica sends messages. The node sets them. They are called on
+// the replica's thread and must not block.
 struct Ports {
   std::function<void(storage::WritePersist)> log_writer;
   std::function<void(storage::ApplyEntries)> applier;
@@ -38,19 +39,22 @@ struct Ports {
   std::function<void(LeaderChanged)> leader_changed;
   std::function<void(AdministerReply)> administered;
   std::function<void(Quarantined)> quarantined;
-  std::function<void()> drain, end_drain;  // somebody asked for it
-  // The published view has another leader, role, or set of available members. May be empty.
+  // Called when an administrative request starts or ends a drain.
+  std::function<void()> drain, end_drain;
+  // An optional callback that runs when the published view has a different leader, role, drain
+  // state or set of available members.
   std::function<void()> standing_changed;
 };
 
 struct ReplicaOptions {
   DriverOptions driver;
   consensus::InitialState initial;
-  bool own_ticker = true;  // false: a test sends kit::Tick
-  // Where the core's last inputs go when the process dies of a signal, or this actor of an
-  // exception: evidence, for the simulator. Empty: nowhere.
+  bool own_ticker = true;  // If false, a test sends the kit::Tick messages.
+  // The file that receives the Raft core's recent inputs if the process dies of a signal or this
+  // actor throws. The simulator can replay that file. If empty, no file is written.
   std::string crash_dump;
-  std::shared_ptr<ClusterClock> cluster_clock;  // is told the cluster time, unless it is null
+  // If not null, the replica keeps this clock set to the cluster time.
+  std::shared_ptr<ClusterClock> cluster_clock;
 };
 
 class Replica final : public kit::NetworkActor, private Effects {
@@ -102,18 +106,21 @@ class Replica final : public kit::NetworkActor, private Effects {
   std::optional<sys::CrashDump> crash_dump_;
   MajorityClock majority_;
   ClockStatus shown_clock_;
-  ProcessorShortage shortage_{300};    // ticks: three seconds
+  ProcessorShortage shortage_{300};    // The window is 300 ticks, or three seconds.
   std::optional<kit::TickPace> pace_;  // Empty if a test sends the ticks.
-  std::uint32_t sleeps_ = 0;           // ticks that pass before the one that the alarm is set for
+  // The number of ticks that the idle replica skips before its next alarm.
+  std::uint32_t sleeps_ = 0;
   MonotonicTime alarm_due_{};
   bool scheduled_ = false;
-  bool disk_low_ = false;  // as the driver knows it
-  bool differs_ = false;   // a replica from the majority, when they were last compared
+  bool disk_low_ = false;  // The value last passed to the driver.
+  // Whether a replica had diverged from the majority at the last comparison.
+  bool differs_ = false;
   std::uint32_t ticks_since_publish_ = 0;
   MonotonicTime leader_contact_{};
   std::uint64_t strangers_ = 0;
   ParticipationTracker participation_{options_.driver.core.incarnation};
-  std::vector<NodeId> measured_members_;  // that have a series in mainstay_member_match_index
+  // The members that have a series in the metric mainstay_member_match_index.
+  std::vector<NodeId> measured_members_;
 };
 
 }  // namespace mainstay::replica

@@ -1,5 +1,4 @@
-// What the replica says and understands: the actor that owns the Raft core of one group on this
-// node.
+// The messages of the replica actor, which owns this node's Raft core.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +17,8 @@
 
 namespace mainstay::replica {
 
-// From this node's gateway: an encoded record::Batch. Answered to the gateway by BatchAnswered with
-// the same id.
+// Sent by this node's gateway to propose an encoded record::Batch. The replica responds with a
+// BatchAnswered that has the same ID.
 struct ProposeBatch {
   std::uint64_t id = 0;
   Bytes batch;
@@ -28,11 +27,11 @@ struct BatchAnswered {
   wire::ProposeReply reply;
 };
 
-// From the gateway, now and then: its clients wait for entries to be applied.
+// Sent periodically by the gateway while its clients wait for entries to be applied.
 struct ExpectOutcomes {};
 
-// From the gateway: a linearizable read point is wanted. Answered by ReadPoints, not always (ask
-// again after a time-out).
+// Sent by the gateway to request the log index for a linearizable read. The response is ReadPoints.
+// A response is not guaranteed, so the gateway repeats the request after a timeout.
 struct AskReadPoint {
   std::uint64_t context = 0;
 };
@@ -40,8 +39,8 @@ struct ReadPoints {
   std::vector<consensus::ReadState> points;
 };
 
-// From the admin actor: what only the leader can do. Answered to it by AdministerReply, once the
-// change is committed.
+// An administrative request from the admin actor. The replica responds with an AdministerReply, for
+// a membership change only after the change has been committed.
 struct Administer {
   wire::AdminRequest request;
 };
@@ -49,25 +48,26 @@ struct AdministerReply {
   wire::AdminReply reply;
 };
 
-// Give leadership away and do not take it again, until this says otherwise.
+// While `draining` is set, the replica hands over leadership and does not become the leader again.
 struct SetDraining {
   bool draining = false;
 };
 
-// The last inputs of the core, as bytes that the simulator replays; `done` is called once, soon, on
-// the replica's thread.
+// Requests the Raft core's recent inputs in the format that the simulator replays. `done` is called
+// once, on the replica's thread.
 struct DumpInputs {
   std::function<void(std::string)> done;
 };
 
-// To the node: this replica's state differs from the majority's: it has stopped serving and voting.
+// Reports that this replica's state has diverged from the majority. The replica has stopped serving
+// and voting.
 struct Quarantined {
   std::string evidence;
-  bool holds_lost_writes = false;  // The node must keep its data instead of starting over.
+  bool holds_lost_writes = false;  // If true, the node must keep its data instead of rebuilding it.
 };
 
-// A value that one actor replaces and any thread reads. The replica shows its View so: a new one at
-// most every 50 ms and at each change of leadership.
+// An immutable value that one actor replaces and any thread may read. For example, the replica
+// publishes its View this way, about every 50 ms and at each change of leadership.
 template <class T>
 class Published {
  public:
@@ -85,8 +85,8 @@ class Published {
   std::shared_ptr<const T> value_ = std::make_shared<const T>();
 };
 
-// Self-message of the replica: everything that was in the mailbox has been taken in; run the core's
-// effects.
+// The replica sends this message to itself to run the Raft core's pending actions after all earlier
+// messages have been handled.
 struct RunEffects {};
 
 }  // namespace mainstay::replica

@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::size_t waiting_bytes_max = 32 * limits::mib;
 constexpr std::size_t link_bytes_max = 4 * limits::mib;
-// This bounds the replies, whose size is not known before.
+// The most in-flight calls to one remote shard. This also limits the replies, whose size is not
+// known in advance.
 constexpr std::size_t shard_calls_max = 64;
 constexpr Millis owners_age_max{20};
 constexpr Millis resend_after{1'000};
@@ -28,8 +29,9 @@ wire::ActorReply no_runner() {
 CallTable::CallTable(NodeId self, std::uint64_t first_id, Glance glance, Send send)
     : self_{self}, glance_{std::move(glance)}, send_{std::move(send)}, next_id_{first_id} {}
 
-// The row of a shard that was removed stays, without a node. If the count is wrong for a moment,
-// another shard runs the call, which is just as correct.
+// Returns the owner of each shard of an actor kind. A removed shard keeps its placement row without
+// a node, so trailing rows without a node are not counted. If the count is briefly wrong, another
+// shard runs the call, which is still correct.
 const std::vector<CallTable::Owner>& CallTable::owners_of(const std::string& kind,
                                                           MonotonicTime now) {
   if (now - owners_read_at_ >= owners_age_max) {
@@ -77,7 +79,7 @@ void CallTable::advance(Calls::iterator call, MonotonicTime now) {
   const std::vector<Owner>& owners = owners_of(frame.kind, now);
   const auto shard = static_cast<std::uint32_t>(cluster::mail::slot_of(frame.key) % owners.size());
   const Owner owner = owners[shard];
-  // The pauses grow, so that copies do not pile up at a slow runner.
+  // The pause grows with each resend, so that copies do not pile up at a slow runner.
   if (waiting.sent_to == owner && now - waiting.sent_at < resend_after * waiting.unanswered) return;
   recall(waiting);
   frame.shard = shard;
@@ -101,8 +103,9 @@ void CallTable::advance(Calls::iterator call, MonotonicTime now) {
   ++windows_[{frame.kind, shard}].sent;
 }
 
-// A shard does not move while the leader reaches its node, even if this node does not. The call
-// then goes through a third node. A cut link can look healthy for a while, so copies alternate.
+// Sends a call directly or through a third node. A relay is needed if only this node has lost
+// contact with the owner, because a shard does not move while the leader can reach its node. A
+// broken link can appear healthy for a while, so resends alternate between the two routes.
 bool CallTable::transmit(Waiting& waiting, NodeId owner) {
   wire::ActorCall& frame = waiting.request.call;
   const bool may_relay = waiting.may_relay && owner != self_;
@@ -112,6 +115,7 @@ bool CallTable::transmit(Waiting& waiting, NodeId owner) {
   return may_relay && send_(owner, frame);
 }
 
+// Marks a call as not in flight, and releases its share of the link and window limits.
 void CallTable::recall(Waiting& waiting) {
   const auto owner = std::exchange(waiting.sent_to, std::nullopt);
   const wire::ActorCall& frame = waiting.request.call;
@@ -132,7 +136,8 @@ void CallTable::on_reply(wire::ActorReply reply, MonotonicTime now) {
     return recall(waiting);
   const auto window = windows_.find({waiting.request.call.kind, waiting.request.call.shard});
   finish(call, std::move(reply));
-  // Otherwise new calls would take the room, and an old one could wait until its deadline.
+  // Give the freed slot to the oldest held call. Otherwise later calls could starve it until its
+  // deadline.
   if (window != windows_.end() && !window->second.held.empty())
     advance(calls_.find(*window->second.held.begin()), now);
 }
@@ -141,7 +146,8 @@ void CallTable::finish(Calls::iterator call, wire::ActorReply reply) {
   Waiting waiting = std::move(calls_.extract(call).mapped());
   recall(waiting);
   bytes_ -= weight_of(waiting.request.call);
-  // An error that is not stored says nothing about the other copies.
+  // An error without a revision was not stored as a receipt, so another copy of the call may still
+  // succeed.
   if (reply.error && reply.revision == 0 && waiting.unanswered != 0)
     reply.error = Errc::outcome_unknown;
   waiting.request.done(std::move(reply));

@@ -1,6 +1,7 @@
-// The calls for which this node's clients are waiting. It finds each call's node, and sends the
-// call until a reply arrives or the deadline passes. Receipts make that safe. Passive, for one
-// thread.
+// Tracks the calls to durable actors for which this node's clients are waiting. The table finds the
+// node that runs each call's shard, and resends the call until a reply arrives or the deadline
+// passes. Resending is safe, because the shard stores a receipt for each call and detects
+// duplicates. The class is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +18,14 @@
 
 namespace mainstay::router {
 
-// Reads one small record without waiting.
+// Reads one small record without blocking. The arguments are the collection and the key.
 using Glance = std::function<Result<record::Lookup>(const std::string&, const std::string&)>;
 
 class CallTable {
  public:
-  // Returns false if the node cannot be reached. A relayed call must go through a third node.
-  // It must not call the table.
+  // Sends a call to a node, and returns false if the node cannot be reached. A call with
+  // `is_relayed` set must be sent through a third node. The function must not call back into the
+  // table.
   using Send = std::function<bool(NodeId, const wire::ActorCall&)>;
 
   // `first_id` must differ between tables, so that a late reply cannot match another call.
@@ -31,28 +33,30 @@ class CallTable {
 
   void add(RouteCall request, MonotonicTime now);
   void on_reply(wire::ActorReply reply, MonotonicTime now);
-  // Call it often while the table is not empty.
+  // Resends and expires calls. Call it frequently while the table is not empty.
   void tick(MonotonicTime now);
-  // Sends the calls that have waited for the runner.
+  // Sends the calls that were waiting for a shard's runner to start.
   void on_runner_started(MonotonicTime now);
   bool empty() const { return calls_.empty(); }
 
  private:
   struct Owner {
-    NodeId node;  // None if the shard is paused or not placed.
+    NodeId node;  // Unset if the shard is paused or not assigned to a node.
     std::uint64_t epoch = 0;
     bool operator==(const Owner&) const = default;
   };
   struct Waiting {
     RouteCall request;
-    bool may_relay = true;              // It is false if this node is the relay.
-    std::optional<Owner> sent_to = {};  // Empty while it is not on its way.
+    bool may_relay = true;              // False if this node is itself the relay.
+    std::optional<Owner> sent_to = {};  // Empty while the call is not in flight.
     MonotonicTime sent_at = {};
-    std::uint32_t unanswered = 0;  // Each of these copies may still take effect.
+    // The number of sent copies without a reply. Each may still take effect.
+    std::uint32_t unanswered = 0;
   };
+  // Limits the number of in-flight calls to one remote shard.
   struct Window {
     std::size_t sent = 0;
-    std::set<std::uint64_t> held;  // The calls that wait for room, oldest first.
+    std::set<std::uint64_t> held;  // The IDs of the calls that wait for a free slot, oldest first.
   };
   using Calls = std::map<std::uint64_t, Waiting>;
 
@@ -68,11 +72,13 @@ class CallTable {
   std::uint64_t next_id_;
   Calls calls_;
   std::size_t bytes_ = 0;
-  std::map<std::string, std::vector<Owner>> owners_;  // By kind and shard.
+  // A short-lived cache of the shard owners, by actor kind and shard number.
+  std::map<std::string, std::vector<Owner>> owners_;
   MonotonicTime owners_read_at_;
-  // What is on its way to other nodes, whose links Raft also needs.
+  // The bytes in flight to each node. They are limited because Raft uses the same links.
   std::map<NodeId, std::size_t> bytes_sent_;
-  std::map<std::pair<std::string, std::uint32_t>, Window> windows_;  // By kind and shard.
+  // The key is the actor kind and the shard number.
+  std::map<std::pair<std::string, std::uint32_t>, Window> windows_;
 };
 
 }  // namespace mainstay::router

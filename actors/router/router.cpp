@@ -113,7 +113,8 @@ bool Router::forward(NodeId node, const wire::ActorCall& call) {
 void Router::relay(NodeId origin, const wire::ActorCall& call) {
   RouteCall request{call, kit::now_of(*this) + Millis{call.within_ms}, false,
                     [this, origin, id = call.id](wire::ActorReply reply) {
-                      // The origin then treats this copy as unanswered, and keeps trying.
+                      // Send no reply, so that the origin treats this copy as lost and keeps
+                      // retrying.
                       if (reply.error == Errc::outcome_unknown) return;
                       reply.id = id;
                       send_frame_({origin, {}, first_group, std::move(reply)});

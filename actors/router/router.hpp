@@ -1,5 +1,6 @@
-// The router: a shell around CallTable that also gives arriving calls to this node's runners. It
-// runs on the network thread and restarts alone.
+// The router actor sends calls of durable actors to the node that runs their shard, and passes
+// arriving calls to this node's runners. CallTable holds the retry logic. The actor runs on the
+// network thread. If it fails, it is restarted without affecting other actors.
 #pragma once
 
 #include <cstdint>
@@ -43,8 +44,8 @@ class Router final : public kit::NetworkActor {
   const NodeId node_;
   const SendFrame send_frame_;
   CallTable calls_;
-  std::map<std::string, caf::actor> runners_;  // By the shard's name.
-  std::set<NodeId> peers_;                     // Those that are linked and understand calls.
+  std::map<std::string, caf::actor> runners_;  // The key is the shard's name.
+  std::set<NodeId> peers_;  // The connected peers whose release supports actor calls.
   SeededRandom random_;
   bool is_ticking_ = false;
 };

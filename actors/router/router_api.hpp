@@ -19,8 +19,11 @@ namespace mainstay::router {
 // Runners find the router under this name in the registry of the actor system.
 inline constexpr caf::atom_value registry_name = caf::atom("router");
 
-// From the API. `done` is called once. The error not_leader means that no runner has seen the call.
-// A patient call gets it only at its deadline, and any other as soon as the runner is missing.
+// A call from the API. `done` is called exactly once.
+//
+// The error not_leader means that no runner has received the call. If `is_patient` is set, the
+// router waits for a runner until the deadline. Otherwise the call fails as soon as the router
+// finds no runner.
 struct RouteCall {
   wire::ActorCall call;
   MonotonicTime deadline;
@@ -28,19 +31,19 @@ struct RouteCall {
   std::function<void(wire::ActorReply)> done;
 };
 
-// From a runner. It lasts until the runner ends.
+// Registers a runner for a shard. The registration lasts until the runner exits.
 struct RunnerStarted {
   std::string shard;
   caf::actor runner;
 };
 
-// To a runner. `origin` is the node whose router waits for the reply.
+// Passes a call to a runner. `origin` is the node whose router waits for the reply.
 struct RunCall {
   NodeId origin;
   wire::ActorCall call;
 };
 
-// From a runner, with the origin of each call.
+// A runner's replies, each paired with the node that sent the call.
 struct CallsAnswered {
   std::vector<std::pair<NodeId, wire::ActorReply>> replies;
 };

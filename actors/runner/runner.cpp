@@ -1,4 +1,7 @@
-// A shell around actor::Shard and actor::Worker. It returns to its mailbox after each batch.
+// The runner is the built-in service that runs one shard of durable actors. It connects
+// actor::Shard, which queues the calls, and actor::Worker, the process that runs the user's
+// program, to the cluster. It returns to its mailbox after each batch of turns. A turn is one run
+// of an actor's handler.
 #include <algorithm>
 #include <future>
 #include <set>
@@ -22,7 +25,8 @@ namespace mainstay::runner {
 
 struct RunBatch {};
 struct InputChanged {};
-// Unlike service::Submitted, this does not report a rejected turn as a lost write of the service.
+// The outcome of a submitted batch. The runner uses this instead of service::Submitted, for which
+// the host would report a rejected turn as a lost write of the service.
 struct BatchFinished {
   std::uint64_t ticket = 0;
   Result<record::Outcome> outcome;
@@ -40,8 +44,10 @@ namespace {
 
 constexpr Millis commit_within{5'000};
 constexpr Millis catch_up_within{2'000};
-// A scan passes over all waiting mail, so scans keep a distance, which is larger on a busy node.
+// The minimum time between scans for stored messages and timers. A scan reads all waiting messages,
+// so the pause is longer on a busy node.
 constexpr Millis scan_pause{20}, busy_scan_pause{100};
+// The node counts as busy if it applies more than one revision in this time.
 constexpr Millis busy_revision_every{2};
 constexpr Millis idle_scan_every{1'000};
 constexpr Millis tend_every{250}, tend_start_every{5};
@@ -139,7 +145,7 @@ class Runner final : actor::Records, sys::Clock {
     proceed();
   }
 
-  // The ticket is the time at which the wait began.
+  // Handles the end of a read barrier. The ticket holds the wall time at which the barrier began.
   void on_reached(const service::Reached& reached) {
     is_reaching_ = false;
     if (reached.reached) current_millis_ = reached.ticket;
@@ -150,13 +156,15 @@ class Runner final : actor::Records, sys::Clock {
     if (name == "tend") tend();
     if (name == "scan") scan();
     if (name == "retry") retry_at_.reset();
-    // Before a timer fires, this replica must have all input from before it.
+    // Before an actor's timer fires, a read barrier makes sure that this replica has all earlier
+    // input.
     if (name == "due" && !std::exchange(is_reaching_, true))
       self_.reach(sys::millis_of(wall()), catch_up_within);
     proceed();
   }
 
-  // The request for a batch goes to the end of the mailbox, so that the calls in it can join.
+  // Sends pending replies and schedules further work. RunBatch goes to the end of the mailbox, so
+  // that calls that are already waiting join the batch.
   void proceed() {
     if (!answered_.replies.empty()) tell(router_, std::exchange(answered_, {}));
     if (shard_.has_work() && !std::exchange(is_batch_requested_, true))
@@ -186,14 +194,16 @@ class Runner final : actor::Records, sys::Clock {
     const auto state = self_.view();
     if (!state) return scan_soon(busy_scan_pause);
     shard_.scan(**state, current_millis_);
-    // A later timer is seen again by the next scan, which also follows changes of the cluster time.
+    // Only a timer that is due before the next scan is scheduled. The next scan finds later timers
+    // again, and so also picks up changes of the cluster time.
     if (const std::uint64_t due = shard_.next_timer_millis();
         due <= sys::millis_of(wall() + idle_scan_every))
       self_.set_timer("due", WallTime{Millis{due + 1}});
     if (shard_.is_behind_feed()) scan_soon(busy_scan_pause);
   }
 
-  // If the checked version has other settings, the host is about to replace this runner.
+  // Returns how to start the worker process. The result is empty if the latest validated program
+  // has different settings, because the host is then about to replace this runner.
   actor::Launch launch() const {
     if (!host_.definition().program) return {settings_.program};
     const auto current = host_.definition().program->current();
@@ -201,6 +211,8 @@ class Runner final : actor::Records, sys::Clock {
     return settings != nullptr && *settings == self_.settings() ? current->launch : actor::Launch{};
   }
 
+  // Keeps the worker process running, reports metrics, and registers with the router once the
+  // worker is ready.
   void tend() {
     report();
     if (const auto tended = worker_.tend(launch()); !tended)
@@ -239,7 +251,8 @@ class Runner final : actor::Records, sys::Clock {
   }
 
   service::Self& self_;
-  cluster::Cluster& cluster_;  // It adds the conditions on the epoch and the region's term.
+  // Adds the fencing conditions on the epoch and the region's term to each write.
+  cluster::Cluster& cluster_;
   service_host::Supervision& host_;
   const std::string kind_;
   const actor::Settings settings_;
@@ -248,7 +261,8 @@ class Runner final : actor::Records, sys::Clock {
 
   caf::actor_addr router_;
   router::CallsAnswered answered_;
-  std::uint64_t current_millis_ = 0;  // The replica has everything that was committed before.
+  // The replica has applied everything that was committed before this wall time.
+  std::uint64_t current_millis_ = 0;
   MonotonicTime scanned_at_;
   std::optional<MonotonicTime> retry_at_;
   Millis scan_after_{0};

@@ -96,7 +96,8 @@ Result<Definition> parse_definition(const std::string& name, const json::Value& 
   if (!out.settings.is(json::Type::object)) top.problem("settings", "expected a table");
   out.has_answer_limit = out.runs_actors() || text.find("answers_within") != nullptr;
   if (out.runs_actors()) {
-    // The runner is silent during a turn. Its own check reports an invalid setting.
+    // The runner cannot respond during a turn, so the limit must exceed `turn_within`. An invalid
+    // `turn_within` is reported by the runner's own settings check.
     const auto turn = config::parse_duration(text_of(out.settings, "turn_within"));
     out.answers_within = std::max({out.answers_within, Definition{}.answers_within,
                                    2 * std::min(turn.value_or(Millis{0}), hour)});

@@ -1,13 +1,15 @@
-// The definition of one service: the file <services.directory>/<name>.toml, the same on every node
-// that may run it. docs/writing-an-actor.md describes it for users.
+// The definition of one service, from the file <services.directory>/<name>.toml. The file must be
+// the same on every node that may run the service. docs/writing-an-actor.md describes it for users.
 //
-//   kind = "low-stock"              which service; or library = "/path/libmine.so" and its kind
-//   placement = "one"               on one node at a time; or "each": on every node that has it
-//   zone = "east"                   the zone in which it prefers to run
-//   answers_within = "10s"          a service that stays silent for longer is replaced
-//   shards = 3                      only for durable actors
-//   [restarts] max = 5, within = "1m"       then it moves, or waits for half a minute
-//   [settings]                      the service's own
+//   kind = "low-stock"        The type of service. Add library = "/path/libmine.so" for a kind
+//                             that is not built in.
+//   placement = "one"         Runs on one node at a time. "each" runs on every node that has it.
+//   zone = "east"             The preferred zone.
+//   answers_within = "10s"    A service that does not respond for longer is replaced.
+//   shards = 3                The number of shards, only for durable actors.
+//   [restarts]                After more than `max` restarts `within` this time, the service
+//   max = 5, within = "1m"    moves to another node or waits for half a minute.
+//   [settings]                The service's own settings.
 #pragma once
 
 #include <cstdint>
@@ -33,43 +35,47 @@ namespace mainstay::service_host {
 struct Definition {
   std::string name;
   std::string kind;
-  std::string library;  // "": the kind is built in
+  std::string library;  // Empty if the kind is built in.
   bool everywhere = false;
   kit::RestartBudget restarts{5, Millis{60'000}};
   Millis answers_within{10'000};
   json::Value settings = json::Value::object();
-  std::string hash;       // of all of it, for people: do the nodes agree?
-  service::Kind made_by;  // set by whoever knows the kinds
+  std::string hash;  // A hash of the entire definition. It shows operators whether the nodes agree.
+  service::Kind made_by;  // The service's factory. The caller of parse_definition() sets it.
   std::string zone = {};
-  // Each shard has a definition of its own, which is named by placement::shard_name().
+  // Each shard has its own Definition, whose name comes from placement::shard_name().
   std::uint32_t shard = 0;
   std::uint32_t shards = 1;
-  std::string directory = {};     // The absolute path of the directory that holds the file.
-  bool has_answer_limit = false;  // `answers_within` was given, or follows from the settings.
-  // Whoever reads the files sets these two. Only durable actors have a program.
+  std::string directory = {};  // The absolute path of the directory that holds the file.
+  // True if `answers_within` was set explicitly or derived from the settings.
+  bool has_answer_limit = false;
+  // The code that loads the definition files sets these two fields. Only durable actors have a
+  // program.
   std::function<placement::Content()> content = nullptr;
   std::shared_ptr<const actor::CheckedProgram> program = nullptr;
 
-  // A library may have a kind of its own with the name "actor".
+  // Returns whether this defines durable actors. A kind named "actor" from a library does not
+  // count.
   bool runs_actors() const;
 };
 
-// What a node could run, as the files of its directory say it.
+// The services that a node can run, according to the files in its services directory.
 struct Definitions {
-  // By name. One whose file is wrong is here as it was when it was last right.
+  // Sorted by name. If a file has become invalid, this holds its last valid definition.
   std::vector<std::shared_ptr<const Definition>> usable;
-  std::map<std::string, std::string> mistakes;  // by service: file, member, what is expected
+  // The configuration error of each invalid definition, by service name.
+  std::map<std::string, std::string> mistakes;
 };
 using DefinitionsPtr = std::shared_ptr<const Definitions>;
-// Gives them as they are now: the same pointers for what has not changed. Never null. Of one
-// thread.
+// Returns the current definitions and never returns null. Unchanged definitions keep their
+// pointers. Only one thread may call it.
 using LookAtDefinitions = std::function<DefinitionsPtr()>;
 
-// Replaces each definition with one for each of its shards.
+// Returns a source of definitions that expands each definition into one Definition per shard.
 LookAtDefinitions with_shards(LookAtDefinitions look);
 
-// `text`: the definition as JSON (the TOML file converted). Errors: invalid_argument, naming the
-// member and what is expected.
+// Parses a definition. `text` is the TOML file converted to JSON. Errors: invalid_argument, with a
+// message that names the field and the expected value.
 Result<Definition> parse_definition(const std::string& name, const json::Value& text);
 
 }  // namespace mainstay::service_host

@@ -22,14 +22,16 @@ constexpr Millis attempt_pause{100};
 constexpr Millis obstacle_pause{1'000};
 constexpr Millis backoff_pause_max{30'000};
 constexpr std::size_t error_bytes_max = 1'000;
-// The position is written again before the change feed forgets it, even if nothing was delivered.
+// The stored position is rewritten at this age even if nothing was delivered, so that it never
+// falls out of the change feed's retention window.
 constexpr Millis position_age_max{3'600'000};
 
 struct StoredPosition {
   std::optional<record::Version> version;  // Empty if the service has never finished a batch.
   cluster::FeedPosition done;
   bool is_old = false;
-  // The service has run in the other region since, which has processed an unknown part of the feed.
+  // True if the service has since run in the other region, where it processed an unknown part of
+  // the feed.
   bool is_superseded = false;
 };
 
@@ -46,7 +48,8 @@ Result<StoredPosition> read_position(const record::StateReader& view, const std:
                                   stored->revision < placement::region_role(view).moved_at});
 }
 
-// Compares replicated times, so that a wrong clock on this node does not look like lag.
+// Returns the age of the oldest change. It compares replicated timestamps, so that a wrong clock on
+// this node is not reported as lag.
 Millis age_of(const record::StateReader& view, const cluster::Changes& changes) {
   if (changes.changes.empty()) return Millis{0};
   const Millis newest{static_cast<std::int64_t>(view.counters().stamp.millis)};

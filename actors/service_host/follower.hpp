@@ -1,11 +1,13 @@
-// Decides which changes a service receives next, and what happens when it fails on them.
+// Feeds record changes to a service, and decides what happens when the service fails to process
+// them.
 //
 // After a failure, the changes of the batch are delivered one at a time. A change that fails three
-// times becomes a dead letter, and the service goes on with the next change. A dead letter that an
-// operator retries is delivered before new changes. A failure that the service declares temporary
-// is retried with backoff and never leads to a dead letter.
+// times becomes a dead letter (Letter), and the service continues with the next change. A dead
+// letter that an operator retries is delivered before further changes. A failure that the service
+// declares temporary is retried with backoff and never leads to a dead letter.
 //
-// One object serves all restarts of a service in one tenure. Used by one thread at a time.
+// One Follower is shared by all restarts of a service within one epoch. Only one thread may use it
+// at a time.
 #pragma once
 
 #include <cstdint>
@@ -23,18 +25,18 @@ namespace mainstay::service_host {
 
 inline constexpr const char* positions_collection = "hub-service-positions";
 
-// What has kept a service from finishing a batch.
+// The reason why a service could not finish a batch of changes.
 enum class Obstacle : std::uint8_t {
-  change,     // The service failed on the data, or the cluster rejected the data that it wrote.
-  setup,      // No change is to blame, and an operator must act, as for a missing collection.
+  change,  // The service failed on the data, or the cluster rejected the data that it wrote.
+  setup,   // An operator must fix the setup, such as a missing collection. No change is at fault.
   temporary,  // A condition has failed or the cluster was unavailable.
   external,   // The service threw service::TemporaryError.
 };
 
 class Follower {
  public:
-  // At most one of `changes` and `commands` is set. If neither is, there is nothing to do until a
-  // revision after `seen` is applied.
+  // The next action for the host. At most one of `changes` and `commands` is set. If neither is,
+  // there is nothing to do until a revision after `seen` is applied.
   struct Step {
     std::optional<cluster::Changes> changes;  // Give these to the service.
     std::vector<record::Command> commands;    // Commit these in order, then call on_finished().
@@ -46,13 +48,15 @@ class Follower {
   Follower(std::string service, std::uint64_t node, const sys::Clock& clock,
            std::shared_ptr<Health> health);
 
-  // A new instance of the service starts. It may follow other collections than the last one.
+  // Call this when an instance of the service starts. The instance may follow different collections
+  // than its predecessor.
   void on_start() { seen_ = {}; }
   Result<Step> next(const record::StateReader& view, const std::vector<std::string>& collections);
   // Adds the checks and actions that mark the changes of the last step as processed.
   record::Command completed(record::Command command) const;
   void on_finished();
-  // Returns false if retrying cannot lead anywhere, because no single change is to blame.
+  // Records a failed step. Returns false if retrying is pointless, because the failure cannot be
+  // narrowed down to a single change.
   bool on_failed(Obstacle obstacle, const std::string& error);
   // How long to wait before the next step.
   Millis pause() const { return pause_; }
@@ -76,19 +80,21 @@ class Follower {
   const sys::Clock& clock_;
   const std::shared_ptr<Health> health_;
 
-  cluster::FeedPosition seen_;           // The feed has nothing for the service up to here.
-  record::Revision retries_done_ = 0;    // No retry that was requested up to here is open.
+  // The feed has no unprocessed changes for the service up to this position.
+  cluster::FeedPosition seen_;
+  // All dead-letter retries requested up to this revision are done.
+  record::Revision retries_done_ = 0;
   cluster::FeedPosition isolate_until_;  // Changes up to here are delivered one at a time.
   Millis pause_{0};
   Millis backoff_{0};  // The last pause after Obstacle::external since the service made progress.
 
-  // The last step.
+  // These four fields describe the last step.
   record::Command completion_;
   std::optional<cluster::FeedPosition> up_to_;  // Empty for a retry.
-  std::string single_;                          // The ID of its change if it has exactly one.
+  std::string single_;  // The ID of the step's change, if it has exactly one.
   bool is_from_start_ = false;
 
-  // The change that is failing.
+  // These fields describe the change that is currently failing.
   std::string failing_;
   std::uint64_t attempts_ = 0;
   std::string error_;

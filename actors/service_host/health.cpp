@@ -17,7 +17,8 @@ constexpr Millis lost_write_shown_for{3'600'000};
 constexpr std::size_t failing_timers_max = 1'000;
 constexpr std::size_t timer_reason_bytes_max = 1'000;
 constexpr Millis timer_backoff_min{1'000}, timer_backoff_max{256'000};
-// A failing timer that has not come back by then was cancelled.
+// A failing timer that has not fired again after its backoff was probably cancelled. It is no
+// longer reported after the first delay, and is forgotten after the second.
 constexpr Millis timer_shown_for{60'000}, timer_kept_for{3'600'000};
 
 }  // namespace

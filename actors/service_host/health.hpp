@@ -1,4 +1,4 @@
-// How a service is getting on with its work. The service's thread writes this, and the host reads
+// Tracks a service's progress and failures. The service's thread writes to it, and the host reads
 // it. It outlives restarts of the service. Thread-safe.
 #pragma once
 
@@ -19,29 +19,31 @@ class Health {
   void on_offered(MonotonicTime now, Millis age);
   // The service has finished or skipped the changes, or there are none.
   void on_progress();
-  // The service has failed to finish the changes. If `is_lasting`, it needs an operator's help.
+  // The service has failed to finish the changes. `is_lasting` means that an operator must act.
   void on_obstacle(std::string reason, bool is_lasting);
   void on_rejected();
-  // A write was rejected, and the service went on without it.
+  // A write was rejected, and the service continued without it.
   void on_write_lost(MonotonicTime now, std::string reason);
-  // A node without a leader receives no changes, so its service would look idle.
+  // Records whether the node has a leader. Without a leader the service receives no changes, and
+  // would wrongly appear idle instead of stuck.
   void on_leader_check(MonotonicTime now, bool has_leader);
-  // The service reports on work other than followed changes.
+  // Records the lag and the stuck reason that a service reports for work other than processing
+  // changes.
   void on_reported(Millis lag, std::string stuck);
-  // A timer whose handler fails is postponed with backoff, so that the service can do its other
-  // work. Returns false if too many timers are failing for that.
+  // Postpones a timer whose handler has failed, with backoff, so that the service can do its other
+  // work. Returns false if too many timers are already failing.
   bool on_timer_failed(MonotonicTime now, const std::string& name, const std::string& error);
   void on_timer_handled(const std::string& name);
   Millis timer_backoff(MonotonicTime now, const std::string& name) const;
-  // The service was paused or has moved to another node.
+  // Clears the state after the service was paused or has moved to another node.
   void reset();
 
   placement::Progress report(MonotonicTime now) const;
 
  private:
   struct Waiting {
-    MonotonicTime offered;    // when the service first saw the changes
-    MonotonicTime committed;  // when the oldest of them was written
+    MonotonicTime offered;    // When the service first received the changes.
+    MonotonicTime committed;  // When the oldest change was committed.
     std::string obstacle = {};
     bool is_lasting = false;
   };

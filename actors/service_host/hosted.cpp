@@ -23,9 +23,9 @@ namespace mainstay::service_host {
 
 namespace {
 
-// Whoever has nothing to do looks again at the latest then.
+// An idle service checks for changes at least this often.
 constexpr Millis rest_max{10'000};
-// Changes that come in such a time are looked at together.
+// Changes that arrive within this time are delivered as one batch.
 constexpr Millis gather{3};
 constexpr Millis again_after{1'000};
 constexpr Millis same_rejection_logged_every{60'000};
@@ -44,7 +44,7 @@ std::vector<record::RecordCheck> fence_of(const Definition& definition, const Te
   return fence;
 }
 
-// These rows decide when data expires.
+// Rejects a write to the time collection, whose rows decide when data expires.
 Result<void> check_time_untouched(const record::Command& command) {
   if (std::ranges::count(command.actions, std::string_view{record::system_collection::time},
                          &record::Action::collection) == 0)
@@ -60,8 +60,8 @@ Result<void> check_kind(const record::Command& command, const Definition& sender
               "only a service of the kind 'region' can send commands that control the regions");
 }
 
-// Returns the rejection of a command that is malformed, for example by an empty key. A service may
-// fill a whole log entry, which is more than a client may send.
+// Returns a rejected outcome if the command is malformed, for example if it has an empty key. The
+// size limit for clients does not apply, because a service may fill an entire log entry.
 std::optional<record::Outcome> rejection_of_malformed(const record::Command& command,
                                                       const Definition& sender) {
   auto valid = check_time_untouched(command);
@@ -78,7 +78,7 @@ std::optional<record::Outcome> rejection_of_malformed(const record::Command& com
   return outcome;
 }
 
-// Empty if the command was applied.
+// Returns the error in an outcome, or nothing if the command was applied.
 std::optional<Error> error_of(const Result<record::Outcome>& outcome) {
   if (!outcome) return outcome.error();
   if (outcome->refused) return Error{*outcome->refused, outcome->detail};
@@ -97,7 +97,8 @@ std::vector<std::string> collections_written_by(const record::Command& command) 
   return {names.begin(), names.end()};
 }
 
-// One commit holds the turns of several actors, so it names only their kind.
+// Returns the author to record with the service's writes. For durable actors, this is only the
+// actor kind, because one commit holds the turns of several actors.
 Bytes author_of_service(const Definition& definition) {
   using record::AuthorKind;
   return record::encode_author({definition.runs_actors() ? AuthorKind::actor : AuthorKind::service,
@@ -143,7 +144,8 @@ caf::behavior Hosted::make_behavior() {
   return life_->make_behavior();
 }
 
-// Other exceptions go to the handler that is already installed.
+// Installs an exception handler for service::TemporaryError. Other exceptions go to the previously
+// installed handler.
 void Hosted::catch_temporary_errors() {
   set_exception_handler([this, otherwise = exception_handler_](
                             caf::scheduled_actor* self, std::exception_ptr& thrown) -> caf::error {
@@ -160,13 +162,14 @@ void Hosted::catch_temporary_errors() {
   });
 }
 
-// All of the service's code runs in here, including its constructor and its destructor.
+// Marks the thread as running this service, so that a crash is attributed to it. All of the
+// service's code runs inside resume(), including its constructor and its destructor.
 caf::resumable::resume_result Hosted::resume(caf::execution_unit* unit, std::size_t messages_max) {
   const sys::RunningAs running{tenure_.suspect};
   return service::Self::resume(unit, messages_max);
 }
 
-// The host's own messages share the mailbox with the service's.
+// Intercepts the host's own messages, which share the mailbox with the service's messages.
 caf::invoke_message_result Hosted::consume(caf::mailbox_element& element) {
   auto& content = element.content();
   if (content.match_elements<FollowTick>()) {
@@ -194,7 +197,8 @@ void Hosted::on_spawned(const caf::actor& child) {
   instance_->adopt(child);
 }
 
-// As after commit(), a service that fails on this answer may not have failed on a change.
+// Records the outcome of submit() as commit() does for its own. If the service then fails because
+// of this outcome, the change being processed may not be at fault.
 void Hosted::on_submitted(const service::Submitted& answer) {
   if (batch_ && !answer.outcome && !is_rejection(answer.outcome)) batch_->met_outage = true;
   const auto rejection = note_rejection(answer.outcome);
@@ -208,7 +212,8 @@ void Hosted::on_submitted(const service::Submitted& answer) {
   if (rejection) health_->on_write_lost(parts_.clock->monotonic(), *rejection);
 }
 
-// Delayed messages may keep the actor for a while; what the author made goes now.
+// The service's object is destroyed here, because delayed messages may keep the actor itself alive
+// for a while.
 void Hosted::on_exit() {
   if (!kit::is_normal(fail_state_) && fail_state_ != caf::exit_reason::kill) on_failure();
   life_.reset();
@@ -216,9 +221,12 @@ void Hosted::on_exit() {
   clock().cancel_timeouts(this);
 }
 
-// A failure on a batch of changes leads to a dead letter or is shown as stuck. It does not count
-// against the restart budget, because a few bad records would then stop the service. Nor may one
-// bad timer keep a service from its changes. Durable actors isolate their own failures.
+// Decides whether a failure counts against the restart budget.
+//
+// A failure on a batch of changes does not count, because a few bad records would then stop the
+// service. It leads to a dead letter, or the service is reported as stuck. A failing timer does not
+// count either, so that it cannot keep the service from processing changes. Durable actors handle
+// their own timer failures.
 void Hosted::on_failure() {
   if (!instance_->check_open()) return;
   const std::string error = kit::text_of(fail_state_);
@@ -254,6 +262,8 @@ Result<record::Outcome> Hosted::run(const record::Command& command) {
   ++instances_->commits_in_flight;
   auto outcome = port_.commit(command);
   std::string operation = command.operation;
+  // A replayed fencing rejection may have been stored for an earlier instance that used the same
+  // operation ID. Retrying under a derived ID tests this instance's own fence.
   for (int i = 0; i < derived_ids_max && is_fenced(outcome) && outcome->replayed; ++i) {
     record::Command again = command;
     again.operation = operation = next_operation_id(operation);
@@ -276,7 +286,7 @@ Result<record::Outcome> Hosted::commit(record::Command command) {
   const auto rejection = note_rejection(outcome);
   if (!rejection) return outcome;
   if (batch_ && batch_->is_received && batch_->is_open) {
-    // The write is lost only if the service goes on to finish the batch.
+    // The write counts as lost only if the service later finishes the batch anyway.
     batch_->rejection = *rejection;
     batch_->obstacle = obstacle_of(collections_written_by(command), outcome);
   } else {
@@ -439,7 +449,7 @@ Result<record::Outcome> Hosted::finish(const service::Changes& changes, record::
   return outcome;
 }
 
-// --- to the outside ---
+// --- logs, metrics and status ---
 
 void Hosted::log(LogLevel level, std::string_view text) {
   log_at(level, definition_->name, "{}", text);

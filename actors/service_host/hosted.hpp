@@ -1,5 +1,5 @@
-// The actor of one service: gives its author's object a thread, the cluster and the changes that it
-// follows. Everything of the author's happens on that thread.
+// The actor that runs one service. It gives the service's object a thread, access to the cluster
+// and the changes that it follows. All of the service's code runs on that thread.
 #pragma once
 
 #include <map>
@@ -24,11 +24,11 @@ namespace mainstay::service_host {
 
 class Instance;
 
-// Timer of a service: look for changes.
+// A timer message that makes the actor check for further changes.
 struct FollowTick {};
 
-// The gauges that services have set. Those of a removed service would keep alerts firing.
-// Thread-safe.
+// Tracks the gauges that services have set, so that they can be removed with their service.
+// Otherwise they would keep alerts firing. Thread-safe.
 class ServiceGauges {
  public:
   void set(metrics::Registry& registry, const std::string& service, const std::string& name,
@@ -37,22 +37,26 @@ class ServiceGauges {
 
  private:
   std::mutex mutex_;
-  std::map<std::string, std::map<std::string, std::string>> help_;  // by service and gauge
+  // The help text, by service name and gauge name.
+  std::map<std::string, std::map<std::string, std::string>> help_;
 };
 
-// What all services of a node share. Pointers outlive them.
+// The dependencies that all services of a node share. The objects pointed to must outlive the
+// services.
 struct HostedParts {
   NodeId node;
   cluster::Cluster* cluster = nullptr;
   const sys::Clock* clock = nullptr;
-  Random* random = nullptr;  // thread-safe
+  Random* random = nullptr;  // Must be thread-safe.
   metrics::Registry* registry = nullptr;
-  std::function<void(const std::string& name, std::uint64_t from)> hold_log;  // thread-safe
-  bool threads = true;                // a thread for each service; tests do without
-  store::NodeStore* store = nullptr;  // tests with a fake cluster have none
-  // Thread-safe; empty: the node has no certificate.
+  // Keeps the log from the index `from` on for the named service. Must be thread-safe.
+  std::function<void(const std::string& name, std::uint64_t from)> hold_log;
+  bool threads = true;                // Gives each service its own thread. Tests turn this off.
+  store::NodeStore* store = nullptr;  // Null in tests with a fake cluster.
+  // Signs a text with the node's key. It must be thread-safe, and is empty if the node has no
+  // certificate.
   std::function<Result<std::string>(std::string_view text)> sign = nullptr;
-  cluster::Watches* watches = nullptr;  // Durable actors require it.
+  cluster::Watches* watches = nullptr;  // Required for durable actors.
   std::shared_ptr<ServiceGauges> gauges = std::make_shared<ServiceGauges>();
 };
 
@@ -61,7 +65,8 @@ std::shared_ptr<Follower> make_follower(const Definition& definition, const Host
 
 class Hosted final : public service::Self, public Supervision {
  public:
-  // `health` and `follower` outlive a restart. If they are null, the actor makes its own.
+  // `health` and `follower` are shared across restarts. If they are null, the actor creates its
+  // own.
   Hosted(caf::actor_config& config, std::shared_ptr<const Definition> definition, Tenure tenure,
          HostedParts parts, std::shared_ptr<Health> health = nullptr,
          std::shared_ptr<Follower> follower = nullptr);
@@ -99,16 +104,17 @@ class Hosted final : public service::Self, public Supervision {
   void show_progress(Millis lag, std::string stuck) override;
 
  private:
-  // What is known about the batch of changes that the service was given last.
+  // The state of the batch of changes that was last delivered to the service.
   struct Batch {
     cluster::FeedPosition up_to;
-    bool is_received = false;    // The service has taken it from its mailbox.
-    bool is_open = true;         // The service has not called finish() for it.
-    bool will_return = false;    // finish() has failed, and the follower has a way to go on.
-    bool met_outage = false;     // A call to the cluster has failed meanwhile.
-    std::string rejection = {};  // The last rejected write meanwhile.
+    bool is_received = false;  // The service has taken it from its mailbox.
+    bool is_open = true;       // The service has not called finish() for it.
+    // finish() has failed, and the Follower will deliver the changes again.
+    bool will_return = false;
+    bool met_outage = false;               // A call to the cluster failed during this batch.
+    std::string rejection = {};            // The last write rejection during this batch.
     Obstacle obstacle = Obstacle::change;  // The cause of that rejection or of the failure.
-    // The collections that each unanswered submit() writes to, by ticket.
+    // The collections that each pending submit() writes to, by ticket.
     std::map<std::uint64_t, std::vector<std::string>> submitted = {};
   };
 
@@ -124,7 +130,8 @@ class Hosted final : public service::Self, public Supervision {
   void on_submitted(const service::Submitted& answer);
   void prepare(record::Command& command) const;
   Result<record::Outcome> run(const record::Command& command);
-  // Returns the description of a rejection. A failed condition is no rejection.
+  // If the outcome is a rejection, counts it, logs it and returns its description. A failed
+  // precondition does not count as a rejection.
   std::optional<std::string> note_rejection(const Result<record::Outcome>& outcome);
   Obstacle obstacle_of(const std::vector<std::string>& written,
                        const Result<record::Outcome>& outcome);
@@ -140,17 +147,17 @@ class Hosted final : public service::Self, public Supervision {
   const std::shared_ptr<Instance> instance_;
   std::unique_ptr<service::Life> life_;
 
-  std::vector<std::string> collections_;  // that it follows
+  std::vector<std::string> collections_;  // The collections that the service follows.
   std::optional<Batch> batch_;            // Empty after a successful finish().
   std::optional<std::string> timer_;      // The timer whose handler is running.
   std::string logged_rejection_;
   MonotonicTime rejection_logged_at_;
 };
 
-// Each definition as a service of a host. `definitions` gives them as they are now.
+// Returns a function that turns the current `definitions` into Service objects for a ServiceHost.
 LookAtServices services_of(LookAtDefinitions definitions, HostedParts parts);
 
-// Name and declaration of the collections that services need.
+// Returns the name and declaration of each collection that services need.
 std::vector<std::pair<std::string, std::string>> collections();
 
 }  // namespace mainstay::service_host

@@ -1,4 +1,5 @@
-// Presents each definition to the host as a Service whose one actor is Hosted.
+// Adapts each service definition to the Service interface that the ServiceHost runs. Each such
+// service consists of a single Hosted actor.
 #include <algorithm>
 #include <utility>
 
@@ -47,7 +48,8 @@ class HostedService final : public Service {
   }
   placement::Progress progress() const override {
     const MonotonicTime now = parts_.clock->monotonic();
-    // Any other service moves to a node that has a leader.
+    // Only a service that runs on every node can be stuck without a leader. Any other service is
+    // moved to a node that has a leader.
     if (everywhere) health_->on_leader_check(now, parts_.cluster->standing().leader != NodeId{});
     return health_->report(now);
   }

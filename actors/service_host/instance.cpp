@@ -26,13 +26,15 @@ namespace {
 
 constexpr std::size_t shown_children_max = 20;
 
-// It ends when neither the instance nor a pending call refers to it any more.
+// The actor that runs a service's callbacks. It exits when neither the instance nor a pending call
+// refers to it.
 caf::behavior run_callbacks(caf::event_based_actor* self) {
   kit::route_errors(*self, "callbacks");
   return {[](const RunCallback& callback) { callback.run(); }};
 }
 
-// A callback that retries at once would recurse until the stack overflows, so its retry is dropped.
+// Calls `done` with an error, unless this thread is already inside such a call. A callback that
+// retries immediately would otherwise recurse until the stack overflows.
 template <class Answer>
 void reject_call(const Instance::Done<Answer>& done, const Error& error) {
   thread_local std::weak_ptr<bool> rejecting;
@@ -103,7 +105,8 @@ caf::actor Instance::service_actor() const {
 
 // --- the cluster ---
 
-// The cluster calls `done` on threads that serve all clients of the node.
+// Wraps `done` so that it runs on a separate thread if the service may hang. The cluster would
+// otherwise call it on a thread that serves all of the node's clients.
 template <class Answer>
 Instance::Done<Answer> Instance::off_node_threads(Done<Answer> done) {
   if (!parts_.may_hang) return done;
@@ -189,7 +192,8 @@ Result<record::Lookup> Instance::look_up(const std::string& collection, const st
 
 // --- children ---
 
-// The reference is weak, so a child that nobody can reach still ends by itself.
+// Registers a child actor so that close() kills it. The reference is weak, so an unreachable child
+// still exits by itself.
 void Instance::adopt(const caf::actor& child) {
   if (const std::lock_guard lock{mutex_}; is_closed_)
     caf::anon_send_exit(child, caf::exit_reason::kill);

@@ -1,6 +1,6 @@
-// What one instance of a service owns between its start and its end: its access to the cluster, its
-// views and its children. A thread cannot be stopped, but the host can take all of these away from
-// it. Thread-safe.
+// Tracks the resources of one running instance of a service, which are its access to the cluster,
+// its read views and its child actors. The host cannot stop a hung thread, but it can revoke all of
+// these resources. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -26,13 +26,17 @@ namespace mainstay::service_host {
 
 class Instance;
 
-// The cluster remembers a refusal by the fence, and replays it to a successor that uses the same
-// operation ID. The command is then sent under the next ID, which tests the sender's own fence.
-// All instances derive the same IDs, so the command still takes effect at most once.
+// Derives the operation ID with which to retry a command after a replayed fencing rejection.
+//
+// The cluster stores the rejection of an outdated instance's command, and replays it to a successor
+// that uses the same operation ID. The successor then resends the command under the derived ID, so
+// that its own fence is checked. All instances derive the same IDs, so the command still takes
+// effect at most once.
 std::string next_operation_id(const std::string& refused);
 inline constexpr int derived_ids_max = 1'000;
 
-// The host's link to the instances of one tenure, of which at most one runs at a time.
+// The host's handle to the successive instances of a service within one epoch. At most one of them
+// runs at a time.
 class Instances {
  public:
   using Counter = std::shared_ptr<std::atomic<std::size_t>>;
@@ -44,8 +48,9 @@ class Instances {
   bool is_closed() const { return is_closed_; }
   std::vector<cluster::Branch> branches(const std::string& service) const;
 
-  const Counter live_children;            // All services of a host share it.
-  std::atomic<std::uint64_t> commits{0};  // A service that still commits is busy, not hung.
+  const Counter live_children;  // The number of live child actors of all the host's services.
+  // The number of commits so far. A service that still commits is busy, not hung.
+  std::atomic<std::uint64_t> commits{0};
   std::atomic<std::size_t> commits_in_flight{0};
 
  private:
@@ -54,6 +59,7 @@ class Instances {
   std::atomic<bool> is_closed_{false};
 };
 
+// One instance of a service. It forwards the service's calls to the cluster until close().
 class Instance final : public cluster::Cluster, public std::enable_shared_from_this<Instance> {
  public:
   template <class Answer>
@@ -61,9 +67,11 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
 
   struct Parts {
     cluster::Cluster* cluster = nullptr;
-    std::vector<record::RecordCheck> fence;  // These checks hold while the tenure lasts.
+    // Checks added to every write, which fail once the service has been reassigned.
+    std::vector<record::RecordCheck> fence;
     std::shared_ptr<Instances> instances;
-    // For code from a library, views are revocable and callbacks get a thread of their own.
+    // True for code from a user's library. Its views are then revocable, and its callbacks run on a
+    // separate thread.
     bool may_hang = false;
     Bytes author = {};
   };
@@ -74,13 +82,13 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
   void close();
   // Errors: not_ready, after close().
   Result<void> check_open() const;
-  // Returns a reference that stays valid until the process ends, because threads that the service
-  // has started may keep it.
+  // Returns this object as a reference that stays valid until the process ends, because threads
+  // that the service has started may keep the reference.
   cluster::Cluster& lend();
 
   void add_fence_and_author(record::Command& command) const;
-  // Submits a command after add_fence_and_author(), and stops the service if the fence rejects it.
-  // `done` must not block.
+  // Submits a command that has been through add_fence_and_author(), and stops the service if the
+  // fence rejects it. `done` must not block.
   void submit_fenced(record::Command command, MonotonicTime deadline, Done<record::Outcome> done,
                      int derived_ids = 0);
 
@@ -105,7 +113,7 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
 
   const Parts parts_;
   std::atomic<bool> is_closed_{false}, is_lent_{false};
-  mutable std::mutex mutex_;  // It guards the members below.
+  mutable std::mutex mutex_;  // Guards the members below.
   caf::actor_addr service_;
   caf::actor callbacks_;
   std::map<caf::actor_id, caf::actor_addr> children_;

@@ -34,7 +34,8 @@ std::vector<record::Command> Quarantines::update(const record::StateReader& view
   return writes;
 }
 
-// A note stays until the quarantine ends, because it also keeps a definition from being loaded.
+// A crash note stays on disk until the quarantine ends, because it also keeps the definition from
+// being loaded.
 bool Quarantines::settle_note(const placement::Placement& row) {
   if (notes_ == nullptr || !notes_->all().contains(row.name)) return false;
   const sys::CrashNote note = notes_->all().at(row.name);
@@ -56,7 +57,8 @@ bool Quarantines::settle_note(const placement::Placement& row) {
 }
 
 std::string Quarantines::reason_of(const sys::CrashNote& note) const {
-  // A thread inherits the suspect of its creator, and may outlive the loading.
+  // A thread that was started during loading inherits the "loading" label and may outlive the
+  // loading, so the message names both cases.
   const char* const when =
       " while its definition was being loaded, or later on a thread that the loading started";
   return fmt::format("its code crashed node {} with {}{}", node_, note.cause,

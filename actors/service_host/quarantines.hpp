@@ -1,5 +1,5 @@
-// Turns the crashes that this node has noted into quarantines of the whole cluster, and knows which
-// services or adapters must not run here. Used by the host's thread.
+// Quarantines a service or adapter on all nodes after it has crashed this node, and tracks which
+// services or adapters must therefore not run. Only the host's thread may use it.
 #pragma once
 
 #include <cstdint>
@@ -20,16 +20,19 @@ class Quarantines {
   Quarantines(const placement::Tables& tables, std::uint64_t node, sys::CrashNotes* notes)
       : tables_{tables}, node_{node}, notes_{notes} {}
 
-  // Returns the writes that report this node's crashes. `names` are the definitions on this node.
-  // The view must include everything that was committed before this process started.
+  // Returns the writes that report this node's crashes to the cluster. `names` lists the
+  // definitions on this node. `view` must include everything that was committed before this process
+  // started.
   std::vector<record::Command> update(const record::StateReader& view,
                                       const std::set<std::string>& names);
 
-  // The reasons by name, as of the last update. They include crashes that are not yet reported.
+  // Returns the reason for each quarantine by service name, as of the last update(). This includes
+  // crashes that have not been reported to the cluster yet.
   const std::map<std::string, std::string>& reasons() const { return reasons_; }
 
  private:
-  // Returns true if this node has noted a crash that the cluster does not know yet.
+  // Updates the local crash note from the placement row. Returns true if the crash still has to be
+  // reported to the cluster.
   bool settle_note(const placement::Placement& row);
   std::string reason_of(const sys::CrashNote& note) const;
 

@@ -15,8 +15,9 @@ namespace mainstay::service_host {
 
 namespace {
 
-// Copies a few rows at a time, so that the visitor never runs inside the store's own scan.
-// `scan(last, collect)` continues after the row `last`, which is null at first.
+// Scans by copying a few rows at a time, so that a hanging visitor never runs inside the store's
+// own scan. `scan(last, collect)` must continue after the row `last`, which is null for the first
+// page.
 template <class Value, class Scan, class Visit>
 void scan_in_pages(const Scan& scan, const Visit& visit) {
   using PageRow = std::pair<std::string, Value>;
@@ -116,7 +117,7 @@ class ForwardingView final : public RevocableView {
   }
 
  private:
-  // Keeps the transaction open for the duration of one call.
+  // Returns the view to read from. The returned pointer keeps the transaction open for one call.
   std::shared_ptr<const StateReader> pin() const {
     if (const std::lock_guard lock{mutex_}; view_) return view_;
     return service::must(cluster_.view());

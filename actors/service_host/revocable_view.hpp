@@ -1,6 +1,6 @@
-// A view for code that may hang. An open read transaction keeps the store from reusing pages and
-// from installing a snapshot, so the host must be able to take it away. One thread reads, and any
-// thread may revoke.
+// A read view that can be revoked, for service code that may hang. An open read transaction keeps
+// the store from reusing pages and from installing a snapshot, so the host must be able to end it.
+// One thread may read, and any thread may revoke.
 #pragma once
 
 #include <memory>
@@ -12,9 +12,9 @@ namespace mainstay::service_host {
 
 class RevocableView : public record::StateReader {
  public:
-  // Releases the read transaction. Each later read uses a short one of its own, and throws if it
-  // cannot get one. The reads are then no longer consistent, so the caller must fence the reader's
-  // writes first.
+  // Releases the read transaction. Each later read opens its own short transaction, and throws if
+  // that fails. These reads are not consistent with each other, so the caller must fence the
+  // reader's writes first.
   virtual void revoke() = 0;
 };
 

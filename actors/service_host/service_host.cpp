@@ -30,26 +30,30 @@ namespace {
 using placement::Placement;
 
 constexpr Millis tick{100};
-// A settled host ticks only for what sends no event, such as its files.
+// A host with nothing to do ticks slowly, only to notice changes that send no event, such as edited
+// definition files. The second interval applies if it has no definitions.
 constexpr Millis settled_tick{500}, unused_tick{1'000};
 constexpr Millis tick_distance_min{5};
-// Where there may be nothing to do.
+// Even a host without definitions reads the placement rows this often.
 constexpr Millis look_at_least_every{5'000};
 constexpr Millis show_every{1'000};
-// Each report of progress that differs from the last one is a write. A short lag is normal.
+// Every change in the reported progress costs a write. Progress is therefore sampled rarely, and a
+// short lag is reported as 0.
 constexpr Millis progress_every{2'000};
 constexpr std::uint64_t reported_lag_seconds_min = 5;
 constexpr Millis trim_every{60'000};
-// Of all services together, when the node stops.
+// How long the host waits for all its services to exit when the node stops.
 constexpr Millis stop_max{1'500};
 // A service that was asked to stop loses its access to the cluster after this time.
 constexpr Millis close_after{5'000};
 // The leader has this time to move a hung service before it starts again on the same node.
 constexpr Millis move_wait{2'000};
-// The default `answers_within` says nothing about a service's handlers, so replacement assumes this
-// value. The first replacement comes after twice this time.
+// Replaces `answers_within` for detecting a hang if the definition does not set it, because the
+// default says nothing about how long the service's handlers take. The first replacement happens
+// after twice this time.
 constexpr Millis assumed_answers_within{5 * 60'000};
-// Each hung instance keeps its thread. The next one that hangs is not replaced on this node.
+// Each hung instance keeps its thread. Once a service has this many hung instances, the node stops
+// replacing it.
 constexpr std::ptrdiff_t hung_instances_max = 2;
 
 std::string text_of_boot(BootId boot) {
@@ -61,7 +65,8 @@ bool is_silent(const kit::ChildStatus& status) {
          status.state == kit::ChildState::not_started;
 }
 
-// An adapter has several workers, and the worst of them stands for it.
+// Returns the status of the least healthy child. That status represents an adapter, which has
+// several workers.
 kit::ChildStatus worst_of(const std::vector<kit::ChildStatus>& children) {
   if (children.empty()) return {"", kit::ChildState::running, false, 0, 0, ""};
   return *std::ranges::max_element(children, {}, [](const kit::ChildStatus& child) {
@@ -76,8 +81,9 @@ bool misses_collection(const HostParts& parts) {
          });
 }
 
-// Users cannot declare the reserved names, so those follow the release. Any other collection
-// belongs to its users as soon as it exists.
+// Returns the command that declares a collection. A reserved hub collection is always redeclared,
+// so that it matches the running release. Any other collection is declared only if it is absent,
+// because users may have changed it.
 record::Command provide_collection(const std::string& name, const std::string& declaration) {
   record::Condition condition;
   condition.must_be_absent = !name.starts_with(integration::hub_prefix);
@@ -118,7 +124,7 @@ caf::behavior ServiceHost::make_behavior() {
 
 void ServiceHost::on_host_tick() {
   if (quitting_) return quit_if_idle();
-  // A tick that an earlier one has replaced still arrives.
+  // Ignore a timer that tick_at() has since superseded with an earlier one.
   if (*parts_.node_stopping || kit::now_of(*this) < next_tick_) return;
   last_tick_ = kit::now_of(*this);
   next_tick_ = MonotonicTime::max();
@@ -147,7 +153,8 @@ void ServiceHost::tick_at(MonotonicTime time) {
                HostTick{});
 }
 
-// No event tells when a region's lease runs out, and its services must then stop promptly.
+// Returns the time until the next tick. In a pair of regions the host always ticks quickly, because
+// no event signals the expiry of the region's lease, and the services must then stop promptly.
 Millis ServiceHost::pause() const {
   if (!watch_ || !is_settled_ || !ending_.empty()) return tick;
   if (services_->empty()) return unused_tick;
@@ -158,16 +165,18 @@ void ServiceHost::manage() {
   for (const auto& [supervisor, ending] : ending_)
     if (parts_.clock->monotonic() >= ending.close_at) ending.instances->close();
   const cluster::Standing standing = parts_.cluster->standing();
-  // Programs are checked even without a leader, because a deployment waits for that.
+  // Load the definitions even without a leader, because this validates their programs, and a
+  // deployment waits for that validation.
   ServicesPtr current = parts_.services();
   if (!standing.started) return;
   const ServicesPtr before = std::exchange(services_, std::move(current));
-  // A new definition may need a standard collection that was deleted while it was empty.
+  // A changed definition may need a standard collection that was deleted while it was empty.
   if (declared_ && services_ != before && misses_collection(parts_)) lacks_declarations_ = true;
   if (services_->empty()) parts_.on_announced();
   if (!must_look(standing)) return;
   show();
-  // With each look: who asks this node is told the same as who reads the node's row.
+  // Publish the states on every pass, so that this node's API agrees with the node's row in the
+  // cluster.
   if (parts_.statuses) show_states();
   const auto looked = look(standing);
   show_quarantines();
@@ -180,7 +189,8 @@ void ServiceHost::manage() {
   trouble_ = trouble;
 }
 
-// A node without definitions reads the records rarely, unless it leads and others may have some.
+// Returns whether a pass over the placement rows is due. A node without definitions makes one only
+// rarely, unless it is the leader and other nodes may have definitions.
 bool ServiceHost::must_look(const cluster::Standing& standing) {
   const MonotonicTime now = parts_.clock->monotonic();
   if (!standing.leads)
@@ -191,6 +201,8 @@ bool ServiceHost::must_look(const cluster::Standing& standing) {
          now >= next_look_;
 }
 
+// Makes one pass over the placement rows. It reports this node's state, stops and starts services,
+// and on the leader assigns them.
 Result<void> ServiceHost::look(const cluster::Standing& standing) {
   is_settled_ = false;
   const bool postpones_moves = is_new_leader();
@@ -206,7 +218,8 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
     next_look_ = parts_.clock->monotonic() + look_at_least_every;
     role_ = placement::region_role(*view);
     may_act_ = placement::may_act(*view, parts_.clock->wall());
-    // The declarations above were commits, so the view is newer than this process.
+    // The declarations above were committed, so this view includes everything from before this
+    // process started, as Quarantines::update() requires.
     writes = quarantines_.update(*view, defined_names());
     note_progress();
     show_node(*view, standing, writes);
@@ -220,7 +233,8 @@ Result<void> ServiceHost::look(const cluster::Standing& standing) {
     }
   }
   for (Start& one : starts) {
-    // A service may pause itself, so the next tick looks at its changed placement.
+    // The preparing write may change the service's own placement, for example to pause it. The
+    // start is then left to the next tick.
     const bool keeps_place =
         std::ranges::count(one.first.actions, std::string_view{parts_.tables.placed},
                            &record::Action::collection) == 0;
@@ -241,7 +255,8 @@ void ServiceHost::share_pauses(const record::StateReader& view,
     writes.push_back(std::move(command));
 }
 
-// Somebody who was faster is no trouble: what there is to do is seen with the next look.
+// A failed precondition is not an error. It means that another writer came first, and the next pass
+// handles the resulting state.
 Result<void> ServiceHost::write(record::Command command) {
   TRY_ASSIGN(const auto outcome, port_.commit(std::move(command)));
   if (outcome.refused && outcome.refused != Errc::precondition_failed)
@@ -249,7 +264,8 @@ Result<void> ServiceHost::write(record::Command command) {
   return {};
 }
 
-// A refusal outside the primary region must not stop the services that run in both.
+// Outside the primary region, a declaration is rejected with wrong_region. This is not treated as
+// an error, because the services that run in both regions must still start.
 Result<void> ServiceHost::declare_collections() {
   bool lacks_some = false;
   for (const auto& [name, declaration] : parts_.collections) {
@@ -281,7 +297,8 @@ void ServiceHost::note_progress() {
   }
 }
 
-// Not left to the services, which may be what is stuck.
+// Updates the services' metrics and the log hold once a second. The host does this itself, because
+// a service may be stuck.
 void ServiceHost::show() {
   const MonotonicTime now = parts_.clock->monotonic();
   if (now < next_show_) return;
@@ -317,12 +334,14 @@ void ServiceHost::on_list(const std::string& service, const caf::actor_addr& sup
   status.name = service;
   const MonotonicTime now = parts_.clock->monotonic();
   const std::uint64_t commits = running.instances->commits;
-  // A service that waits for the cluster would wait on any node.
+  // Time spent waiting for the cluster does not count as a hang, because the service would wait on
+  // any node.
   const bool may_wait =
       running.instances->commits_in_flight > 0 || !parts_.cluster->standing().leader;
   if (std::exchange(running.commits, commits) != commits || may_wait || !is_silent(status))
     running.active_at = now;
-  // After a setback, the state stays until the new instance answers.
+  // After a failure or a hang, the previous state stays visible until the restarted instance
+  // responds.
   if (before.state == kit::ChildState::failed
           ? status.state != kit::ChildState::running
           : is_silent(before) && status.state == kit::ChildState::starting)
@@ -427,7 +446,8 @@ record::Version ServiceHost::term_of(const Service& service) const {
   return placement::runs_in_both_regions(service.kind) ? 0 : role_.term;
 }
 
-// A service that runs everywhere has no epoch, so only closing its instance fences it.
+// Returns whether an instance with this epoch is still stopping and could still write. A service
+// that runs on every node has no epoch, so its old instance is fenced only once it has been closed.
 bool ServiceHost::is_ending(const Service& service, std::uint64_t epoch) const {
   return std::any_of(ending_.begin(), ending_.end(), [&service, epoch](const auto& one) {
     return one.second.service == service.name && one.second.epoch == epoch &&
@@ -462,7 +482,8 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
     const bool may = !failed_.contains(service->name) || now >= failed_.at(service->name).again;
     if (!epoch || !may || running_.contains(service->name)) continue;
     if (is_ending(*service, *epoch)) {
-      if (service->everywhere) continue;  // it has no other tenure: one at a time
+      // There is no epoch to increment, so wait until the old instance is closed.
+      if (service->everywhere) continue;
       placed->epoch += 1;
       placed->since = time_text(parts_.clock->wall());
       writes.push_back(
@@ -501,7 +522,7 @@ void ServiceHost::start(const Start& what) {
   running.term = tenure.term;
   running.status.name = service->name;
   running.status.state = kit::ChildState::starting;
-  // One that failed is shown so until it lives.
+  // A service that has failed keeps that status until the restarted instance is running.
   if (const auto failed = failed_.extract(service->name)) running.status = failed.mapped().status;
   monitor(running.supervisor);
   running_[service->name] = std::move(running);
@@ -532,7 +553,8 @@ void ServiceHost::on_down(const caf::down_msg& down) {
     failed.status = at->second.status;
     failed.status.state = kit::ChildState::failed;
     failed.status.last_end = why;
-    // Without a leader, it would have failed on any node.
+    // A failure without a leader is not held against this node, because it would have happened on
+    // any node.
     if (parts_.cluster->standing().leader)
       past_[at->first].setbacks.on_failed(parts_.clock->monotonic(),
                                           "it failed on this node: " + well_formed(why));
@@ -549,7 +571,8 @@ void ServiceHost::quit_if_idle() {
   delayed_send(this, tick, HostTick{});
 }
 
-// Ends when its services have: they use what this actor's owner destroys next.
+// The host exits only after its services have exited, because they use objects that the host's
+// owner destroys next.
 void ServiceHost::on_exit_request(const caf::exit_msg& request) {
   if (!kit::is_normal(request.reason)) return quit(request.reason);
   quitting_ = true;
@@ -559,8 +582,9 @@ void ServiceHost::on_exit_request(const caf::exit_msg& request) {
   quit_if_idle();
 }
 
-// A call cannot be interrupted, and one that hangs must not hold the node up. A service may be
-// killed at any instruction: whoever takes over knows what may have happened.
+// Gives up waiting for the services. A call cannot be interrupted, and a hanging call must not
+// delay the node's shutdown. This is safe, because a service's successor must already cope with its
+// being killed at any point.
 void ServiceHost::on_stop_deadline() {
   for (const auto& [supervisor, ending] : ending_)
     log_warn(parts_.name,
@@ -571,7 +595,8 @@ void ServiceHost::on_stop_deadline() {
   quit(caf::exit_reason::user_shutdown);
 }
 
-// However it ends: nobody else knows them.
+// Stops the remaining supervisors whatever the exit reason is, because no other actor has their
+// handles.
 void ServiceHost::on_exit() {
   *stopping_ = true;
   parts_.on_announced();  // A host that fails must not keep its node from becoming ready.

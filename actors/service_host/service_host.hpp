@@ -1,15 +1,16 @@
-// Runs the services that the cluster gave to this node, each under a supervisor of its own. It says
-// which of them the node could run, and places those of all nodes while this node leads, whether it
-// has any itself or not. Detached: it asks the cluster and waits.
+// The ServiceHost actor runs the services that are assigned to this node, each under its own
+// supervisor. It also publishes which services this node can run. On the leader, it assigns the
+// services of all nodes, even if the leader has no definitions itself. It has its own thread,
+// because it blocks on calls to the cluster.
 //
-// Exactly one instance of a service acts at any time, unless it runs everywhere: placements carry
-// an epoch, and every commit of a service checks it.
+// Only one instance of a service can write at any time, unless the service runs on every node. Each
+// assignment carries an epoch, and every commit of the service checks that epoch.
 //
-// A service that keeps failing or stays silent is stopped, and the node declines it for a while.
+// A service that keeps failing or does not respond is stopped, and the node declines to run it for
+// a while. In a pair of regions, only the primary runs services, except for the kinds that serve
+// their own region.
 //
-// In a pair of regions, only the primary runs them, except those that look after their own region.
-//
-// A node has two: one for the adapters of the integration hub, one for all others.
+// Each node has two hosts, one for the integration hub's adapters and one for all other services.
 #pragma once
 
 #include <atomic>
@@ -41,21 +42,23 @@
 
 namespace mainstay::service_host {
 
-// How the services of a node do, for everybody who asks: name, state, restarts, why one ended last.
+// The published status of the node's services, with each service's name, state, restart count and
+// last exit reason.
 using Statuses = replica::Published<std::vector<kit::ChildStatus>>;
 using Branches = replica::Published<std::vector<cluster::Branch>>;
 
-// Pointers outlive the actor.
+// The host's options and dependencies. The objects pointed to must outlive the actor.
 struct HostParts {
-  std::string name = "service_host";  // of the actor, and the component of its log lines
+  std::string name = "service_host";  // The actor's name, which also appears in its log lines.
   placement::Tables tables = placement::services;
-  // Name and declaration; declared before anything runs.
+  // The collections to declare before any service runs, as pairs of name and declaration.
   std::vector<std::pair<std::string, std::string>> collections;
   LookAtServices services = [] {
     static const auto none = std::make_shared<const Services>();
     return none;
   };
-  Millis again_after{5'000};  // after a supervisor gave up
+  // The delay before a service is restarted after its supervisor has given up.
+  Millis again_after{5'000};
   NodeId node;
   BootId boot;
   std::string zone;
@@ -63,30 +66,37 @@ struct HostParts {
   Millis failback_delay{30'000};
   cluster::Cluster* cluster = nullptr;
   const sys::Clock* clock = nullptr;
-  // Where their state is shown; null: nobody asks (adapters have their heartbeats).
+  // The host publishes its services' states here. It is null for adapters, which report through
+  // heartbeats instead.
   std::shared_ptr<Statuses> statuses;
   // The part of the supervision tree that is not in `statuses`.
   std::shared_ptr<Branches> branches = std::make_shared<Branches>();
-  metrics::Registry* registry = nullptr;  // Required if there are `statuses`.
+  metrics::Registry* registry = nullptr;  // Required if `statuses` is set.
   sys::CrashNotes* crashes = nullptr;     // If null, crashes on this node are not recorded.
-  // Keeps the node's log from there on for services that may come here; 0: nobody needs it.
+  // Keeps the node's log from the index `from` on, for services that may move to this node. 0
+  // releases the hold.
   std::function<void(std::uint64_t from)> hold_log = [](std::uint64_t) {};
-  // Set when the host ended while a service was still in a call: it uses all of the above until the
-  // process ends, which must be at once.
+  // The host sets this flag if it exits while a service is still in a call. That service still uses
+  // the objects above, so the process must end immediately without destroying them.
   std::atomic<bool>* left_behind = nullptr;
-  // Ends the host's own waits for the cluster, during which it cannot read a request to stop.
+  // Cancels the host's blocking calls to the cluster, during which it cannot receive a stop
+  // request.
   std::shared_ptr<const std::atomic<bool>> node_stopping =
       std::make_shared<std::atomic<bool>>(false);
-  // Called when the cluster knows this node's definitions, or when telling it has failed although
-  // there was a leader. A node that cannot write must still become ready. May be called repeatedly.
+  // Called once this node's definitions are registered with the cluster. It is also called if
+  // registration fails although there is a leader, because a node that cannot write must still
+  // become ready. It may be called repeatedly.
   std::function<void()> on_announced = [] {};
-  // Gives each supervisor a thread, because the services' children can block the shared ones.
+  // Gives each supervisor its own thread, because the services' children can block the scheduler's
+  // threads.
   bool threads = false;
-  // Whoever sets this must also send LookSoon. If it is null, the host polls instead.
+  // Notifies the host of changed records. If it is set, the owner must also send `LookSoon` when
+  // the leader or the members change. If it is null, the host polls.
   cluster::Watches* watches = nullptr;
-  // Whether this node knows that the other one is no member of the cluster.
+  // Returns whether the given node is known not to be a member of the cluster.
   std::function<bool(NodeId)> is_removed = [](NodeId) { return false; };
-  // Writes that belong to no service. The leader of the primary region asks for them once a minute.
+  // Returns maintenance writes that belong to no service. The leader of the primary region calls it
+  // once a minute.
   std::function<std::vector<record::Command>(const record::StateReader&)> upkeep = {};
 };
 
@@ -104,25 +114,27 @@ class ServiceHost final : public caf::event_based_actor {
     ServicePtr service;
     std::uint64_t epoch = 0;
     record::Version term = 0;
-    kit::ChildStatus status;  // as its supervisor said last
+    kit::ChildStatus status;  // The latest status from the service's supervisor.
     std::vector<kit::ChildStatus> children;
     std::shared_ptr<Instances> instances;
     Millis answers_within{0};
-    MonotonicTime active_at;  // When it last answered or committed.
+    MonotonicTime active_at;  // When the service last responded or committed.
     std::uint64_t commits = 0;
   };
-  // Its supervisor gave up: it starts again, later.
+  // A service whose supervisor has given up, or that has hung. It is restarted at the time `again`.
   struct Failed {
     MonotonicTime again;
     kit::ChildStatus status;
   };
+  // A service that was asked to stop and has not exited yet.
   struct Ending {
     std::string service;
     std::uint64_t epoch = 0;
     std::shared_ptr<Instances> instances;
     MonotonicTime close_at;
   };
-  // It is forgotten when the definition changes, or when an operator pauses or moves the service.
+  // The failure history of a service on this node. It is reset when the definition changes, or when
+  // an operator pauses or moves the service.
   struct Past {
     ServicePtr service;
     std::uint64_t prefer = 0;
@@ -131,8 +143,8 @@ class ServiceHost final : public caf::event_based_actor {
   struct Start {
     ServicePtr service;
     std::uint64_t epoch = 0;
-    record::Command first;       // before it runs
-    std::uint64_t releases = 0;  // from quarantine, so far
+    record::Command first;       // The command to commit before the service starts.
+    std::uint64_t releases = 0;  // How often the service has been released from quarantine.
   };
 
   void on_host_tick();
@@ -149,7 +161,8 @@ class ServiceHost final : public caf::event_based_actor {
   void tick_at(MonotonicTime time);
   Millis pause() const;
   void manage();
-  // A new leader has not heard everybody yet.
+  // Returns whether this node became the leader so recently that it may not have heard from every
+  // live node.
   bool is_new_leader() const;
   bool must_look(const cluster::Standing& standing);
   Result<void> look(const cluster::Standing& standing);
@@ -163,22 +176,25 @@ class ServiceHost final : public caf::event_based_actor {
   void note_progress();
   std::set<std::string> defined_names() const;
   std::vector<kit::ChildStatus> states() const;
-  // What these want written is written when the view is gone (Port::view).
+  // These four functions only append to `writes`. The caller commits the writes after it has closed
+  // the view (see Port::view).
   void show_node(const record::StateReader& view, const cluster::Standing& standing,
                  std::vector<record::Command>& writes) const;
   void place(const record::StateReader& view, const cluster::Standing& standing,
              std::vector<record::Command>& writes);
   void share_pauses(const record::StateReader& view, std::vector<record::Command>& writes) const;
   void tend(const record::StateReader& view, std::vector<record::Command>& writes);
-  // Stops what is another's, or is not defined so any more; what has to be started here. Where a
-  // service is still in a call, another tenure begins first, so that it cannot write any more.
+  // Stops the services that were reassigned or whose definition has changed, and returns the
+  // services to start. If an earlier instance is still in a call, the function first increments the
+  // epoch, so that this instance can no longer write.
   std::vector<Start> stop_and_start(const record::StateReader& view,
                                     std::vector<record::Command>& writes);
   void stop_undefined();
   void forgive(const ServicePtr& service, const placement::Placement& placed);
   bool has_too_many_hung(const std::string& service) const;
   std::string declines(const record::StateReader& view, const Service& service) const;
-  // The epoch under which the service is this node's now; nothing: it is not.
+  // Returns the epoch with which the service may run on this node, or nothing if it must not run
+  // here.
   std::optional<std::uint64_t> ours(const record::StateReader& view, const Service& service,
                                     const std::optional<placement::Placement>& placed) const;
   record::Version term_of(const Service& service) const;
@@ -192,27 +208,29 @@ class ServiceHost final : public caf::event_based_actor {
   cluster::NodePort port_;
   ServicesPtr services_;
   Quarantines quarantines_;
-  std::set<std::string> shown_;                          // The names that have a quarantine metric.
-  std::map<std::string, placement::Progress> progress_;  // What this node's row reports.
+  std::set<std::string> shown_;  // The names that have a quarantine metric.
+  // The progress that this node's row reports for each service.
+  std::map<std::string, placement::Progress> progress_;
   MonotonicTime next_progress_{};
-  placement::RegionRole role_;  // as of the last look
-  bool may_act_ = true;         // This region may run adapters and services.
+  placement::RegionRole role_;  // The region's role as of the last pass over the placement rows.
+  bool may_act_ = true;         // True if this region may run adapters and services.
   bool declared_ = false;
-  bool lacks_declarations_ = false;  // Some were refused, because only the primary may make them.
-  bool is_used_ = false;             // some node has, or had, services
-  MonotonicTime leads_since_{};      // zero: it does not
+  // True if some collections still have to be declared, which only the primary region may do.
+  bool lacks_declarations_ = false;
+  bool is_used_ = false;         // True if any node has, or once had, services.
+  MonotonicTime leads_since_{};  // Zero while this node is not the leader.
   placement::Steadiness steadiness_;
   placement::LinkHistory links_;
   std::shared_ptr<cluster::Watches::Watch> watch_;
   MonotonicTime last_tick_{}, next_tick_{};  // By the actor's clock.
-  bool is_settled_ = false;                  // The last look found nothing to do.
+  bool is_settled_ = false;                  // True if the last pass found nothing to do.
   MonotonicTime next_look_{};
   MonotonicTime next_show_{};
   MonotonicTime next_trim_{};
   MonotonicTime next_upkeep_{};
   std::map<std::string, Running> running_;
   std::map<std::string, Failed> failed_;
-  std::map<caf::actor_addr, Ending> ending_;  // stopped, not gone yet
+  std::map<caf::actor_addr, Ending> ending_;  // The key is the supervisor's address.
   std::map<std::string, Past> past_;
   const std::shared_ptr<std::atomic<std::size_t>> live_children_ =
       std::make_shared<std::atomic<std::size_t>>(0);

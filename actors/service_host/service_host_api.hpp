@@ -1,5 +1,5 @@
-// What a host runs, and what it understands. Services and adapters of the integration hub are both
-// run so; each makes its own Service.
+// The Service interface that a ServiceHost runs, and the host's messages. Services and the
+// integration hub's adapters each have their own implementation of Service.
 #pragma once
 
 #include <atomic>
@@ -21,17 +21,19 @@ namespace mainstay::service_host {
 
 class Instances;
 
-// The time for which a service is this node's.
+// Describes one assignment of a service to this node.
 struct Tenure {
-  std::uint64_t epoch = 0;                            // 0: of one that runs everywhere
-  std::shared_ptr<const std::atomic<bool>> stopping;  // the node stops: waits end early
-  sys::SuspectPtr suspect = nullptr;                  // Its threads run as this suspect.
+  std::uint64_t epoch = 0;  // 0 for a service that runs on every node.
+  // Set when the node stops, so that waits end early.
+  std::shared_ptr<const std::atomic<bool>> stopping;
+  sys::SuspectPtr suspect = nullptr;  // Attributes a crash on the service's threads to the service.
   record::Version term = 0;  // The region's term as the primary, or 0 if the service needs none.
-  std::shared_ptr<Instances> instances = nullptr;  // It is null if no host watches them.
+  // Null if no host tracks the service's instances.
+  std::shared_ptr<Instances> instances = nullptr;
 };
 
-// Something that this node could run, as its definition says now. Constant; a changed definition is
-// another object.
+// A service or adapter that this node can run. The object is immutable, and a changed definition
+// produces another object.
 class Service {
  public:
   Service(std::string name, std::string kind, std::string hash, bool everywhere = false,
@@ -46,15 +48,16 @@ class Service {
   Service& operator=(const Service&) = delete;
 
   const std::string name, kind;
-  const std::string hash;  // of the definition, for people: do the nodes agree?
-  const bool everywhere;   // on each node that has it; else on one of them
+  const std::string hash;  // A hash of the definition. It shows operators whether the nodes agree.
+  const bool everywhere;   // True if it runs on every node that has it, instead of on one node.
   const std::string zone;  // The zone in which it prefers to run, or "".
 
-  // Its actors, under a supervisor of their own.
+  // Returns the specification of the supervisor that runs the service's actors.
   virtual kit::SupervisorSpec supervise(const Tenure& tenure) const = 0;
 
-  // What is written under its tenure: before it starts, and while it runs here. `rarely`: once a
-  // minute, for what has only grown old.
+  // These two functions return writes that the host commits under the service's epoch. prepare() is
+  // called before the service starts, and tend() repeatedly while it runs on this node. `rarely` is
+  // true once a minute, for cleaning up expired data.
   virtual std::vector<record::Action> prepare(const record::StateReader& /*view*/) const {
     return {};
   }
@@ -62,36 +65,40 @@ class Service {
                                            bool /*rarely*/) const {
     return {};
   }
-  // It is this node's no more.
+  // Called when the service is no longer assigned to this node.
   virtual void leave() const {}
-  // How it is getting on with its work on this node.
+  // Returns the service's progress on this node.
   virtual placement::Progress progress() const { return {}; }
-  // At every node that could run it, once a second: into the metrics.
+  // Updates the service's metrics. It is called once a second on every node that has the
+  // definition.
   virtual void show(const record::StateReader& /*view*/) const {}
-  // There and then, too: the first entry of the log that it needs should it come here; 0: none.
+  // Returns the first log index that the service would need if it moved to this node, or 0 if it
+  // needs none. It is called once a second on every node that has the definition.
   virtual std::uint64_t needs_log_from(const record::StateReader& /*view*/) const { return 0; }
-  // Why another node should run it if one can, or "".
+  // Returns the reason why another node should run the service if possible, or "".
   virtual std::string declines(const record::StateReader& /*view*/) const { return {}; }
-  // Whether the `answers_within` of its actors really limits their handlers.
+  // Returns whether `answers_within` is a real limit for the service's handlers, and not only the
+  // default.
   virtual bool has_answer_limit() const { return true; }
   virtual placement::Content content() const { return {}; }
 };
 using ServicePtr = std::shared_ptr<const Service>;
 
-// What a node could run, as the files of its directory say it.
+// The services that a node can run, according to its definition files.
 struct Services {
-  std::vector<ServicePtr> usable;  // by name
+  std::vector<ServicePtr> usable;  // Sorted by name.
+  // The configuration error of each invalid definition, by service name.
   std::map<std::string, std::string> mistakes;
 
   bool empty() const { return usable.empty() && mistakes.empty(); }
 };
 using ServicesPtr = std::shared_ptr<const Services>;
-// Gives them as they are now: the same pointers for what has not changed. Never null. Of one
-// thread.
+// Returns the current services and never returns null. Unchanged services keep their pointers. Only
+// one thread may call it.
 using LookAtServices = std::function<ServicesPtr()>;
 
-// The services that `make(definition, definitions)` makes of the definitions as `look` gives them,
-// each anew only when its definition is another.
+// Turns a source of definitions into a source of services. `make(definition, definitions)` is
+// called only for a definition that was added or has changed.
 template <class DefinitionsPtr, class Make>
 LookAtServices services_from(std::function<DefinitionsPtr()> look, Make make) {
   using Definition = typename std::decay_t<decltype(look()->usable)>::value_type;
@@ -116,11 +123,11 @@ LookAtServices services_from(std::function<DefinitionsPtr()> look, Make make) {
   };
 }
 
-// Timer of the host: look at who is to run what.
+// The host's timer message, which makes it check which services it must run.
 struct HostTick {};
-// To the host: the leader, the active members, a drain or one of its tables has changed.
+// Notifies the host that the leader, the active members, a drain or one of its tables has changed.
 struct LookSoon {};
-// To the host, by itself: it has waited long enough for its services to end.
+// The host sends this to itself to limit how long it waits for its services to exit.
 struct StopDeadline {};
 
 }  // namespace mainstay::service_host

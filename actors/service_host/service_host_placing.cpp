@@ -1,4 +1,4 @@
-// What a host does while its node leads: it assigns the services of all nodes.
+// The part of ServiceHost that runs on the leader and assigns the services of all nodes.
 #include <utility>
 
 #include "actors/service_host/service_host.hpp"
@@ -37,7 +37,8 @@ bool ServiceHost::is_new_leader() const {
   return leads_since_ != MonotonicTime{} && parts_.clock->monotonic() - leads_since_ < leader_grace;
 }
 
-// Only the leader decides; two that both think so are kept apart by the rows' versions.
+// Only the leader assigns services. If two nodes both believe that they lead, the version checks on
+// the rows prevent conflicting writes.
 void ServiceHost::place(const record::StateReader& view, const cluster::Standing& standing,
                         std::vector<record::Command>& writes) {
   if (leads_since_ == MonotonicTime{}) {
@@ -46,7 +47,8 @@ void ServiceHost::place(const record::StateReader& view, const cluster::Standing
   }
   const placement::Tables& tables = parts_.tables;
   placement::PlanInput input = plan_input_of(view, tables, standing);
-  // A removed node cannot withdraw its definitions. If it joins again, it writes a new row.
+  // A removed node cannot delete its own row, so the leader does. If the node joins again, it
+  // writes the row again.
   for (const placement::Node& node : input.nodes)
     if (node.node != parts_.node.value && parts_.is_removed(NodeId{node.node}))
       writes.push_back(record::guarded_remove(view, tables.nodes, std::to_string(node.node)));

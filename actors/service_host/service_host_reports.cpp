@@ -1,4 +1,5 @@
-// What a host tells others about its services: its row, their states, metrics and the tree.
+// The part of ServiceHost that reports on its services. It writes this node's row in the cluster,
+// and publishes the services' states, metrics and supervision tree.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -13,7 +14,8 @@ namespace mainstay::service_host {
 
 namespace {
 
-// A definition is listed apart from its service, which may still run with an earlier one.
+// Returns the status entry for an invalid definition. It is separate from the service's own entry,
+// because the service may still be running with an earlier definition.
 kit::ChildStatus invalid_definition(const std::string& name, const std::string& mistake,
                                     bool has_earlier) {
   const std::string effect = has_earlier ? "the service keeps its last valid definition only until "
@@ -59,7 +61,8 @@ void ServiceHost::show_node(const record::StateReader& view, const cluster::Stan
   row.mistakes = services_->mistakes;
   const std::string key = std::to_string(parts_.node.value);
   const json::Value value = to_value(parts_.tables, row);
-  // Who never had a definition says nothing; who has none any more takes back what it said.
+  // A node that never had a definition writes no row. A node that has lost all of its definitions
+  // overwrites its existing row.
   const auto known = record::find_value(view, parts_.tables.nodes, key);
   if (known ? *known == value : services_->empty()) return;
   writes.push_back(record::guarded_put(view, parts_.tables.nodes, key, value));
@@ -111,7 +114,8 @@ std::vector<kit::ChildStatus> ServiceHost::states() const {
   return all;
 }
 
-// Services are in `statuses` already. Adapters get a prefix, because a service may have their name.
+// Publishes the parts of the supervision tree that are not in `statuses`, which already lists the
+// services. Adapter names get a prefix, because a service may have the same name.
 void ServiceHost::show_branches() const {
   std::vector<cluster::Branch> all;
   const std::string prefix = std::string{parts_.tables.one} + " ";

@@ -1,6 +1,6 @@
-// Remembers how one service or adapter has failed on this node. The node declines it for a while,
-// so that the leader moves it. The periods grow, which limits the moves of one that fails
-// everywhere.
+// Records the failures of one service or adapter on this node. After a failure, the node declines
+// to run it for a while, so that the leader moves it to another node. This period grows with each
+// failure, which limits how often a service moves if it fails on every node.
 #pragma once
 
 #include <algorithm>
@@ -21,10 +21,10 @@ class Setbacks {
   }
   void on_replaced() { patience_ = std::min(2 * patience_, patience_max); }
 
-  // Why the node declines it, or "".
+  // Returns the reason why the node declines to run the service, or "".
   std::string declines(MonotonicTime now) const { return now < until_ ? reason_ : ""; }
-  // How long it may stay silent after it has missed `answers_within`. This doubles with each
-  // replacement, so that work which is only slow can finish.
+  // Returns how long the service may stay unresponsive after it has missed `answers_within`. The
+  // time doubles with each replacement, so that work that is merely slow can eventually finish.
   Millis patience(Millis answers_within) const { return patience_ * answers_within; }
 
  private:

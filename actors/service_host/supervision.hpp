@@ -1,5 +1,5 @@
-// What a built-in service can ask of its host, in addition to service::Self. Use it only on the
-// service's own thread.
+// The additional interface that the host offers to built-in services, beyond service::Self. Use it
+// only on the service's own thread.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace mainstay::service_host {
 
 // A child process of a service, as the supervision tree shows it.
 struct WorkerProcess {
-  int pid = 0;  // It is 0 while no process runs.
+  int pid = 0;  // 0 while no process is running.
   std::uint64_t restarts = 0;
   std::string last_end = {};
 };
@@ -25,8 +25,9 @@ class Supervision {
   virtual const Definition& definition() const = 0;
   virtual cluster::Watches& watches() = 0;
   virtual void show_worker(WorkerProcess worker) = 0;
-  // Reports on work other than followed changes. `lag` is the age of the oldest waiting item. The
-  // service is shown as stuck until it reports an empty reason.
+  // Reports progress on work other than processing changes. `lag` is the age of the oldest waiting
+  // item. A non-empty `stuck` marks the service as stuck, until a later call passes an empty
+  // string.
   virtual void show_progress(Millis lag, std::string stuck) = 0;
 };
 

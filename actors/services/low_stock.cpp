@@ -28,13 +28,16 @@ Result<Names> names_of(const Value& settings) {
   return names;
 }
 
-// A dimension of one end of an entry: it stands there, or at the top for both.
+// Returns a dimension, such as the item, of the "from" or "to" side of a ledger entry. If that side
+// does not have the dimension, the entry's top-level field applies.
 std::string end_of(const Value& entry, const char* end, const char* dimension) {
   const Value* part = entry.find(end);
   const std::string own = part != nullptr ? json::text_of(*part, dimension) : "";
   return own.empty() ? json::text_of(entry, dimension) : own;
 }
 
+// Adds `location` and, recursively, its child locations to `area`. Locations outside the company
+// are skipped.
 void add_area(const record::StateReader& view, const std::string& location,
               std::set<std::string>& area) {
   std::vector<std::string> codes{location};
@@ -48,7 +51,7 @@ void add_area(const record::StateReader& view, const std::string& location,
                            });
 }
 
-// The item's balances, by location.
+// Returns the item's balances, by location.
 std::map<std::string, integration::Amounts> holdings_of(const record::StateReader& view,
                                                         const std::string& ledger,
                                                         const std::string& item) {
@@ -72,10 +75,14 @@ std::map<std::string, integration::Amounts> holdings_of(const record::StateReade
 
 struct Shortage {
   Decimal left;
-  std::string state, doubt;  // The state is "" if enough is left.
+  // The state is empty if there is enough stock. The second text explains why the result is
+  // uncertain.
+  std::string state, doubt;
 };
 
-// A level states no unit. If the ledger uses only one, the minimum may be meant in that.
+// Compares the stock with the minimum. A stock level has no unit, so the minimum may be meant in
+// the item's base unit or in the only unit that the ledger uses. If these two readings disagree,
+// the result is marked as uncertain.
 Shortage shortage_of(const record::StateReader& view, const std::string& item,
                      integration::Amounts amounts, const Decimal& minimum) {
   std::erase_if(amounts, [](const auto& one) { return one.second.is_zero(); });
@@ -114,8 +121,9 @@ caf::behavior LowStock::make_behavior() {
   return {[this](const service::Changes& changes) { on_changes(changes); }};
 }
 
-// A proposal is written only where none is open, and the last ones with the position in the
-// changes: whoever goes on after a failure, here or on another node, misses and repeats nothing.
+// A proposal is written only if none is open, and the last command also stores the feed position.
+// After a failure, the next instance therefore neither misses nor duplicates a proposal, on any
+// node.
 void LowStock::on_changes(const service::Changes& changes) {
   std::vector<record::Command> proposals = proposals_for(changes);
   std::size_t written = proposals.back().actions.size();
@@ -128,7 +136,7 @@ void LowStock::on_changes(const service::Changes& changes) {
     self_.count("proposals_total", "Purchase proposals written", static_cast<double>(written));
 }
 
-// As many commands as they need, at least one.
+// Returns the proposals, split into commands of limited size. There is always at least one command.
 std::vector<record::Command> LowStock::proposals_for(const service::Changes& changes) const {
   constexpr std::size_t proposals_max = 100;
   const auto view = service::must(self_.view());
@@ -172,7 +180,8 @@ Value LowStock::proposal_for(const record::StateReader& view, const std::string&
   const auto minimum = Decimal::parse(json::text_of(*level, "minimum"));
   const Value known = record::find_value(view, proposals_, place).value_or(Value::object());
   if (!minimum || json::text_of(known, "state") == "open") return {};
-  // Both codes can contain slashes, so the longest item that the ledger knows decides.
+  // The key is "<item>/<location>", and both parts may contain slashes. Use the longest prefix that
+  // is an item in the ledger.
   auto holdings = holdings_of(view, ledger_, place.substr(0, slash));
   while (holdings.empty() && slash != place.find('/')) {
     slash = place.rfind('/', slash - 1);

@@ -1,7 +1,8 @@
-// Proposes purchases: follows a ledger of stock, and where less is left than should be it writes
-// one proposal, which stays open until somebody closes it.
+// A service that proposes purchases. It follows a stock ledger, and writes a proposal when an
+// item's stock at a location falls below the minimum. The proposal stays open until a user closes
+// it.
 //
-//   stock_levels/<item>/<location>         {"minimum": "20", "order": "100"}, written by people
+//   stock_levels/<item>/<location>         {"minimum": "20", "order": "100"}, written by users
 //   purchase_proposals/<item>/<location>   {"item", "location", "on_hand", "minimum", "order",
 //                                           "state": "open"}
 #pragma once
@@ -26,11 +27,12 @@ class LowStock {
  private:
   void on_changes(const service::Changes& changes);
   std::vector<record::Command> proposals_for(const service::Changes& changes) const;
-  // Keys of the levels that a change may concern.
+  // Collects the keys of the stock levels that a change may affect.
   void add_places(const record::StateReader& view, const service::Change& change,
                   std::set<std::string>& places) const;
-  using Areas = std::map<std::string, std::set<std::string>>;  // Each has itself and its bins.
-  // The proposal that is due there; null: none.
+  // Maps a location to the set of itself and all bins below it.
+  using Areas = std::map<std::string, std::set<std::string>>;
+  // Returns the proposal to write for a stock level key, or JSON null if none is needed.
   json::Value proposal_for(const record::StateReader& view, const std::string& place,
                            Areas& areas) const;
 

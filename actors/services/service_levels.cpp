@@ -14,8 +14,9 @@ namespace {
 namespace levels = cluster::service_levels;
 
 constexpr Millis ask_every{1'000};
-constexpr Millis answer_within{1'000};  // what takes longer is no service
-constexpr Millis silence_max{2'500};    // after more of it nobody knows whether there was service
+constexpr Millis answer_within{1'000};  // A slower response counts as unavailable.
+// A longer gap between probes ends the span, because availability during the gap is unknown.
+constexpr Millis silence_max{2'500};
 constexpr std::size_t file_bytes_max = 200;
 
 }  // namespace
@@ -44,7 +45,8 @@ caf::behavior ServiceLevels::make_behavior() {
   };
 }
 
-// After an interruption a write is what must be answered, and notes the time before it.
+// Starts the next probe. After an interruption the probe is a write, which also stores the span
+// that ended before the interruption.
 void ServiceLevels::ask() {
   self_.delayed_send(&self_, ask_every, LevelTick{});
   if (asked_) return;

@@ -1,5 +1,6 @@
-// Notes on its node when the cluster served: once a second it asks for a linearizable read, now and
-// then for a write. What it notes are Spans (runtime/cluster/service_levels.hpp).
+// A service that measures the cluster's availability as seen from this node. It probes once a
+// second with a linearizable read, and occasionally with a write. It records each uninterrupted
+// period of availability as a Span (runtime/cluster/service_levels.hpp).
 #pragma once
 
 #include <optional>
@@ -10,14 +11,14 @@
 
 namespace mainstay::services {
 
-// Timer: ask again.
+// The timer message for the next probe.
 struct LevelTick {};
 
 class ServiceLevels {
  public:
   explicit ServiceLevels(service::Self& self);
 
-  // Errors: invalid_argument: there are no settings.
+  // Errors: invalid_argument if any setting is given, because this service has none.
   static Result<void> check(const json::Value& settings);
   caf::behavior make_behavior();
 
@@ -27,11 +28,14 @@ class ServiceLevels {
 
   service::Self& self_;
   const NodeId node_;
-  sys::File file_;  // served_, for the next life: the record of it is older
-  std::optional<cluster::service_levels::Span> served_;  // up to the last answer
-  bool goes_on_ = false;                                 // served_: the last answer came in time
-  std::optional<WallTime> asked_;                        // a question is under way
-  WallTime noted_{};                                     // served_, as a record
+  // A local copy of `served_` for use after a restart. It is more recent than the record in the
+  // cluster.
+  sys::File file_;
+  // The span that ends at the last successful probe.
+  std::optional<cluster::service_levels::Span> served_;
+  bool goes_on_ = false;  // True if the last probe succeeded in time, so that the span continues.
+  std::optional<WallTime> asked_;  // The start time of the pending probe, if there is one.
+  WallTime noted_{};               // When `served_` was last submitted to the cluster.
 };
 
 }  // namespace mainstay::services

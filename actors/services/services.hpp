@@ -1,4 +1,4 @@
-// The kinds of services that every node has.
+// Registers the service kinds that are built into every node.
 #pragma once
 
 #include "actors/kit/service.hpp"

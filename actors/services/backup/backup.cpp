@@ -26,14 +26,17 @@ namespace {
 constexpr Millis read_point_max{10'000};
 constexpr Millis tick_max{5'000};
 constexpr Millis request_tick{100};
-// Somebody may have taken files away. If listing is slow, it gets a fiftieth of the time.
+// The repository is rescanned periodically, because files may have been deleted. If scanning is
+// slow, the interval grows so that it takes about a fiftieth of the time.
 constexpr Millis look_every_min{30'000}, look_every_max{3'600'000};
 constexpr int look_share = 50;
-// A look also saves the log. If looks are rare, a longer `log_every` would make the backup late.
+// Caps `log_every`. A repository scan also archives the log, but scans may be rare, and a longer
+// interval would then make the backup late.
 constexpr Millis save_every_max = look_every_min;
-// A file of a set is much larger than one of the log.
+// A repository call that takes longer counts as hanging. A backup's files are much larger than the
+// log's files.
 constexpr Millis log_call_max{40'000}, set_call_max{600'000};
-// What failed is tried again after a second, then later and later.
+// The backoff limits for retries after a failure to archive the log or to create a backup.
 constexpr Millis log_wait_min{1'000}, log_wait_max{60'000};
 constexpr Millis set_wait_min{60'000}, set_wait_max{3'600'000};
 
@@ -41,7 +44,8 @@ double unix_seconds(WallTime time) {
   return duration<double>(time.time_since_epoch()).count();
 }
 
-// An older release updates only "at".
+// Returns whether an older release wrote the report last. Such a release updates "at" but not
+// "catalogue_at".
 bool older_release_has_run(const Report& report) {
   const Value *written = report.find("at"), *checked = report.find("catalogue_at");
   return report.find("catalogue") != nullptr && !MUTANT(older_release_trusted) &&
@@ -54,7 +58,7 @@ Value catalogue_of(const backup::Remembered& remembered, const backup::PlaceOpti
   return catalogue;
 }
 
-// Null if there are none.
+// Returns the IDs as a JSON array, or JSON null if there are none.
 Value ids_value(const std::vector<ClusterId>& clusters) {
   json::Array ids;
   for (const ClusterId& one : clusters) ids.push_back(Value::string(to_string(one)));
@@ -76,9 +80,10 @@ Backup::Backup(service::Self& self, Outside outside)
       lister_{self, outside_, settings_.place},
       log_hand_{self, self.service() + "/log", outside_.threads},
       set_hand_{self, self.service() + "/set", outside_.threads} {
-  // Until it is known what the repository lacks, nothing may be forgotten.
+  // Keep the entire log until it is known which entries the repository lacks.
   self_.hold_log(self_.store().log().first_index());
-  // An instance that ended in the middle of it has left the request to this one.
+  // If the previous instance stopped during a requested backup, clear its response so that this
+  // instance runs the request again.
   if (const Value* asked = report_.find("request"); asked && text_of(*asked, "state") == "running")
     report_.set("request", {});
   for (const char* kind : {"full", "increment"})
@@ -90,7 +95,8 @@ Backup::Backup(service::Self& self, Outside outside)
   show_trouble();
 }
 
-// The gauge stays in this node's metrics when the service moves to another node.
+// The gauge is reset, because it stays in this node's metrics when the service moves to another
+// node.
 Backup::~Backup() {
   show_problem_gauge(false);
 }
@@ -134,7 +140,8 @@ void Backup::on_tick() {
   lister_.on_tick();
 }
 
-// A differential backup may take less time than one tick of the log.
+// Requests have their own faster timer, because a differential backup may take less time than one
+// interval of BackupTick.
 void Backup::on_request_tick() {
   self_.delayed_send(&self_, request_tick, BackupRequestTick{});
   if (order_ || !goes_on_ || !request()) return;
@@ -163,11 +170,12 @@ std::shared_ptr<backup::Guard> Backup::make_guard() {
   parts.service = self_.service();
   parts.token = hex_of({self_.random().next(), self_.random().next()});
   parts.recipients = backup::recipient_names(recipients_);
-  // An older release keeps these members even when it moves to another repository.
+  // An older release keeps these fields even when it switches to another repository, so they may be
+  // outdated.
   if (const Value* known = report_.find("catalogue");
       known != nullptr && text_of(*known, "location") != name_of(settings_.place))
     for (const char* outdated : {"catalogue", "archived_entry"}) report_.set(outdated, {});
-  // Older releases store only "entry", which may be later than the last file.
+  // Older releases store only "entry", which may be later than the last entry in an archived file.
   const Value* catalogue = report_.find("catalogue");
   parts.remembered = backup::Remembered::of(
       catalogue, report_.number(catalogue != nullptr ? "archived_entry" : "entry"));
@@ -203,7 +211,8 @@ bool Backup::update_keys() {
   return backup::recipient_names(before) != backup::recipient_names(recipients_);
 }
 
-// When the other nodes get this node's file, nothing restarts the service here.
+// Switches to this node's configured keys once all nodes have the same definition. This must be
+// polled, because a change of the file on other nodes does not restart the service on this node.
 void Backup::follow_key_change() {
   if (log_busy_ || order_ || new_set_ || !update_keys()) return;
   guard_ = make_guard();
@@ -241,20 +250,23 @@ Result<void> Backup::connect() {
   parts.cluster = cluster_;
   parts.recipients = recipients_;
   parts.stopping = &log_hand_.stopping();
-  // What is held for large files, and read at once, is little beside what the node's log may take.
+  // Limit the memory for building large archive files to a small fraction of the log's maximum
+  // size.
   parts.large_file_bytes =
       std::min<std::size_t>(parts.large_file_bytes, parts.node->log().usage().map_bytes / 64);
   session_ = std::make_shared<backup::RepositorySession>(std::move(parts), guard_);
   return {};
 }
 
+// Scans the repository on the log thread. on_seen() receives the result.
 void Backup::look() {
   if (const auto connected = session_ ? Result<void>{} : connect(); !connected)
     return end_session("cannot open the backup repository", connected.error());
   log_busy_ = true;
   look_began_ = kit::now_of(self_);
   checked_set_ = new_set_;
-  // Older releases accept a repository in the data directory, and their backups must go on.
+  // A repository inside the data directory is rejected unless it is already in use. Older releases
+  // accepted such a repository, and their backups must continue.
   const bool is_in_use = report_.number("entry") != 0 || report_.find("full") != nullptr;
   log_hand_.give([session = session_, is_in_use, url = settings_.place.url,
                   data = self_.store().directory(), answer = AnswerTo<RepositorySeen>{self_}] {
@@ -287,7 +299,7 @@ void Backup::on_seen(const RepositorySeen& message) {
     check_new_set(seen);
     note_sets(seen.sets);
   } else {
-    look_again_ = now;  // a set was finished during this look
+    look_again_ = now;  // A backup finished during this scan, so scan again.
   }
   note_losses(seen);
   lister_.note_contents(
@@ -299,7 +311,8 @@ void Backup::on_seen(const RepositorySeen& message) {
   report_.write();
 }
 
-// Two services would take turns in one log, and no single key could read all of it.
+// Fails if another backup service writes to this repository with other keys. The two would take
+// turns archiving one log, and no single key could decrypt all of it.
 Result<void> Backup::check_other_services(const backup::ClaimsByService& claims) {
   for (const auto& [service, claim] : claims) {
     TRY_ASSIGN(const auto view, self_.view());
@@ -337,7 +350,8 @@ void Backup::end_session(const std::string& what, const Error& error) {
   report_.write();
 }
 
-// A new read point: what is acknowledged by now is applied here when it is reached.
+// Starts a read barrier. Once it completes, this node has applied every write that was acknowledged
+// before this call.
 void Backup::ask() {
   log_busy_ = true;
   asked_at_ = self_.wall();
@@ -345,7 +359,8 @@ void Backup::ask() {
   self_.reach(0, read_point_max);
 }
 
-// Without a majority nothing is acknowledged, and nothing is to be saved.
+// If the barrier fails, there is no quorum. No writes are then acknowledged, so there is nothing to
+// archive.
 void Backup::on_reached(const service::Reached& reached) {
   if (reached.reached) return save();
   log_busy_ = false;
@@ -364,8 +379,8 @@ void Backup::on_saved(const LogSaved& saved) {
   using Next = backup::RepositorySession::Next;
   adopt(saved.state);
   if (!saved.step) return end_session("cannot archive the log", saved.step.error());
-  // A downgrade ends when the node has discarded the entry that changed the cluster version. It
-  // must not end before there is a backup that the older release can restore.
+  // A downgrade completes when the node discards the log entry that changed the cluster version.
+  // That entry is therefore held until there is a backup that the older release can restore.
   const Index changed = self_.store().log().version_changed();
   const bool awaits_set = !has_base() && changed != 0 && changed >= sets_from_;
   self_.hold_log(awaits_set ? std::min(log_.needed_from, changed) : log_.needed_from);
@@ -374,15 +389,17 @@ void Backup::on_saved(const LogSaved& saved) {
   const bool went_on = std::exchange(goes_on_, saved.step->next == Next::promise);
   if (goes_on_) {
     promise(saved.step->saved);
-    if (new_set_) look();  // somebody may be waiting for its check
+    if (new_set_) look();  // A request may be waiting for this scan to confirm its backup.
     return;
   }
   report_.out_of_reach();
   report_.write();
   look_again_ = {};
-  // A copy that has claimed the repository waits only briefly for an answer.
+  // A copy of this cluster has claimed the repository. Scan at once, because the copy waits only
+  // briefly for an objection.
   if (saved.step->next == Next::look && went_on) return look();
-  // An instance that still runs notices the claim in its next round or look.
+  // After a claim, wait long enough for any other running instance to notice the claim when it next
+  // archives or scans.
   const Millis noticed_within = std::min(settings_.log_every, save_every_max);
   if (saved.step->next == Next::wait_a_bit)
     save_again_ = kit::now_of(self_) + noticed_within * 3 / 2 + Millis{400};
@@ -398,7 +415,8 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
     loss = "the end of the archived log is missing";
   if (loss.empty() && seen.sets.empty() && promised_until()) loss = "all backups are missing";
   if (gap) show_gap(gap->until.entry + 1, gap->next - 1);
-  // The backups of an older release keep the promise that it made, until a new one is complete.
+  // Backups that an older release made stay restorable as reported, until this release has
+  // completed a backup.
   if (!base_ && (!loss.empty() || seen.base.has_other_keys))
     limit_promise(std::nullopt);
   else if (!loss.empty())
@@ -410,10 +428,13 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
   show_trouble();
 }
 
+// Reports the time up to which the cluster can be restored, after the log has been archived up to a
+// read barrier.
 void Backup::promise(const backup::Archiver::Saved& saved) {
   is_over(log_trouble_);
   saved_ = saved.revision;
-  if (in_set_ == 0) in_set_ = saved_;  // of a set that nobody told of it is not known
+  // The last backup's revision is unknown, so count from the current revision.
+  if (in_set_ == 0) in_set_ = saved_;
   if (!has_base() || (base_ && base_->entry > saved.entry)) {
     report_.out_of_reach();
     if (base_ && base_->entry < sets_from_) limit_promise(std::nullopt);
@@ -440,7 +461,8 @@ std::optional<WallTime> Backup::promised_until() const {
   return until != nullptr ? time_of(until->text()) : std::nullopt;
 }
 
-// "hole" goes with the next full backup. "last_gap" stays, because that backup does not fill it.
+// Reports a gap in the archived log. The field "hole" is cleared after the next full backup. The
+// field "last_gap" stays, because that backup does not fill the gap.
 void Backup::show_gap(Index first, Index last) {
   const Value* known = report_.find("hole");
   if (known != nullptr && json::number_at(*known, "last") == last) return;
@@ -455,7 +477,7 @@ void Backup::show_gap(Index first, Index last) {
   report_.set("last_gap", gap);
 }
 
-// --- what goes wrong ---
+// --- errors ---
 
 void Backup::failed(Trouble& trouble, const std::string& what, const Error& error, Cause cause) {
   trouble.cause = cause;
@@ -477,6 +499,7 @@ void Backup::is_over(Trouble& trouble) {
   show_trouble();
 }
 
+// Reports a problem while a background thread hangs in a call to the repository.
 void Backup::watch_hands(MonotonicTime now) {
   const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
   const bool set_hangs = set_watch_.waiting(now) >= set_call_max;

@@ -1,8 +1,11 @@
-// Saves the cluster outside of it, all along: the log every second, and all records, or what has
-// changed of them, on schedule and on request. No write waits for any of it.
+// The backup service continuously copies the cluster's data to a backup repository. By default it
+// archives the log every second. It creates full and differential backups on a schedule and on
+// request. Client writes never wait for it.
 //
-// Two hands do what takes long: one writes the log, the other makes sets. This actor tells them
-// what to do, and everybody else how it goes (report.hpp).
+// Two background threads do the slow work. One archives the log and scans the repository, and the
+// other creates backups. The service's actor schedules this work and publishes its status
+// (report.hpp). In the code, a "set" is a full or differential backup, and an "increment" is a
+// differential backup.
 #pragma once
 
 #include <functional>
@@ -25,16 +28,18 @@
 
 namespace mainstay::services {
 
-// Timer: save what is new, and see what is due.
+// A timer message that archives the latest log entries and starts any backup that is due.
 struct BackupTick {};
-// Timer: see whether somebody has asked for a backup.
+// A timer message that checks whether an operator has requested a backup.
 struct BackupRequestTick {};
 
-// From the hands.
+// The next three messages carry results from the background threads. This message is the result of
+// a repository scan.
 struct RepositorySeen {
   Result<backup::RepositorySession::Seen> seen;
   backup::RepositorySession::State state;
-  std::string misplaced = {};  // why the repository is no protection, although it works
+  // The reason why the repository works but offers no protection, or "".
+  std::string misplaced = {};
 };
 struct LogSaved {
   Result<backup::RepositorySession::Step> step;
@@ -57,15 +62,16 @@ class Backup {
   caf::behavior make_behavior();
 
  private:
-  // A set that is due, or was asked for.
+  // A backup that is due or was requested.
   struct Order {
     bool increment = false;
-    std::string operation = {};  // that asked
+    std::string operation = {};  // The ID of the request, or "" for a scheduled backup.
     WallTime began = {};
     MonotonicTime began_at = {};
-    std::shared_ptr<store::ChangeTracker> tracker = {};  // is kept if the set is a full one
+    // Tracks the changes made after this backup. It is kept only after a full backup.
+    std::shared_ptr<store::ChangeTracker> tracker = {};
   };
-  // What goes wrong, since when, and when it is tried again.
+  // A persistent error, with the time at which it began and the time of the next retry.
   struct Trouble {
     Trouble(Millis min, Millis max, Random& random) : waits{min, max, random} {}
 
@@ -101,15 +107,17 @@ class Backup {
   // --- what can be restored ---
   void note_losses(const backup::RepositorySession::Seen& seen);
   void promise(const backup::Archiver::Saved& saved);
-  // Nothing later than `until` can be restored; nothing at all if it is empty.
+  // Limits the reported restorable time to `until`. An empty `until` means that nothing can be
+  // restored.
   void limit_promise(std::optional<WallTime> until);
   std::optional<WallTime> promised_until() const;
   void show_gap(consensus::Index first, consensus::Index last);
 
-  // --- sets (backup_sets.cpp) ---
-  // The log goes on from one, now or as soon as it is saved so far.
+  // Returns whether there is a backup from which the archived log continues, or will continue once
+  // it has caught up.
   bool has_base() const;
-  // A restore would take long, and a set is not too much to ask for.
+  // Returns whether a restore would have to replay so many commits that another backup is
+  // worthwhile, and the rate limit allows one.
   bool is_much_to_replay() const;
   void note_sets(const std::vector<backup::SetName>& sets);
   void check_new_set(const backup::RepositorySession::Seen& seen);
@@ -122,7 +130,7 @@ class Backup {
   void report_set(const backup::MadeSet& made, double seconds);
   void flush_trackers();
 
-  // --- what goes wrong ---
+  // --- errors ---
   void failed(Trouble& trouble, const std::string& what, const Error& error,
               cluster::backups::Cause cause = cluster::backups::Cause::repository_error);
   void is_over(Trouble& trouble);
@@ -134,34 +142,44 @@ class Backup {
   const BackupSettings settings_;
   const Outside outside_;
   const ClusterId cluster_;
-  std::vector<backup::Recipient> recipients_;  // in use; see key_choice.hpp
+  std::vector<backup::Recipient> recipients_;  // The public keys in use (see key_choice.hpp).
 
-  // Both are used by log_hand_. The session is null after a failure.
+  // The log thread uses both of these. The session is null after a failure.
   std::shared_ptr<backup::Guard> guard_;
   std::shared_ptr<backup::RepositorySession> session_;
   MonotonicTime look_began_{}, look_again_{}, asked_{}, save_again_{};
   bool log_busy_ = false;
-  bool goes_on_ = false;  // the log has been saved up to a read point since what is there was seen
-  std::uint64_t claim_ticket_ = 0;  // of the report that must be stored before a claim; 0: none
-  std::string accepted_by_;         // the request that accepted a new repository
-  WallTime asked_at_{};             // the read point
+  // True once the log has been archived up to a read barrier, until an error or a change of the
+  // repository interrupts archiving.
+  bool goes_on_ = false;
+  // The ticket of the report that must be stored before the service claims the repository, or 0.
+  std::uint64_t claim_ticket_ = 0;
+  std::string accepted_by_;  // The ID of the request that last accepted a replaced repository.
+  WallTime asked_at_{};      // The time at which the last read barrier began.
   backup::SavedLog log_;
   Trouble log_trouble_;
 
-  std::optional<backup::SetName> base_;  // complete, and encrypted for the current keys
-  consensus::Index sets_from_ = 0;       // as in backup::Claim
-  // A set that was made, and that no look has confirmed yet; the one that the current look checks.
+  // The newest backup that is complete and encrypted with the current keys.
+  std::optional<backup::SetName> base_;
+  // Backups before this log index cannot serve as the base (see backup::Claim).
+  consensus::Index sets_from_ = 0;
+  // `new_set_` is a finished backup that no repository scan has confirmed yet. `checked_set_` is
+  // its value when the current scan began.
   std::optional<backup::SetName> new_set_, checked_set_;
-  Order new_set_order_;                          // its request is answered after that look
-  std::optional<backup::SetName> unlisted_set_;  // its absence is the current `set_trouble_`
+  Order new_set_order_;  // The order for `new_set_`. Its request gets a response after the scan.
+  // The backup whose absence from the repository is the error in `set_trouble_`.
+  std::optional<backup::SetName> unlisted_set_;
   Due full_due_, increment_due_;
-  record::Revision saved_ = 0, in_set_ = 0;  // commits: in the log there, in the last set
-  MonotonicTime set_again_{};                // sets take a twentieth of the time at most
-  std::optional<Order> order_;               // under way
+  // The last revision in the archived log, and the revision of the last backup.
+  record::Revision saved_ = 0, in_set_ = 0;
+  // No optional backup starts before this time, so that backups take at most about a twentieth of
+  // the time.
+  MonotonicTime set_again_{};
+  std::optional<Order> order_;  // The backup in progress.
   std::optional<backup::TrackedBackup> tracked_;
   Trouble set_trouble_;
 
-  // Problems that no attempt reports, and since when.
+  // A problem that is not the error of a retried attempt, with the time at which it began.
   struct Notice {
     std::string text;
     WallTime since{};
@@ -173,7 +191,8 @@ class Backup {
   Report report_;
   Lister lister_;
 
-  Hand log_hand_, set_hand_;  // the last: they use the rest until they are gone
+  // Declared last, because their work uses the other members until they are destroyed.
+  Hand log_hand_, set_hand_;
 };
 
 }  // namespace mainstay::services

@@ -1,4 +1,5 @@
-// The part of the backup service that decides on full and differential backups, and orders them.
+// The part of the backup service that schedules and starts full and differential backups. In the
+// code, a "set" is a backup of either kind, and an "increment" is a differential backup.
 #include <chrono>
 #include <utility>
 
@@ -17,9 +18,10 @@ using json::Value;
 
 namespace {
 
-// The node is converting its records, or the previous instance of the service is ending.
+// The retry delay after Errc::busy, which means that the node is converting its records or that the
+// previous instance of the service is still stopping.
 constexpr Millis busy_wait{5'000};
-// Clocks that are right differ by less.
+// A backup dated more than this far in the future was made with a wrong clock.
 constexpr Millis future_max{3'600'000};
 
 Value value_of(const SetName& name) {
@@ -34,11 +36,12 @@ bool Backup::has_base() const {
   return base_ && log_.goes_on_from(*base_) && base_->entry >= sets_from_;
 }
 
-// A repository that accepts a backup and does not keep it must not get one after the other.
+// Checks that the repository lists the backup that was just made. A missing backup counts as a
+// failure with backoff, so that a repository that drops backups does not receive one after another.
 void Backup::check_new_set(const backup::RepositorySession::Seen& seen) {
   const auto made = std::exchange(new_set_, std::nullopt);
   checked_set_.reset();
-  // A listing may show a new backup late.
+  // The repository's listing may show a backup only after a delay.
   if (unlisted_set_ && base_ && base_->entry >= unlisted_set_->entry) {
     unlisted_set_.reset();
     is_over(set_trouble_);
@@ -59,8 +62,9 @@ bool Backup::is_much_to_replay() const {
   return saved_ >= in_set_ + outside_.replayed_max && kit::now_of(self_) >= set_again_;
 }
 
-// By the newest of each kind: the one with the last entry, since clocks may have been wrong. A
-// backup that is dated in the future does not satisfy the schedule.
+// Updates the report and the schedules from the newest backup of each kind. The newest is the
+// backup with the highest log index, because clocks may have been wrong. A backup that is dated in
+// the future does not satisfy the schedule.
 void Backup::note_sets(const std::vector<SetName>& sets) {
   SetName full, increment;
   const WallTime latest = self_.wall() + future_max;
@@ -70,20 +74,21 @@ void Backup::note_sets(const std::vector<SetName>& sets) {
     if (set.entry > newest.entry) newest = set;
   }
   const auto show = [this](const char* kind, const SetName& set) {
-    // Of one that this service has made more is known.
+    // Keep the existing entry for the same backup, which has more details if this service made it.
     const Value* known = report_.find(kind);
     if (known != nullptr && text_of(*known, "set") == set.text()) return;
     report_.set(kind, set.entry != 0 ? value_of(set) : Value{});
   };
   show("full", full);
   show("increment", increment);
-  // Zero would start the schedule anew at every start of the service.
+  // If all backups are dated in the future, use a time long ago so that a backup is due. Zero would
+  // restart the schedule at every start of the service.
   const bool all_are_future = full.entry == 0 && !sets.empty();
   full_due_.done(all_are_future ? WallTime{std::chrono::days{7}} : full.taken_at);
   increment_due_.done((full.entry > increment.entry ? full : increment).taken_at);
 }
 
-// What was asked for and has no answer yet.
+// Returns the operator's backup request, unless it already has a response.
 std::optional<backups::Request> Backup::request() const {
   const auto found = self_.cluster().look_up(backups::requests, self_.service());
   if (!found || !found->record || found->record->tombstone) return std::nullopt;
@@ -110,7 +115,8 @@ void Backup::answer_new_set(const char* state, const std::string& detail) {
   answer(order.operation, order.increment, state, detail);
 }
 
-// What was asked for first, then a set that the log can go on from, then what is due.
+// Chooses the next backup to make, if any. A requested backup comes first, then a full backup if
+// the log has no base, then a scheduled backup.
 std::optional<Backup::Order> Backup::next_order() {
   if (order_) return std::nullopt;
   if (!log_trouble_.text.empty()) answer_new_set("failed", log_trouble_.text);
@@ -132,11 +138,13 @@ std::optional<Backup::Order> Backup::next_order() {
   report_.set("next_full", Value::string(time_text(full_due_.next(now))));
   report_.set("next_increment", Value::string(time_text(increment_due_.next(now))));
   if (!has_base() || full_due_.is_due(now)) return Order{};
-  // What a restore can do depends on the cluster version of its backup.
+  // A change of the cluster version needs a full backup, because a restore's capabilities depend on
+  // the version of its backup.
   if (base_->entry < self_.store().log().version_changed() && kit::now_of(self_) >= set_again_)
     return Order{};
   if (increment_due_.is_due(now) || is_much_to_replay()) return Order{true};
-  // No schedule repeats a requested backup, and only a new backup ends its problem.
+  // Retry a failed requested backup. No schedule would repeat it, and only a successful backup
+  // clears the reported problem.
   if (const Value* asked = report_.find("request");
       asked != nullptr && !set_trouble_.text.empty() && !unlisted_set_)
     return Order{text_of(*asked, "what") == "increment"};

@@ -26,17 +26,19 @@ namespace backups = cluster::backups;
 using json::Value;
 
 constexpr Millis look_for_time_every{5'000};
-// One that failed is made again: after a minute, then later and later.
+// The backoff limits for repeating a failed drill.
 constexpr Millis again_min{60'000}, again_max{3'600'000};
 constexpr Millis drill_call_max{600'000};
-// The longest `log_every` is ten minutes.
+// A drill fails if the repository lacks writes older than this. The longest allowed `log_every` is
+// ten minutes.
 constexpr std::chrono::minutes unarchived_max{15};
 // After a stop of the cluster, the backup service needs a moment to catch up.
 constexpr Millis catch_up_time{120'000};
-// Nodes look for changed definitions every second.
+// How long the first drill waits for the backup service to start using the drill's key. Nodes
+// reload changed definitions every second.
 constexpr Millis key_wait_time{30'000};
 
-// The rows of the backup services that save this cluster in the repository.
+// Returns the status rows of the backup services that write this cluster to the repository.
 std::map<std::string, Value> savers_of(const std::string& repository,
                                        const record::StateReader& view, ClusterId cluster) {
   std::map<std::string, Value> rows;
@@ -57,7 +59,7 @@ bool is_paused(const record::StateReader& view, const std::string& service) {
   return placed && placed->paused;
 }
 
-// Whether a commit after `revision` was made before `time`.
+// Returns whether a commit after `revision` was made before `time`.
 bool has_commit_before(const record::StateReader& view, record::Revision revision, WallTime time) {
   if (revision < view.counters().floor) return true;
   bool found = false;
@@ -68,8 +70,8 @@ bool has_commit_before(const record::StateReader& view, record::Revision revisio
   return found;
 }
 
-// The last commit that a backup service says can be restored from there; 0: none yet. Nothing: no
-// service saves this cluster there.
+// Returns the last revision that a backup service reports as restorable from the repository, or 0
+// if it reports none yet. Returns nothing if no service writes this cluster to the repository.
 std::optional<record::Revision> saved_in(const std::string& repository, service::Self& self) {
   const auto view = self.view();
   if (!view) return std::nullopt;
@@ -79,7 +81,7 @@ std::optional<record::Revision> saved_in(const std::string& repository, service:
   return saved;
 }
 
-// Whether a backup service encrypts for other keys only.
+// Returns whether a backup service for this repository uses only keys that the drill does not have.
 bool lacks_key(const DrillSettings& settings, service::Self& self) {
   const auto view = self.view();
   if (!view) return false;
@@ -94,6 +96,7 @@ bool lacks_key(const DrillSettings& settings, service::Self& self) {
   });
 }
 
+// Returns the history with `result` added at the front, truncated to the newest results.
 Value with_newest(const Value& result, const Value* history) {
   constexpr std::size_t results_max = 20;
   json::Array results{result};
@@ -179,14 +182,16 @@ void Drill::watch_hand() {
   end();
 }
 
-// The first one is not left to the schedule, but to the first set.
+// The first drill ignores the schedule and runs as soon as the first backup is restorable.
 bool Drill::is_due(WallTime now) {
   if (kit::now_of(self_) < not_before_) return false;
-  // A drill and its key are added together, and the backup service may load its definition later.
+  // A drill and its key are usually added together, and the backup service may load its changed
+  // definition a little later.
   if (kit::now_of(self_) < started_ + key_wait_time && lacks_key(settings_, self_)) return false;
   if (report_.find("last") == nullptr)
     if (const auto saved = saved_in(name_of(settings_.place), self_)) return *saved != 0;
-  // A drill that a wrong clock dated in the future would look recent until then.
+  // If a wrong clock dated the last drill in the future, run another drill. The old result would
+  // otherwise appear recent until that date.
   if (const Value* last = report_.find("last"); last != nullptr && again_ == MonotonicTime{})
     if (time_of(text_of(*last, "at")).value_or(now) > now + std::chrono::hours{1}) return true;
   return due_.is_due(now) || (again_ != MonotonicTime{} && kit::now_of(self_) >= again_);
@@ -222,7 +227,8 @@ std::string Drill::doubt(const backup::Rehearsed& done) const {
       done.counters.revision, promised_);
 }
 
-// A repository that no service writes to may be a copy that is updated rarely.
+// Checks whether the restored state is too old. The check is skipped if no service writes to the
+// repository, because it may then be a copy that is rarely updated.
 Drill::Staleness Drill::staleness(const backup::Rehearsed& newest) const {
   const auto view = self_.view();
   if (!view || part_ != Part::newest || MUTANT(stale_backup_passes_drill)) return {};
@@ -235,7 +241,8 @@ Drill::Staleness Drill::staleness(const backup::Rehearsed& newest) const {
     return {fmt::format(
         "{0}, because the backup service {1} is paused. Run `mainstay service resume {1}`", reach,
         savers.begin()->first)};
-  // Timestamps alone do not prove a commit's age. At cluster version 2, they lag after a long stop.
+  // The revisions that this instance has observed are checked first. Commit timestamps alone are
+  // unreliable, because at cluster version 2 they lag after a long stop.
   if (!revisions_.empty() && newest.counters.revision >= revisions_.front().second) return {};
   if (!has_commit_before(**view, newest.counters.revision, began_wall_ - unarchived_max)) return {};
   return {fmt::format("{}, and it lacks writes that are more than {} minutes old. Run `mainstay "
@@ -250,7 +257,8 @@ void Drill::on_drilled(const Drilled& drilled) {
   const Staleness stale = drilled.done ? staleness(*drilled.done) : Staleness{};
   const bool is_too_early = stale.may_catch_up && began_ < started_ + catch_up_time;
   if (is_too_early) not_before_ = started_ + catch_up_time;
-  // Neither says anything about the backups.
+  // Neither case shows a problem with the backups, so the drill is retried without recording a
+  // failure.
   if (is_too_early || (!drilled.done && drilled.done.error().code == Errc::busy)) {
     part_ = Part::none;
     again_ = kit::now_of(self_) + waits_.next();
@@ -302,7 +310,7 @@ void Drill::show_ends() {
     show("failed_timestamp_seconds", "Unix time of the last drill that failed", last->find("at"));
 }
 
-// For who has nothing but the repository.
+// Stores the signed result in the repository, so that it is available even if the cluster is lost.
 void Drill::keep_evidence() {
   Value evidence = result_;
   evidence.set("service", Value::string(self_.service()));

@@ -1,6 +1,6 @@
-// Proves by restoring that the cluster can be restored: every night its newest state and a moment
-// drawn at random. What came of it stands in hub-drills/<service> and in the repository, as
-// <cluster>/evidence/<time>.json.
+// The drill service proves that the backups can be restored. On a schedule, by default every night,
+// it restores the newest state and then a random point in time. It stores the result in the record
+// hub-drills/<service>, and in the repository as <cluster>/evidence/<time>.json.
 #pragma once
 
 #include <deque>
@@ -16,9 +16,9 @@
 
 namespace mainstay::services {
 
-// Timer: see whether it is time.
+// A timer message that checks whether a drill is due.
 struct DrillTick {};
-// From the hand.
+// The result of one restore, sent by the background thread.
 struct Drilled {
   Result<backup::Rehearsed> done;
 };
@@ -33,7 +33,8 @@ class Drill {
   caf::behavior make_behavior();
 
  private:
-  // One after the other; nothing is under way in between.
+  // The two restores of a drill, in order. `moment` restores a random point in time, and `none`
+  // means that no drill is running.
   enum class Part : std::uint8_t { none, newest, moment };
 
   void on_tick();
@@ -45,11 +46,12 @@ class Drill {
   void note_revision();
   void show_ends();
   void keep_evidence();
-  // What is wrong with it, though it could be restored; "": nothing.
+  // Returns the problem with a restore that completed, such as corruption or missing writes.
+  // Returns "" if there is none.
   std::string doubt(const backup::Rehearsed& done) const;
   struct Staleness {
-    std::string reason;         // why the newest state in the repository is too old; "": it is not
-    bool may_catch_up = false;  // the backup service knows of no obstacle
+    std::string reason;         // Why the repository's newest state is too old, or "" if it is not.
+    bool may_catch_up = false;  // True if the backup service reports no problem.
   };
   Staleness staleness(const backup::Rehearsed& newest) const;
 
@@ -59,23 +61,27 @@ class Drill {
 
   Due due_;
   integration::Backoff waits_;
-  MonotonicTime again_{};  // after a failure; zero: the last one passed
+  // The time of the retry after a failed drill, or zero if no retry is pending.
+  MonotonicTime again_{};
 
   Part part_ = Part::none;
-  const MonotonicTime started_;  // this instance
-  MonotonicTime not_before_{};   // of a drill that was put off
+  const MonotonicTime started_;  // When this instance of the service started.
+  MonotonicTime not_before_{};   // The earliest time for a drill that was postponed.
   MonotonicTime began_{};
   WallTime began_wall_{};
-  record::Revision promised_ = 0;  // that this or an older commit is saved, by a backup service
+  // The revision that the backup service had reported as archived when the drill began.
+  record::Revision promised_ = 0;
   json::Value result_;
-  // The revision at each tick, from 15 minutes before the drill or from this instance's start.
+  // The cluster's revision at each tick. The list goes back to 15 minutes before the drill, or to
+  // this instance's start.
   std::deque<std::pair<MonotonicTime, record::Revision>> revisions_;
 
   backup::CallWatch watch_;
-  bool hangs_ = false;  // and the drill has been reported as failed
+  // True while a restore hangs. Its drill has already been reported as failed.
+  bool hangs_ = false;
 
   Report report_;
-  Hand hand_;  // the last: it uses the rest until it is gone
+  Hand hand_;  // Declared last, because its work uses the other members until it is destroyed.
 };
 
 }  // namespace mainstay::services

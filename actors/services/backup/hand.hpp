@@ -1,6 +1,6 @@
-// A second thread of a service, for what takes long: it does what it is given, one after the other,
-// while the service goes on. It may use the node as long as the service lives: whoever destroys
-// this waits for what is under way.
+// A background thread for a service's slow work. It runs the submitted functions in order while the
+// service continues. The functions may use the node for as long as the service lives, because the
+// destructor waits for a running function.
 #pragma once
 
 #include <atomic>
@@ -20,14 +20,16 @@ namespace mainstay::services {
 
 class Hand {
  public:
-  // `owner` ends when something throws. `thread`: tests do without.
+  // If a function throws, `owner` exits too. Tests pass false for `thread` to run without a
+  // separate thread.
   Hand(caf::event_based_actor& owner, std::string name, bool thread);
   ~Hand();
   Hand(const Hand&) = delete;
   Hand& operator=(const Hand&) = delete;
 
   void give(std::function<void()> work);
-  // To be looked at by what takes long: it is to end soon.
+  // Becomes true when the object is being destroyed. Long-running work must check it and return
+  // soon.
   const std::atomic<bool>& stopping() const;
 
  private:
@@ -36,11 +38,12 @@ class Hand {
   caf::actor actor_;
 };
 
-// For work that writes there. The former life of a service may have such work under way still.
-// Errors: busy: it has.
+// Acquires the lock file "<path>.lock" for work that writes to `path`. Errors: busy if work from
+// the service's previous instance still holds the lock.
 Result<sys::LockFile> lock_beside(const sys::Path& path);
 
-// Tells a service what came of the work; nobody, when it has ended.
+// A callback that sends the result of background work to a service. It does nothing if the service
+// has exited.
 template <class Message>
 class AnswerTo {
  public:
@@ -54,7 +57,7 @@ class AnswerTo {
   caf::actor_addr address_;
 };
 
-// To the thread of a hand.
+// The message that passes a function to the background thread.
 struct HandWork {
   std::function<void()> run;
 };

@@ -51,7 +51,8 @@ Result<Listing::Set> inspect_set(backup::Place& place, const backup::SetName& na
   return set;
 }
 
-// Backups belong to one window as long as the log of the older one reaches the newer one.
+// Computes the restorable time windows and the holes between them. Two backups belong to the same
+// window if the archived log continues from the older backup to the newer backup.
 void add_windows(const std::vector<backup::LogPoint>& reached,
                  const std::vector<backup::Hole>& gaps, Listing& listing) {
   consensus::Index end = 0;
@@ -140,7 +141,8 @@ void Lister::on_listed(const RepositoryListed& listed) {
   is_unsaved_ = true;
 }
 
-// A rejected write would be rejected again, so it waits for the next listing.
+// A write without an outcome is retried. A rejected write would be rejected again, so it waits for
+// the next listing.
 void Lister::on_written(const service::Submitted& written) {
   if (!written.outcome) is_unsaved_ = true;
 }

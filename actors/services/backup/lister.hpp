@@ -1,6 +1,6 @@
-// Lists a backup service's repository now and then, and stores the result in the cluster, so that
-// every node can show what is restorable. A listing can take minutes, so it has its own thread and
-// never delays the log.
+// Periodically lists a backup service's repository and stores the result in the cluster, so that
+// every node can show which times are restorable. A listing can take minutes, so it has its own
+// thread and never delays log archiving.
 #pragma once
 
 #include <atomic>
@@ -12,7 +12,9 @@
 
 namespace mainstay::services {
 
-// Needs no key. Errors: those of the place; conflict (two histories); busy (`stopping` was set).
+// Lists the cluster's backups and restorable time windows. No decryption key is needed. Errors: any
+// error of the backup storage, conflict if the repository holds two diverging histories, and busy
+// if `stopping` was set.
 Result<cluster::backups::Listing> list_repository(backup::Place& place, ClusterId cluster,
                                                   WallTime now, const std::atomic<bool>& stopping);
 
@@ -22,12 +24,13 @@ struct RepositoryListed {
 
 class Lister {
  public:
-  static constexpr std::uint64_t ticket = 1;  // of its writes
+  static constexpr std::uint64_t ticket = 1;  // The ticket that identifies the Lister's writes.
 
-  // The arguments must outlive it.
+  // The arguments must outlive the Lister.
   Lister(service::Self& self, const Outside& outside, const backup::PlaceOptions& place);
 
-  // What the service saw in its own short look at the repository. A change causes a new listing.
+  // Takes a summary of the backup service's own quick scan of the repository. A changed summary
+  // triggers another listing.
   void note_contents(std::string fingerprint);
   void on_tick();
   void on_listed(const RepositoryListed& listed);
@@ -38,7 +41,7 @@ class Lister {
   const Outside& outside_;
   const backup::PlaceOptions& place_;
   cluster::backups::Listing listing_;
-  std::string fingerprint_;  // "" before the first look
+  std::string fingerprint_;  // Empty before the first scan.
   bool is_outdated_ = false, is_listing_ = false, is_unsaved_ = false;
   MonotonicTime began_{}, not_before_{}, due_{};
   Hand hand_;

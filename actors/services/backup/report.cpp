@@ -48,7 +48,8 @@ void Report::set(const char* name, Value value) {
 
 void Report::reached(WallTime until, consensus::Index entry, record::Revision revision,
                      consensus::Index archived) {
-  // The other nodes keep their logs from the stored entry on, which would hold up a downgrade.
+  // Force a write once archiving has passed a change of the cluster version. The other nodes keep
+  // their logs from the stored entry on, which would delay a downgrade.
   const consensus::Index version_changed = self_.store().log().version_changed();
   const bool passes_version = number("entry") < version_changed && version_changed <= entry;
   if (revision_ == 0 || passes_version) changed_ = true;
@@ -96,9 +97,9 @@ void Report::on_written(const service::Submitted& written) {
   under_way_ = false;
   const bool done = written.outcome && !written.outcome->refused;
   if (done) stored_ = submitted_;
-  if (done) return write();  // what is new by now
+  if (done) return write();  // The row may have changed again in the meantime.
   changed_ = true;
-  // The only condition is that the service is this node's still.
+  // The write's only precondition is that the service is still assigned to this node.
   if (written.outcome && written.outcome->refused == Errc::precondition_failed) self_.quit();
 }
 

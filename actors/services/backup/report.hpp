@@ -1,6 +1,9 @@
-// What a service tells of itself: its row in hub-backups or hub-drills, whose members stand in
-// schemas/openapi.yaml, Backup and Drill. Written at once when something is new, but how far the
-// log is saved only while others write, too, and once an hour: so an idle cluster stays idle.
+// The status row of a backup or drill service, in the collection hub-backups or hub-drills. Its
+// fields are described in schemas/openapi.yaml under Backup and Drill.
+//
+// A changed row is written immediately. The progress of log archiving is an exception. It is
+// written only while the cluster has other writes, and otherwise once an hour, so that an idle
+// cluster stays idle.
 #pragma once
 
 #include <string>
@@ -13,27 +16,26 @@ namespace mainstay::services {
 
 class Report {
  public:
-  // What the instance before told goes on to count, if it was about this cluster.
+  // Starts from the row that the previous instance stored, if that row is about this cluster.
   Report(service::Self& self, const char* collection, const std::string& repository);
 
   const json::Value& row() const { return row_; }
   const json::Value* find(const char* name) const { return row_.find(name); }
   std::uint64_t number(const char* name) const { return json::number_at(row_, name); }
-  void set(const char* name, json::Value value);  // null: there is none
+  void set(const char* name, json::Value value);  // A JSON null removes the field.
 
-  // Everything that was acknowledged before `until` can be restored; the last of it is this entry
-  // and this commit.
-  // `archived`: the last entry that is in a file.
+  // Records that every write acknowledged before `until` can be restored. `entry` and `revision`
+  // identify the last such write. `archived` is the last log entry in an archive file.
   void reached(WallTime until, consensus::Index entry, record::Revision revision,
                consensus::Index archived);
-  // It can not, or not any more.
+  // Withdraws the restorable revision, because the latest writes cannot be restored.
   void out_of_reach();
 
-  // Writes what is due. Now and then.
+  // Submits the row if a write is due. Call it periodically.
   void write();
-  // Makes the row due, and returns a ticket for has_stored().
+  // Forces the next write() to submit the row, and returns a ticket for has_stored().
   std::uint64_t insist();
-  // Whether the cluster has committed the row as it was at insist(), or a later one.
+  // Returns whether the cluster has committed the row as it was at insist(), or a later version.
   bool has_stored(std::uint64_t ticket) const { return stored_ >= ticket; }
   void on_written(const service::Submitted& written);
 
@@ -44,10 +46,11 @@ class Report {
   const char* const collection_;
   json::Value row_;
   bool changed_ = true, under_way_ = false;
-  std::uint64_t submitted_ = 0, stored_ = 0;  // numbers of writes
+  // The sequence numbers of the last submitted and the last committed write.
+  std::uint64_t submitted_ = 0, stored_ = 0;
   MonotonicTime written_{};
-  record::Revision revision_ = 0;  // that can be restored
-  record::Revision told_ = 0;      // the same, as it was written
+  record::Revision revision_ = 0;  // The last revision that can be restored.
+  record::Revision told_ = 0;      // The value of `revision_` in the last write.
 };
 
 }  // namespace mainstay::services
